@@ -10,6 +10,7 @@ import synod.kv.AppliedCommand;
 import synod.kv.CodecException;
 import synod.kv.DamageMark;
 import synod.kv.EntryCodec;
+import synod.kv.FormatVersion;
 import synod.kv.KvStateMachine;
 import synod.kv.Renumbering;
 import synod.paxos.Effect;
@@ -159,10 +160,26 @@ final class LearnerShell implements RoleShell {
           && node.isNamesake()) {
         continue; // acceptors would take it for the other disk's
       } else {
-        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(effect)));
+        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(understoodByAll(effect))));
       }
     }
     return others;
+  }
+
+  /**
+   * The learner of a program without epochs fails when another one tells it its progress. As long
+   * as the cluster may have such programs, this one asks for its next values instead, which brings
+   * it up to date as well.
+   */
+  private Effect understoodByAll(Effect effect) {
+    if (machine.version() < FormatVersion.EPOCHS
+        && effect instanceof Effect.Send send
+        && send.role() == Role.LEARNER
+        && send.message() instanceof Message.Progress progress) {
+      return new Effect.Send(
+          send.node(), Role.LEARNER, new Message.FetchChosen(progress.firstUnchosenSlot()));
+    }
+    return effect;
   }
 
   @Override

@@ -68,6 +68,11 @@ class RollingUpgradeTest {
       for (String name : NAMES) {
         TestCluster.await(() -> cluster.replica(name).compacted() == 1, name + " has compacted");
       }
+
+      // Disks from before there were epochs vote in the next one: here both have to.
+      List<NodeConfig.Node> two = cluster.members("n1").nodes().subList(0, 2);
+      assertThat(cluster.change("n1", two).result()).isEqualTo(MembersMessage.Result.DONE);
+      write(cluster, "n2", "with other members");
     }
   }
 
