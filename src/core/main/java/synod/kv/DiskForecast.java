@@ -30,10 +30,16 @@ final class DiskForecast {
       return !isInMemory(get.key(), true);
     }
     return !(query instanceof Query.Range range
-        && range.revision() == Query.Range.PRESENT
         && range.changes() == Query.Range.ALL_CHANGES
         && range.selection().range().isOneKey()
-        && isInMemory(range.selection().range().key(), true));
+        && isInMemory(range.selection().range().key(), true)
+        && isUnchangedSince(range.selection().range().key(), range.revision()));
+  }
+
+  /** Whether a key that is in memory can be read as of a revision without its history. */
+  private boolean isUnchangedSince(byte[] key, long revision) {
+    byte[] stored = revision == Query.Range.PRESENT ? null : store.get(StoreKeys.key(key));
+    return stored == null || KeyRecord.decode(stored).modRevision() <= revision;
   }
 
   private boolean isInMemory(byte[] key, boolean withValue) {

@@ -241,7 +241,10 @@ class KvStateMachinePropertiesTest {
       byte[] key = {(byte) ('a' + random.nextInt(3))};
       Selection selection = Selection.all(KeyRange.of(key));
       for (Query query :
-          List.of(new Query.Get(key), new Query.Range(selection, random.nextInt(3) - 1))) {
+          List.of(
+              new Query.Get(key),
+              new Query.Range(selection, random.nextInt(3) - 1),
+              new Query.Range(selection, Math.max(1, machine.revision() - random.nextInt(3))))) {
         mayBlock[0] = machine.mayBlock(query);
         machine.read(query);
       }

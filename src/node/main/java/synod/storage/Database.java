@@ -2,6 +2,8 @@ package synod.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -201,7 +203,7 @@ final class Database implements AutoCloseable {
             if (deleted.isPresent()) {
               batch.deleteRange(deleted.get().from(), deleted.get().to());
             }
-            for (Change change : changes) {
+            for (Change change : inKeyOrder(changes)) {
               if (change.value() == null) {
                 batch.delete(change.key());
               } else {
@@ -256,6 +258,16 @@ final class Database implements AutoCloseable {
     } catch (RocksDBException e) {
       throw new StorageFailure("can't merge tables of " + directory, e);
     }
+  }
+
+  /**
+   * RocksDB finds the place of a key faster right behind that of the last one. Changes of the same
+   * key keep their order.
+   */
+  private static List<Change> inKeyOrder(List<Change> changes) {
+    List<Change> sorted = new ArrayList<>(changes);
+    sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    return sorted;
   }
 
   private static int size(List<Change> changes) {

@@ -29,6 +29,12 @@ final class DatabaseOptions implements AutoCloseable {
    */
   private static final int LEVEL0_FILES = 4;
 
+  /**
+   * Files go to the disk in pieces of this size while they grow. If a sync had to write all of one,
+   * the acceptor's syncs would wait behind it.
+   */
+  private static final long WRITE_BACK_BYTES = 512 << 10;
+
   private static final int BLOOM_BITS = 10;
 
   /** A table with at least this share of deletions is merged soon, however small it is. */
@@ -59,6 +65,8 @@ final class DatabaseOptions implements AutoCloseable {
         .setMaxBytesForLevelBase(LEVEL0_FILES * writeBuffer)
         .setTargetFileSizeBase(writeBuffer / 2)
         .setMaxBackgroundJobs(2)
+        .setBytesPerSync(WRITE_BACK_BYTES)
+        .setWalBytesPerSync(WRITE_BACK_BYTES)
         .setMaxOpenFiles(OPEN_FILES)
         .setCompressionType(CompressionType.NO_COMPRESSION)
         .setBottommostCompressionType(CompressionType.NO_COMPRESSION)

@@ -3,6 +3,7 @@ package synod.etcd;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.LinkedHashMap;
@@ -14,6 +15,9 @@ import java.util.Map;
  */
 final class Clients {
   private static final int MAX_CONNECTIONS = 1024;
+
+  /** Limit on the flushes of one turn of the event loop that become a single one. */
+  private static final int MAX_FLUSHES_JOINED = 256;
 
   /** Vert.x's name of the handler that closes a connection on which nothing is sent. */
   private static final String IDLE = "idle";
@@ -28,6 +32,10 @@ final class Clients {
     ChannelHandlerContext channel = ((HttpServerConnection) connection).channelHandlerContext();
     if (channel.handler() instanceof Http2ConnectionHandler http2) {
       UrlsAsAuthority.allow(http2.decoder());
+      // Vert.x flushes headers and body of every answer, with a system call each.
+      channel
+          .pipeline()
+          .addBefore(channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
     }
     ChannelPipeline pipeline = channel.pipeline();
     if (pipeline.get(IDLE) != null) {
