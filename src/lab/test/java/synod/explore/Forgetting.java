@@ -23,7 +23,7 @@ final class Forgetting {
 
   /** After a step of one acceptor. */
   void tidyAcceptor(Situation state, int moved) {
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < state.blocks.length; i++) {
       Block block = state.blocks[i];
       tidy(state, i, i == moved ? keepIn(state, block) : block.in(), i == moved);
     }
@@ -31,7 +31,7 @@ final class Forgetting {
 
   /** After a step of a proposer. */
   void tidyProposer(Situation state) {
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < state.blocks.length; i++) {
       tidy(state, i, keepIn(state, state.blocks[i]), true);
     }
   }

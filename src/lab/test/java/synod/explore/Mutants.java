@@ -170,7 +170,7 @@ record Mutants(
       core.accept(from, message);
       if (kind.isInstance(message)) {
         int next = World.ACCEPTORS.indexOf(from) + 1;
-        core.accept(World.ACCEPTORS.get(next % World.ACCEPTORS.size()), message);
+        core.accept(World.ACCEPTORS.get(next % World.USUAL_ACCEPTORS), message);
       }
     }
   }

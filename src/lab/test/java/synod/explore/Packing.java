@@ -1,5 +1,7 @@
 package synod.explore;
 
+import java.util.List;
+
 /**
  * A state of the world in two numbers, exactly, so that no state is ever taken for another; the
  * first of those that differ only by the acceptors' names, which stands for all of them.
@@ -13,6 +15,11 @@ final class Packing {
   private final Cast cast;
   private final Interner<Block> blocks = new Interner<>("states of an acceptor", 1 << BITS);
   private final Interner<Header> headers = new Interner<>("sets of bounds", 1 << BITS);
+
+  /**
+   * A fourth acceptor shares a number with the third. No world renames acceptors if it has four.
+   */
+  private final Interner<List<Block>> pairs = new Interner<>("states of two acceptors", 1 << BITS);
 
   private final int[] numbers = new int[3];
   private long high;
@@ -31,6 +38,9 @@ final class Packing {
   void pack(Situation state) {
     for (int i = 0; i < 3; i++) {
       numbers[i] = blocks.number(state.blocks[i]);
+    }
+    if (hasFourth()) {
+      numbers[2] = pairs.number(List.of(state.blocks[2], state.blocks[3]));
     }
     int header = headers.number(state.header);
     high = Long.MAX_VALUE;
@@ -71,6 +81,10 @@ final class Packing {
     return false;
   }
 
+  private boolean hasFourth() {
+    return cast.world.has(World.Option.TWO_BY_TWO);
+  }
+
   long high() {
     return high;
   }
@@ -90,11 +104,13 @@ final class Packing {
   }
 
   Situation unpack(long packedHigh, long packedLow) {
-    Block[] all = {
-      blocks.get((int) (packedHigh >>> BITS + P_BITS)),
-      blocks.get((int) (packedHigh >>> P_BITS & MASK)),
-      blocks.get((int) (packedLow >>> BITS + P_BITS))
-    };
+    Block first = blocks.get((int) (packedHigh >>> BITS + P_BITS));
+    Block second = blocks.get((int) (packedHigh >>> P_BITS & MASK));
+    int rest = (int) (packedLow >>> BITS + P_BITS);
+    Block[] all =
+        hasFourth()
+            ? new Block[] {first, second, pairs.get(rest).get(0), pairs.get(rest).get(1)}
+            : new Block[] {first, second, blocks.get(rest)};
     int[] proposers = {(int) (packedHigh & P_MASK), (int) (packedLow >>> BITS & P_MASK)};
     return new Situation(all, proposers, headers.get((int) (packedLow & MASK)));
   }

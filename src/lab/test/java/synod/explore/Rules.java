@@ -58,7 +58,7 @@ final class Rules {
   void leads(Situation before, int accept) {
     long slot = ((Message.Accept) messages.message(accept)).slot();
     List<String> promised = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < before.blocks.length; i++) {
       for (int sent : before.blocks[i].out()) {
         if (messages.rank(sent) == messages.rank(accept)
             && messages.message(sent) instanceof Message.Promise promise

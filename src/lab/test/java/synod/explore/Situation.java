@@ -1,5 +1,7 @@
 package synod.explore;
 
+import java.util.Arrays;
+
 /** A state of the whole world, laid out to be worked on. */
 final class Situation {
   final Block[] blocks;
@@ -13,7 +15,8 @@ final class Situation {
   }
 
   static Situation first(World world) {
-    Block[] blocks = {Block.FIRST, Block.FIRST, Block.FIRST};
+    Block[] blocks = new Block[world.acceptors()];
+    Arrays.fill(blocks, Block.FIRST);
     return new Situation(blocks, new int[] {Machine.ROOT, Machine.ROOT}, Header.first(world));
   }
 

@@ -21,9 +21,9 @@ final class Story {
 
   /** The acceptors have changed places. */
   void rename(Order order) {
-    List<String> moved = new ArrayList<>();
+    List<String> moved = new ArrayList<>(names);
     for (int i = 0; i < 3; i++) {
-      moved.add(names.get(order.oldPlace(i)));
+      moved.set(i, names.get(order.oldPlace(i)));
     }
     names = moved;
   }

@@ -49,7 +49,7 @@ final class Successors {
     base = state;
     sink = to;
     boolean alike = cast.alike && cast.isBlind(state);
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < base.blocks.length; i++) {
       if (!alike || i == 0 || state.blocks[i] != state.blocks[i - 1]) {
         acceptorMoves(i);
       } // else the same again under another name
@@ -118,7 +118,7 @@ final class Successors {
     if (depth == 0 || world.has(World.Option.REFUSALS)) {
       ownMoves(local, depth);
     }
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < base.blocks.length; i++) {
       for (int message : base.blocks[i].out()) {
         if (messages.proposer(message) == actor) {
           int input = Input.receive(i, message);

@@ -44,7 +44,11 @@ record World(
     Set<Option> options) {
   static final int ANY = -1;
 
-  static final List<String> ACCEPTORS = List.of("a", "b", "c");
+  static final List<String> ACCEPTORS = List.of("a", "b", "c", "d");
+
+  /** The number of acceptors, unless two new ones take the place of two old ones. */
+  static final int USUAL_ACCEPTORS = 3;
+
   static final List<String> PROPOSERS = List.of("p", "q");
 
   /** The length of a command that ends epoch 0. */
@@ -79,6 +83,9 @@ record World(
     CHANGE,
     /** With {@link #CHANGE}: acceptor c alone takes their place. */
     CHANGE_OF_ALL,
+
+    /** With {@link #CHANGE_OF_ALL}: acceptors c and d take their place. */
+    TWO_BY_TWO,
     /**
      * For mistakes: of all rules only that a slot gets one value. A role that finds an invariant
      * broken stops there.
@@ -109,13 +116,18 @@ record World(
     return options.contains(option);
   }
 
+  /** The number of acceptors, of all epochs together. */
+  int acceptors() {
+    return has(Option.TWO_BY_TWO) ? ACCEPTORS.size() : USUAL_ACCEPTORS;
+  }
+
   int campaigns(int proposer) {
     return proposer == 0 ? campaignsOfP : campaignsOfQ;
   }
 
   Configuration configuration() {
     return Configuration.first(
-        Quorums.majority(has(Option.CHANGE) ? ACCEPTORS.subList(0, 2) : ACCEPTORS),
+        Quorums.majority(ACCEPTORS.subList(0, has(Option.CHANGE) ? 2 : acceptors())),
         PROPOSERS,
         Set.of());
   }
@@ -127,7 +139,7 @@ record World(
         : new Configuration(
             epoch,
             2,
-            Quorums.majority(ACCEPTORS.subList(has(Option.CHANGE_OF_ALL) ? 2 : 1, 3)),
+            Quorums.majority(ACCEPTORS.subList(has(Option.CHANGE_OF_ALL) ? 2 : 1, acceptors())),
             Collections.emptySortedMap(),
             new TreeSet<>(PROPOSERS),
             Collections.emptySortedSet());

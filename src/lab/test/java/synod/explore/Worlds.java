@@ -16,7 +16,8 @@ final class Worlds {
           World.of("votes", 1, 1, 1, Option.VOTES),
           World.of("slow-disks", 1, 1, 1, Option.SLOW_WRITES).crashes(1, 1),
           World.of("replaced", 2, 1, 1, Option.CHANGE),
-          World.of("moved", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL));
+          World.of("moved", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL),
+          World.of("two-by-two", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL, Option.TWO_BY_TWO));
 
   private static final List<World> LARGE =
       List.of(
@@ -31,7 +32,9 @@ final class Worlds {
           World.of("slow-two-slots", 2, 1, 1, Option.SLOW_WRITES).crashes(1, 1),
           World.of("two-slots-four-campaigns", 2, 2, 2),
           World.of("long-replaced", 2, 2, 1, Option.CHANGE),
-          World.of("long-moved", 2, 2, 1, Option.CHANGE, Option.CHANGE_OF_ALL));
+          World.of("long-moved", 2, 2, 1, Option.CHANGE, Option.CHANGE_OF_ALL),
+          World.of(
+              "long-two-by-two", 2, 2, 1, Option.CHANGE, Option.CHANGE_OF_ALL, Option.TWO_BY_TWO));
 
   static final List<World> ALL = Stream.concat(SMALL.stream(), LARGE.stream()).toList();
 

@@ -44,6 +44,9 @@ final class Simulate implements Callable<Integer> {
       description = "how many; default: 1 of a given seed, 1000 otherwise")
   private Integer schedules;
 
+  @Option(names = "--members", description = "only the seeds in whose schedules the members change")
+  private boolean members;
+
   @Option(
       names = "--trace",
       paramLabel = "FILE",
@@ -158,13 +161,16 @@ final class Simulate implements Callable<Integer> {
       }
       from = sums.run() > 0 ? sums.next() : from;
     }
+    int step = members ? Simulation.SEEDS_PER_CHANGING : 1;
+    from += Math.floorMod(-from, step);
     out.printf("simulating %,d schedules from seed %d on%n", count, from);
-    long end = from + count;
     long nextLine = 0;
-    while (from < end) {
-      int chunk = (int) Math.min(CHUNK, end - from);
+    int done = 0;
+    while (done < count) {
       try {
-        sums.run(from, chunk);
+        for (int left = Math.min(CHUNK, count - done); left > 0; left--) {
+          sums.run(from + (long) step * done++, 1);
+        }
       } catch (Schedules.Failed failed) {
         out.println();
         out.println(Shrinker.explain(failed));
@@ -174,8 +180,7 @@ final class Simulate implements Callable<Integer> {
           sums.save(resume);
         }
       }
-      from += chunk;
-      nextLine = tell(count - (end - from), count, sums, nextLine);
+      nextLine = tell(done, count, sums, nextLine);
     }
     out.println(sums);
     return 0;

@@ -12,7 +12,7 @@ import synod.paxos.Role;
 /** Schedules of nodes that are made of the production cores, with as little as possible around. */
 final class Simulation extends Schedule {
   /** Every so many seeds the members change. */
-  private static final int SEEDS_PER_CHANGING = 3;
+  static final int SEEDS_PER_CHANGING = 3;
 
   private final Mutant mutant;
   private final Operator operator;

@@ -45,7 +45,9 @@ final class Faults {
               faults.add(new ClockFault(lab, clocks));
               faults.add(new ClockAheadFault(lab, clocks));
             });
-    return faults.stream().filter(fault -> wanted.contains(fault.kind())).toList();
+    return faults.stream()
+        .filter(fault -> wanted.contains(fault.kind()) && !missing.containsKey(fault.kind()))
+        .toList();
   }
 
   private static List<Fault> ofNetwork(

@@ -20,6 +20,8 @@ enum Kind {
   SLOW_READERS,
   CLOCK,
   MEMBERS,
+  TURNOVER,
+  TURNOVER_KILL,
   ROLES;
 
   /** The kind in lower case, as on the command line. */

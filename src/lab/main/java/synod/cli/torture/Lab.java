@@ -99,7 +99,13 @@ final class Lab implements AutoCloseable {
         tryFor(
             "network namespaces",
             wanted,
-            EnumSet.of(Kind.PARTITION, Kind.LATENCY, Kind.LOSS, Kind.BANDWIDTH),
+            EnumSet.of(
+                Kind.PARTITION,
+                Kind.LATENCY,
+                Kind.LOSS,
+                Kind.BANDWIDTH,
+                Kind.TURNOVER,
+                Kind.TURNOVER_KILL),
             () -> Network.create(name, names));
     clocks =
         tryFor(
@@ -246,11 +252,14 @@ final class Lab implements AutoCloseable {
     return LocalCluster.open(kept, launcher()).node(node.name());
   }
 
-  /** Removes a former member's process and disk for good. */
+  /** Removes a former member's process, disk and address for good. */
   synchronized void scrap(LocalNode former) {
     former.kill();
     if (disks != null) {
       disks.unmount(former.name());
+    }
+    if (network != null) {
+      network.remove(former.name());
     }
   }
 

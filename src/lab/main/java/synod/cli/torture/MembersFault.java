@@ -17,8 +17,8 @@ import synod.cli.LocalNode;
 
 /**
  * Changes of members under load: a machine is gone for good and replaced by a new one, or the
- * cluster grows and shrinks again. Afterwards there are as many nodes as before, and those that
- * left must serve nobody.
+ * cluster grows and shrinks again, or both happen until no machine of the beginning is left.
+ * Afterwards there are as many nodes as before, and those that left must serve nobody.
  *
  * @param kills whether a random process is killed in the middle of each change
  */
@@ -33,26 +33,37 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
   /** What changes. */
   enum Plan {
     REPLACE,
-    RESIZE
+    RESIZE,
+    TURNOVER
   }
 
   @Override
   public Kind kind() {
+    if (plan == Plan.TURNOVER) {
+      return kills ? Kind.TURNOVER_KILL : Kind.TURNOVER;
+    }
     return Kind.MEMBERS;
   }
 
   @Override
   public String variant() {
-    return (plan == Plan.REPLACE ? "replace" : "grow and shrink") + (kills ? " with a kill" : "");
+    String kill = kills ? " with a kill" : "";
+    return switch (plan) {
+      case REPLACE -> "replace" + kill;
+      case RESIZE -> "grow and shrink" + kill;
+      case TURNOVER -> "";
+    };
   }
 
   @Override
   public Strike strike(Random random) {
     List<LocalNode> nodes = new ArrayList<>(lab.nodes());
     Collections.shuffle(nodes, random);
-    return plan == Plan.REPLACE
-        ? new Replaced(nodes.get(0), random)
-        : new Resized(nodes.subList(0, FEW), random);
+    return switch (plan) {
+      case REPLACE -> new Replaced(nodes.get(0), random);
+      case RESIZE -> new Resized(nodes.subList(0, FEW), random);
+      case TURNOVER -> new TurnedOver(nodes, random);
+    };
   }
 
   private static String names(List<LocalNode> nodes) {
@@ -74,8 +85,26 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       return 0;
     }
 
+    final void replace(LocalNode old) {
+      String successor = join(1).get(0).name();
+      change(members -> members.replace(old.name(), successor), List.of(old));
+    }
+
+    final void grow() {
+      List<LocalNode> joined = join(FEW);
+      List<String> names = joined.stream().map(LocalNode::name).toList();
+      change(members -> members.promote(names), joined);
+    }
+
+    final void shrink(List<LocalNode> leaving) {
+      List<String> names = leaving.stream().map(LocalNode::name).toList();
+      change(members -> members.dismiss(names), leaving);
+      leaving.forEach(this::requireRefusals);
+      leaving.forEach(lab::scrap);
+    }
+
     /** Starts new nodes without a vote. */
-    final List<LocalNode> join(int count) {
+    private List<LocalNode> join(int count) {
       List<LocalNode> joined = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         String name = lab.admitNew();
@@ -89,7 +118,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     }
 
     /** Makes a change, and kills one of the other nodes meanwhile, if that is wanted. */
-    final void change(Consumer<LocalMembers> change, List<LocalNode> spared) {
+    private void change(Consumer<LocalMembers> change, List<LocalNode> spared) {
       changes++;
       if (!kills) {
         lab.change(change);
@@ -189,8 +218,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       if (!comesBack) {
         lab.scrap(old);
       }
-      String successor = join(1).get(0).name();
-      change(members -> members.replace(old.name(), successor), List.of(old));
+      replace(old);
       if (comesBack) {
         lab.start(former);
         requireRefusals(former);
@@ -202,6 +230,37 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     public Effect effect() {
       return effect(
           List.of(old), comesBack ? "; " + old.name() + " came back and served nobody" : "");
+    }
+  }
+
+  /** No machine of the beginning is left, and each is switched off as soon as it may be. */
+  private final class TurnedOver extends Changed {
+    private final List<LocalNode> first;
+
+    TurnedOver(List<LocalNode> first, Random random) {
+      super(random);
+      this.first = List.copyOf(first);
+    }
+
+    @Override
+    public String what() {
+      return "%s are replaced, then %d and %d nodes"
+          .formatted(names(first), Lab.NODES - FEW, Lab.NODES);
+    }
+
+    @Override
+    public void heal() {
+      for (LocalNode old : first) {
+        replace(old);
+        lab.scrap(old);
+      }
+      shrink(lab.nodes().subList(0, FEW));
+      grow();
+    }
+
+    @Override
+    public Effect effect() {
+      return effect(first, "");
     }
   }
 
@@ -226,24 +285,11 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     public void heal() {
       if (growsFirst) {
         grow();
-        shrink();
+        shrink(leaving);
       } else {
-        shrink();
+        shrink(leaving);
         grow();
       }
-    }
-
-    private void grow() {
-      List<LocalNode> joined = join(FEW);
-      List<String> names = joined.stream().map(LocalNode::name).toList();
-      change(members -> members.promote(names), joined);
-    }
-
-    private void shrink() {
-      List<String> names = leaving.stream().map(LocalNode::name).toList();
-      change(members -> members.dismiss(names), leaving);
-      leaving.forEach(this::requireRefusals);
-      leaving.forEach(lab::scrap);
     }
 
     @Override

@@ -6,18 +6,22 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.CommandFailedException;
 
@@ -42,8 +46,12 @@ public final class Network implements AutoCloseable {
   private final String name;
   private final String subnet;
 
-  /** A node's place in here makes its address. */
-  private final List<String> nodes = new CopyOnWriteArrayList<>();
+  /** The last number of each node's address, in the order in which the nodes came. */
+  private final Map<String, Integer> numbers = Collections.synchronizedMap(new LinkedHashMap<>());
+
+  /** Numbers that no node has; those of removed nodes come last. */
+  private final Deque<Integer> unused =
+      new ArrayDeque<>(IntStream.range(1, CLIENTS).boxed().toList());
 
   /**
    * Packets to drop at a node.
@@ -94,6 +102,18 @@ public final class Network implements AutoCloseable {
     awaitReached(node);
   }
 
+  /**
+   * Removes a node whose processes have exited. Its address is silent, like a machine that is off.
+   */
+  void remove(String node) {
+    ip("netns", "del", namespace(node));
+    unused.add(numbers.remove(node));
+  }
+
+  private List<String> nodes() {
+    return List.copyOf(numbers.keySet());
+  }
+
   private void make(List<String> all) {
     ip("netns", "add", middle());
     ip("-n", middle(), "link", "add", BRIDGE, "type", "bridge");
@@ -105,7 +125,7 @@ public final class Network implements AutoCloseable {
   }
 
   private void plug(String node) {
-    nodes.add(node);
+    numbers.put(node, unused.remove());
     String machine = namespace(node);
     ip("netns", "add", machine);
     plug(node, INSIDE, "netns", machine);
@@ -178,7 +198,7 @@ public final class Network implements AutoCloseable {
 
   /** The address of a node, for other nodes and clients. */
   public String address(String node) {
-    return subnet + "." + (nodes.indexOf(node) + 1);
+    return subnet + "." + numbers.get(node);
   }
 
   /** The address of all clients, including this program. */
@@ -213,7 +233,7 @@ public final class Network implements AutoCloseable {
 
   private List<Long> counters(List<Drop> drops, Predicate<String> wanted) {
     List<Long> counts = new ArrayList<>();
-    for (String node : nodes) {
+    for (String node : nodes()) {
       if (drops.stream().anyMatch(drop -> drop.at().equals(node))) {
         for (String line : in(node, "", "iptables-save", "-c", "-t", "filter").lines().toList()) {
           Matcher matcher = COUNTER.matcher(line);
@@ -282,7 +302,7 @@ public final class Network implements AutoCloseable {
 
   /** Removes all rules and disciplines. */
   void heal() {
-    nodes.forEach(node -> firewall(node, List.of()));
+    nodes().forEach(node -> firewall(node, List.of()));
   }
 
   /** Removes all parts that exist; the nodes' processes must have exited. */
@@ -294,7 +314,7 @@ public final class Network implements AutoCloseable {
     }
     List<String> there =
         ip("netns", "list").lines().map(line -> line.strip().split(" ")[0]).toList();
-    Stream.concat(nodes.stream().map(this::namespace), Stream.of(middle()))
+    Stream.concat(nodes().stream().map(this::namespace), Stream.of(middle()))
         .filter(there::contains)
         .forEach(machine -> ip("netns", "del", machine));
   }

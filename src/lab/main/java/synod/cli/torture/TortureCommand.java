@@ -47,6 +47,8 @@ import synod.cli.store.Durations;
       "                   ahead and stays there (libfaketime)",
       "  members          a machine is gone for good and a new one takes its place; or the cluster grows by two nodes and shrinks",
       "                   again, or the reverse; also with kill -9 of another node in the middle",
+      "  turnover         all five machines are replaced one after the other, then the cluster shrinks to three and grows again",
+      "  turnover-kill    the same with kill -9 of another node in each of these seven changes",
       "  roles            chaos stops single roles continuously, alongside all other faults",
       ""
     },

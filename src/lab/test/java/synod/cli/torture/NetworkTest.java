@@ -80,6 +80,15 @@ class NetworkTest {
   }
 
   @Test
+  void aMachineThatIsRemovedIsGoneAndTheOthersKeepTheirAddresses() {
+    String before = network.address("n2");
+    network.remove("n1");
+    network.heal();
+    assertThat(Shell.run(List.of("ip", "netns", "list"))).doesNotContain(name + "-n1");
+    assertThat(network.address("n2")).isEqualTo(before);
+  }
+
+  @Test
   void nothingIsLeftOfIt() {
     assertThat(Shell.run(List.of("ip", "netns", "list"))).contains(name + "-n1");
     network.close();
