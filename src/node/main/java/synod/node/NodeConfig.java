@@ -169,14 +169,16 @@ public record NodeConfig(
    * @param chaosOverHttp whether the chaos scheduler can be controlled over HTTP
    * @param hostNames by which clients may address a node without tokens, beside the hosts in the
    *     cluster's configuration
+   * @param userTokenTtl time after its last use at which a user's token ends
    */
   public record Security(
       Optional<Tls> tls,
       Optional<AccessTokens> tokens,
       boolean chaosOverHttp,
-      Set<String> hostNames) {
+      Set<String> hostNames,
+      Duration userTokenTtl) {
     public Security(Optional<Tls> tls, Optional<AccessTokens> tokens, boolean chaosOverHttp) {
-      this(tls, tokens, chaosOverHttp, Set.of());
+      this(tls, tokens, chaosOverHttp, Set.of(), Duration.ofMinutes(5));
     }
 
     /** Everything at its default, which is for nodes on the loopback interface alone. */

@@ -2,6 +2,7 @@ package synod.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,6 +52,7 @@ final class SecurityReader {
     List<String> tlsFiles = Stream.of("certificate", "key", "ca").map(this::tlsFile).toList();
     String tokensFile = text(TOKENS);
     List<String> hostNames = settings.words(SECURITY + ".host-names");
+    Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
     if (self == null) {
       return NodeConfig.Security.NONE;
     }
@@ -58,7 +60,7 @@ final class SecurityReader {
       refuseInsecure(listening, tlsFiles.stream().allMatch(String::isEmpty), tokensFile.isEmpty());
     }
     return new NodeConfig.Security(
-        tls(tlsFiles), tokens(tokensFile), chaosOverHttp, Set.copyOf(hostNames));
+        tls(tlsFiles), tokens(tokensFile), chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
   }
 
   /** The files for HTTP access to the node; they aren't read here. */

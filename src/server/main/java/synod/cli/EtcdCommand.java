@@ -38,6 +38,7 @@ final class EtcdCommand implements Runnable {
         --initial-cluster-token TOKEN       the cluster's name (etcd-cluster)
         --initial-cluster-state existing    for a member that "etcdctl member add" has added
         --quota-backend-bytes BYTES         limit on its disk space, 128 MiB at least (none)
+        --auth-token-ttl SECONDS            after which an unused token ends, 3600 at most (300)
         --max-concurrent-streams N          limit on the calls of one connection (4000)
         --watch-progress-notify-interval D  how often idle watches hear how far they are (10m)
         --heartbeat-interval MS, --election-timeout MS, --log-level LEVEL

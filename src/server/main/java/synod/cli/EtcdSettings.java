@@ -27,6 +27,9 @@ final class EtcdSettings {
   private static final String PEER_URL = "http://localhost:2380";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
 
+  /** The configuration takes no longer times. Clients log in again when a token has ended. */
+  private static final long MAX_TOKEN_SECONDS = 3_600;
+
   /** A smaller quota is exceeded before anything is stored. */
   private static final long MIN_QUOTA_BYTES = 128 << 20;
 
@@ -160,6 +163,13 @@ final class EtcdSettings {
             bytes ->
                 settings.put(
                     "synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, bytes))));
+    flags
+        .number("auth-token-ttl")
+        .filter(seconds -> seconds > 0)
+        .ifPresent(
+            seconds ->
+                settings.put(
+                    "synod.security.user-token-ttl", Math.min(seconds, MAX_TOKEN_SECONDS) + " s"));
     flags
         .number("heartbeat-interval")
         .ifPresent(millis -> settings.put("synod.timing.heartbeat-interval", millis + " ms"));

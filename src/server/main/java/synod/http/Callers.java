@@ -54,7 +54,11 @@ public final class Callers {
     passwords = new Passwords(loop);
     tokens = services.config().security().tokens();
     status = services.status();
-    userTokens = new UserTokens(System::currentTimeMillis, () -> status.view().clusterId());
+    userTokens =
+        new UserTokens(
+            services.config().security().userTokenTtl(),
+            System::currentTimeMillis,
+            () -> status.view().clusterId());
   }
 
   /** Somebody who shows nothing. */

@@ -26,9 +26,6 @@ import synod.kv.Principal;
  * or after its last use at this node. Belongs to the event loop.
  */
 final class UserTokens {
-  /** As with etcd's own. */
-  static final Duration TTL = Duration.ofMinutes(5);
-
   private static final int VERSION = 1;
   private static final String ALGORITHM = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 32;
@@ -36,6 +33,7 @@ final class UserTokens {
   /** Limit on tokens whose last use is kept. */
   private static final int MAX_USED = 10_000;
 
+  private final Duration ttl;
   private final LongSupplier wallMillis;
   private final Supplier<String> clusterId;
 
@@ -56,7 +54,8 @@ final class UserTokens {
    * @param wallMillis the time, on which all nodes agree more or less
    * @param clusterId null as long as the cluster hasn't formed
    */
-  UserTokens(LongSupplier wallMillis, Supplier<String> clusterId) {
+  UserTokens(Duration ttl, LongSupplier wallMillis, Supplier<String> clusterId) {
+    this.ttl = ttl;
     this.wallMillis = wallMillis;
     this.clusterId = clusterId;
   }
@@ -83,7 +82,7 @@ final class UserTokens {
     if (last == null || !Arrays.equals(last.key(), access.tokenKey())) {
       last = read(token, access.tokenKey());
     }
-    if (last == null || now - last.atMillis() > TTL.toMillis()) {
+    if (last == null || now - last.atMillis() > ttl.toMillis()) {
       used.remove(token);
       return Principal.NOBODY;
     }

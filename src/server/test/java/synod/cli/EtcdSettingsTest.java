@@ -54,7 +54,9 @@ class EtcdSettingsTest {
                 "a=http://10.0.0.1:2380,b=http://10.0.0.2:2390",
                 "--initial-cluster-token",
                 "my.token",
+                "--auth-token-ttl=30",
                 "--quota-backend-bytes=8589934592"));
+    assertThat(node.security().userTokenTtl()).hasSeconds(30);
     assertThat(node.clusterName()).isEqualTo("my-token");
     assertThat(node.quorums().acceptors()).containsExactlyInAnyOrder("a", "b");
     assertThat(node.self().host()).isEqualTo("10.0.0.2");

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.CallOptions;
@@ -407,6 +408,37 @@ class EtcdServerTest {
 
   private static String refusal(ThrowingCallable call) {
     return catchThrowableOfType(StatusRuntimeException.class, call).getMessage();
+  }
+
+  @Test
+  void fieldsOfALaterEtcdAreIgnored() throws Exception {
+    UnknownFieldSet later =
+        UnknownFieldSet.newBuilder()
+            .addField(999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+            .build();
+    call(
+        "KV/Put",
+        putting("new", "1").setUnknownFields(later).build(),
+        PutResponse.getDefaultInstance());
+
+    assertThat(post("/v3/kv/range", "{\"key\":\"bmV3\",\"later\":[1]}").body())
+        .contains("\"value\":\"MQ==\"");
+  }
+
+  @Test
+  void garbageEndsItsOwnConnectionAlone() throws IOException {
+    for (String beginning : List.of("", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")) {
+      try (Socket socket = new Socket("127.0.0.1", ports.etcd())) {
+        socket.setSoTimeout(10_000);
+        socket
+            .getOutputStream()
+            .write((beginning + "\1garbage\r\n".repeat(9)).getBytes(StandardCharsets.US_ASCII));
+        assertThat(socket.getInputStream().readAllBytes())
+            .as("a refusal, then the end")
+            .isNotEmpty();
+      }
+    }
+    assertThat(put("after garbage", "1").getHeader().getRevision()).isPositive();
   }
 
   @Test

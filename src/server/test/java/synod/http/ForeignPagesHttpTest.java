@@ -22,7 +22,11 @@ class ForeignPagesHttpTest {
             ServerFixture.config(
                 0,
                 new NodeConfig.Security(
-                    Optional.empty(), Optional.empty(), true, Set.of("Store.example.com"))));
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    Set.of("Store.example.com"),
+                    NodeConfig.Security.NONE.userTokenTtl())));
   }
 
   @AfterAll

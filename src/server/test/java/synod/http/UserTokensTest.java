@@ -12,12 +12,13 @@ import synod.kv.AccessControl.User;
 import synod.kv.Principal;
 
 class UserTokensTest {
+  private static final Duration TTL = Duration.ofSeconds(40);
   private static final Principal ANN = new Principal("ann", 3);
 
   private long now = 1_000_000;
   private final AccessControl access = access(1);
-  private final UserTokens one = new UserTokens(() -> now, () -> "c1");
-  private final UserTokens other = new UserTokens(() -> now, () -> "c1");
+  private final UserTokens one = new UserTokens(TTL, () -> now, () -> "c1");
+  private final UserTokens other = new UserTokens(TTL, () -> now, () -> "c1");
   private final String token = one.issue(ANN, access);
 
   private static AccessControl access(int key) {
@@ -32,25 +33,26 @@ class UserTokensTest {
 
   @Test
   void everyNodeAcceptsATokenUntilItEnds() {
-    pass(UserTokens.TTL);
+    pass(TTL);
     assertThat(other.of(token, access)).isEqualTo(ANN);
-    assertThat(new UserTokens(() -> now + 1, () -> "c1").of(token, access))
+    assertThat(new UserTokens(TTL, () -> now + 1, () -> "c1").of(token, access))
         .isEqualTo(Principal.NOBODY);
   }
 
   /** It has the same key. */
   @Test
   void aClusterRestoredFromABackupTakesNoTokenOfItsOrigin() {
-    assertThat(new UserTokens(() -> now, () -> "c2").of(token, access)).isEqualTo(Principal.NOBODY);
+    assertThat(new UserTokens(TTL, () -> now, () -> "c2").of(token, access))
+        .isEqualTo(Principal.NOBODY);
   }
 
   @Test
   void aTokenThatIsUsedGoesOn() {
     for (int i = 0; i < 5; i++) {
-      pass(UserTokens.TTL);
+      pass(TTL);
       assertThat(one.of(token, access)).isEqualTo(ANN);
     }
-    pass(UserTokens.TTL.plusMillis(1));
+    pass(TTL.plusMillis(1));
     assertThat(one.of(token, access)).isEqualTo(Principal.NOBODY);
     assertThat(one.of(token, access)).isEqualTo(Principal.NOBODY);
   }

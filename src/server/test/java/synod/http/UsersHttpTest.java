@@ -65,7 +65,10 @@ class UsersHttpTest {
     assertThat(server.put("/v1/kv/others?lease=7f", "1").status()).isEqualTo(201);
     enableUsers();
     String ann =
-        new UserTokens(System::currentTimeMillis, () -> server.status.view().clusterId())
+        new UserTokens(
+                Duration.ofMinutes(5),
+                System::currentTimeMillis,
+                () -> server.status.view().clusterId())
             .issue(new Principal("ann", 1), access());
     String renewal = "/v1/leases/7f/keep-alive";
     assertThat(server.send("POST", renewal, "", "Authorization", "Bearer " + ann).status())
