@@ -13,7 +13,7 @@
 
   <artifactId>synod-client</artifactId>
   <name>Synod: client</name>
-  <description>The client for any Java program. Needs nothing but the core and SLF4J.</description>
+  <description>The client for any Java program. Needs nothing but the core, Netty and SLF4J.</description>
 
   <dependencies>
     <dependency>

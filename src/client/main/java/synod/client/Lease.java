@@ -28,6 +28,7 @@ public final class Lease implements AutoCloseable {
   private static final int HEXADECIMAL = 16;
 
   private final SynodClient client;
+  private final Scheduler scheduler;
   private final long id;
   private final Duration ttl;
 
@@ -44,6 +45,7 @@ public final class Lease implements AutoCloseable {
 
   Lease(SynodClient client, long id, Duration ttl, long grantedAt) {
     this.client = client;
+    this.scheduler = client.scheduler();
     this.id = id;
     this.ttl = ttl;
     this.renewedAt = grantedAt;
@@ -79,13 +81,13 @@ public final class Lease implements AutoCloseable {
    * the ttl longer than it counts as alive.
    */
   public Duration remaining() {
-    long nanos = renewedAt + ttl.toNanos() - System.nanoTime();
+    long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
     return isReleased ? Duration.ZERO : Duration.ofNanos(Math.max(0, nanos));
   }
 
   /** Nanoseconds until it counts as lost, unless it is renewed. */
   private long left() {
-    return renewedAt + ttl.toNanos() / 4 * 3 - System.nanoTime();
+    return renewedAt + ttl.toNanos() / 4 * 3 - scheduler.nanoTime();
   }
 
   /**
@@ -98,7 +100,7 @@ public final class Lease implements AutoCloseable {
 
   private void renewLater() {
     long due = renewedAt + ttl.toNanos() / 3;
-    Revisions.later(Duration.ofNanos(Math.max(0, due - System.nanoTime())), this::renew);
+    scheduler.later(Duration.ofNanos(Math.max(0, due - scheduler.nanoTime())), this::renew);
   }
 
   private void renew() {
@@ -107,12 +109,12 @@ public final class Lease implements AutoCloseable {
     }
     Long spare = spareSince;
     if (spare != null
-        && System.nanoTime() - spare > Leases.IDLE.toNanos()
+        && scheduler.nanoTime() - spare > Leases.IDLE.toNanos()
         && client.leases().removeSpare(this)) {
       revoke();
       return;
     }
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     client.execute(
         new Operation.Write(new Command.RenewLeases(List.of(id))),
         Duration.ofNanos(Math.max(PAUSE.toNanos(), left())),
@@ -128,7 +130,7 @@ public final class Lease implements AutoCloseable {
           } else if (client.isClosed()) {
             lose("the client is closed, so that nobody renews the lease " + name());
           } else {
-            Revisions.later(PAUSE, this::renew);
+            scheduler.later(PAUSE, this::renew);
           }
         });
   }
@@ -142,7 +144,7 @@ public final class Lease implements AutoCloseable {
     if (left <= 0) {
       lose("the lease " + name() + " could not be renewed in time, and is about to end");
     } else {
-      Revisions.later(Duration.ofNanos(left), this::watchEnd);
+      scheduler.later(Duration.ofNanos(left), this::watchEnd);
     }
   }
 
@@ -152,7 +154,7 @@ public final class Lease implements AutoCloseable {
       if (spareSince == null) {
         LOG.info("Lost a lease: {}", why);
       }
-      lost.completeAsync(() -> why);
+      lost.completeAsync(() -> why, scheduler.callbacks());
     }
   }
 
@@ -186,7 +188,7 @@ public final class Lease implements AutoCloseable {
    * revoked if nobody wants it for a minute.
    */
   public void giveBack() {
-    spareSince = System.nanoTime();
+    spareSince = scheduler.nanoTime();
     client.leases().addSpare(this);
   }
 

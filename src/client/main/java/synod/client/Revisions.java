@@ -4,10 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.kv.Query;
@@ -32,7 +29,7 @@ final class Revisions {
   private long known;
 
   private boolean isAsking;
-  private long askedAt = System.nanoTime() - GATHER.toNanos();
+  private long askedAt;
 
   /**
    * @param scope a query that the waiting watch may ask, for nodes with users and roles
@@ -42,13 +39,7 @@ final class Revisions {
 
   Revisions(SynodClient client) {
     this.client = client;
-  }
-
-  /** Runs a task later when the time has come, on a thread on which it mustn't wait. */
-  static void later(Duration delay, Runnable task) {
-    Executor soon =
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
-    soon.execute(task);
+    askedAt = client.scheduler().nanoTime() - GATHER.toNanos();
   }
 
   /**
@@ -83,10 +74,10 @@ final class Revisions {
         return;
       }
       isAsking = true;
-      rest = GATHER.toNanos() - (System.nanoTime() - askedAt);
+      rest = GATHER.toNanos() - (client.scheduler().nanoTime() - askedAt);
     }
     if (rest > 0) {
-      later(Duration.ofNanos(rest), this::ask);
+      client.scheduler().later(Duration.ofNanos(rest), this::ask);
     } else {
       ask();
     }
@@ -96,7 +87,7 @@ final class Revisions {
     Waiter first;
     long next;
     synchronized (this) {
-      askedAt = System.nanoTime();
+      askedAt = client.scheduler().nanoTime();
       first = waiters.get(0);
       next = known + 1;
     }
@@ -117,7 +108,7 @@ final class Revisions {
         null,
         outcome -> {
           if (!take(first, outcome)) {
-            later(PAUSE, this::again);
+            client.scheduler().later(PAUSE, this::again);
           }
         });
   }

@@ -72,13 +72,21 @@ public final class SynodClient implements AutoCloseable {
   }
 
   private final Worker worker;
+  private final Scheduler scheduler;
   private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
-  private final Revisions revisions = new Revisions(this);
+  private final Revisions revisions;
   private final Leases leases = new Leases();
 
   /** A client whose operations another part of the program carries out, as an actor may. */
   public SynodClient(Worker worker) {
+    this(worker, Scheduler.SYSTEM);
+  }
+
+  /** The same with another clock and other threads, as in a simulation. */
+  public SynodClient(Worker worker, Scheduler scheduler) {
     this.worker = worker;
+    this.scheduler = scheduler;
+    this.revisions = new Revisions(this);
     worker.stopped().whenComplete((done, failure) -> refuseWaiting());
   }
 
@@ -273,7 +281,7 @@ public final class SynodClient implements AutoCloseable {
    *     when this process or the network pauses
    */
   public Pending<Lease> grantLease(Duration ttl) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     return write(
         new Command.GrantLease(0, ttl.toMillis(), ""),
         null,
@@ -290,7 +298,7 @@ public final class SynodClient implements AutoCloseable {
    * LeaseEndedException} if it has ended.
    */
   public Pending<Lease> keepLease(long id) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     return write(
         new Command.RenewLeases(List.of(id)),
         null,
@@ -351,6 +359,11 @@ public final class SynodClient implements AutoCloseable {
     if (isClosed()) {
       refuseWaiting();
     }
+  }
+
+  /** The clock and the timers for recipes that build on this client. */
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   boolean isClosed() {

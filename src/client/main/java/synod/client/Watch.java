@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.gateway.Operation;
@@ -37,6 +38,7 @@ public final class Watch implements AutoCloseable {
   }
 
   private final SynodClient client;
+  private final Executor callbacks;
   private final byte[] prefix;
   private final Listener listener;
   private final CompletableFuture<Void> ended = new Pending<>();
@@ -46,6 +48,7 @@ public final class Watch implements AutoCloseable {
 
   Watch(SynodClient client, byte[] prefix, Listener listener) {
     this.client = client;
+    this.callbacks = client.scheduler().callbacks();
     this.prefix = prefix;
     this.listener = listener;
   }
@@ -100,7 +103,7 @@ public final class Watch implements AutoCloseable {
    * @param seen the node's revision
    */
   private void tell(List<KeyChange> changes, long then, long seen) {
-    Pending.CALLBACKS.execute(
+    callbacks.execute(
         () -> {
           if (ended.isDone()) {
             return;
@@ -124,12 +127,12 @@ public final class Watch implements AutoCloseable {
     } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
       end(new RefusedException(refused.reason(), refused.detail()));
     } else {
-      Revisions.later(PAUSE, again);
+      client.scheduler().later(PAUSE, again);
     }
   }
 
   private void end(RuntimeException why) {
-    Pending.CALLBACKS.execute(() -> ended.completeExceptionally(why));
+    callbacks.execute(() -> ended.completeExceptionally(why));
   }
 
   /**

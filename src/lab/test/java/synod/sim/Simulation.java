@@ -17,7 +17,7 @@ final class Simulation extends Schedule {
   private final Mutant mutant;
   private final Operator operator;
 
-  private Simulation(SplittableRandom random, Swarm swarm, Mutant mutant, boolean readable) {
+  Simulation(SplittableRandom random, Swarm swarm, Mutant mutant, boolean readable) {
     super(random, swarm, true, readable);
     this.mutant = mutant;
     watch().addRulesOfCores(swarm.settings());

@@ -59,6 +59,10 @@ public final class Watchers implements Watcher {
             new LaggardsCatchUpFirst(settings)));
   }
 
+  void add(Watcher watcher) {
+    all.add(watcher);
+  }
+
   Epochs epochs() {
     return epochs;
   }

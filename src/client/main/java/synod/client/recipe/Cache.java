@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.CompactedException;
@@ -132,10 +131,10 @@ public final class Cache implements AutoCloseable {
               } else if (!ready.isDone()) {
                 ready.completeExceptionally(Line.cause(failure));
               } else if (!ended.isDone()) {
-                CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(this::load);
+                client.scheduler().later(PAUSE, this::load);
               }
-            });
+            },
+            client.scheduler().callbacks());
   }
 
   private void begin(RangeResult read) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import synod.client.Lease;
 import synod.client.LeaseEndedException;
 import synod.client.Pending;
@@ -82,7 +82,8 @@ final class Line {
     result.whenComplete((owned, failure) -> turn.cancel(false));
     enter(value, !patience.isZero(), turn);
     if (!patience.isZero()) {
-      result.completeOnTimeout(Optional.empty(), patience.toNanos(), TimeUnit.NANOSECONDS);
+      Future<?> timer = client.scheduler().later(patience, () -> result.complete(Optional.empty()));
+      result.whenComplete((owned, failure) -> timer.cancel(false));
     }
     return result;
   }
@@ -91,6 +92,9 @@ final class Line {
    * @param waits whether to enter although there are others; if not, the turn is cancelled then
    */
   private void enter(byte[] value, boolean waits, Pending<Ownership> turn) {
+    if (turn.isDone()) {
+      return;
+    }
     client
         .borrowLease(ttl)
         .whenComplete(
@@ -119,7 +123,11 @@ final class Line {
             (entered, failure) -> {
               if (failure == null) {
                 if (entered.succeeded() || waits) {
-                  begin(new Ownership(client, lease, key, entered.revision()), entered, turn);
+                  begin(
+                      new Ownership(client, lease, key, entered.revision()),
+                      entered,
+                      turn,
+                      () -> enter(value, waits, turn));
                 } else {
                   lease.giveBack();
                   turn.cancel(false);
@@ -136,11 +144,14 @@ final class Line {
             });
   }
 
-  private void begin(Ownership place, TxnResult entered, Pending<Ownership> turn) {
-    if (entered.succeeded()) {
-      place.begin(turn);
-    } else {
+  /**
+   * @param again enters the line anew, if the first place was lost before its owner heard of it
+   */
+  private void begin(Ownership place, TxnResult entered, Pending<Ownership> turn, Runnable again) {
+    if (!entered.succeeded()) {
       new Waiting(client, before(place), place, turn).begin();
+    } else if (!place.begin(turn)) {
+      place.release().whenComplete((released, failure) -> again.run());
     }
   }
 

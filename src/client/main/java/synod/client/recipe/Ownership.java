@@ -4,8 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,18 +40,27 @@ public final class Ownership implements AutoCloseable {
     lease.lost().thenAccept(this::lose);
   }
 
-  /** Tells the owner, unless he doesn't want it any more. */
-  void begin(Pending<Ownership> turn) {
+  /**
+   * Tells the owner, unless he doesn't want it any more.
+   *
+   * @return false, without telling him, if it is lost already: the store's answer was late or this
+   *     process was paused, so the next one may have it by now
+   */
+  boolean begin(Pending<Ownership> turn) {
+    if (!isHeld()) {
+      return false;
+    }
     checkKeyLater();
     if (!turn.complete(this)) {
       release();
     }
+    return true;
   }
 
   private void lose(String why) {
     if (!isReleased.get()) {
       // On a thread on which callbacks may wait.
-      lost.completeAsync(() -> why);
+      lost.completeAsync(() -> why, client.scheduler().callbacks());
     }
   }
 
@@ -95,25 +102,23 @@ public final class Ownership implements AutoCloseable {
 
   /** Somebody may delete the key though the lease lives. */
   private void checkKeyLater() {
-    Executor later =
-        CompletableFuture.delayedExecutor(
-            lease.ttl().toMillis() / 3, TimeUnit.MILLISECONDS, Runnable::run);
-    later.execute(
-        () -> {
-          if (isHeld()) {
-            client
-                .get(key)
-                .whenComplete(
-                    (read, failure) -> {
-                      if (failure == null
-                          && (read.found() == null || read.found().createRevision() != token)) {
-                        lose("somebody has deleted the key " + name());
-                      } else {
-                        checkKeyLater();
-                      }
-                    });
-          }
-        });
+    client.scheduler().later(lease.ttl().dividedBy(3), this::checkKey);
+  }
+
+  private void checkKey() {
+    if (isHeld()) {
+      client
+          .get(key)
+          .whenComplete(
+              (read, failure) -> {
+                if (failure == null
+                    && (read.found() == null || read.found().createRevision() != token)) {
+                  lose("somebody has deleted the key " + name());
+                } else {
+                  checkKeyLater();
+                }
+              });
+    }
   }
 
   /**

@@ -3,7 +3,6 @@ package synod.client.recipe;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import synod.client.Pending;
 import synod.client.Range;
 import synod.client.RangeResult;
@@ -63,18 +62,16 @@ final class Waiting {
             (own, found) -> {
               if (own.found() == null) {
                 fail("somebody has deleted the key");
-              } else if (found.entries().isEmpty()) {
-                place.begin(turn);
-              } else {
+              } else if (!found.entries().isEmpty()) {
                 awaitDeletion(found.entries().get(0).key(), found.revision() + 1);
+              } else if (!place.begin(turn)) {
+                fail("its lease could not be renewed in time");
               }
               return Optional.empty();
             })
         .exceptionally(
             failure -> {
-              CompletableFuture.delayedExecutor(
-                      PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                  .execute(this::look);
+              client.scheduler().later(PAUSE, this::look);
               return Optional.empty();
             });
   }

@@ -1,0 +1,41 @@
+package synod.sim;
+
+import java.util.List;
+import synod.gateway.Operation;
+import synod.gateway.Outcome;
+import synod.kv.Command;
+import synod.kv.KeyChange;
+import synod.kv.Query;
+
+/** A deliberate mistake between the recipes and the store, which {@link RecipeRules} must catch. */
+enum RecipeMistake {
+  NONE,
+  /** A holder measures its lease by a clock that leaves out pauses. */
+  PAUSES_NOT_COUNTED,
+  /** Watches miss deletions. */
+  DELETIONS_MISSED,
+  /** A compare-and-set loses its condition. */
+  CONDITION_DROPPED;
+
+  Operation sent(Operation operation) {
+    if (this == CONDITION_DROPPED
+        && operation instanceof Operation.Write write
+        && write.command() instanceof Command.Put put) {
+      return new Operation.Write(
+          new Command.Put(put.key(), put.value(), Command.Condition.NONE, false));
+    }
+    return operation;
+  }
+
+  Outcome received(Outcome outcome) {
+    if (this == DELETIONS_MISSED
+        && outcome instanceof Outcome.Answered answered
+        && answered.answer() instanceof Query.ChangesAnswer page) {
+      List<KeyChange> puts = page.changes().stream().filter(change -> !change.isDelete()).toList();
+      return new Outcome.Answered(
+          new Query.ChangesAnswer(puts, List.of(), page.next(), page.compacted(), page.revision()),
+          answered.appliedSlot());
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,111 @@
+package synod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Applications with the production client, its leases and its recipes, in the schedules of a {@link
+ * Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
+ * -Dsynod.sim.recipes.schedules} their number.
+ */
+class RecipeSimulationTest {
+  /** One plain client is enough to change the keys that are cached. */
+  private static final Reduction ONE_CLIENT = new Reduction(Set.of(), Integer.MAX_VALUE, 1);
+
+  /** Time after the faults, for requests to time out and for abandoned leases to end. */
+  private static final long TO_FINISH = 20_000 * Swarm.MILLI;
+
+  private record Report(long hash, int grants, int losses) {}
+
+  @Test
+  void noRuleIsBroken() throws IOException {
+    long first = Long.getLong("synod.sim.recipes.seed", 1);
+    int schedules = Integer.getInteger("synod.sim.recipes.schedules", 30);
+    int grants = 0;
+    int losses = 0;
+    for (long seed = first; seed < first + schedules; seed++) {
+      try {
+        Report report = run(seed, RecipeMistake.NONE, false);
+        grants += report.grants();
+        losses += report.losses();
+      } catch (SimulationFailure failure) {
+        throw new AssertionError("seed " + seed + " breaks a rule: see " + trace(seed), failure);
+      }
+    }
+    System.out.printf("%,d schedules: %,d locks granted, %,d lost%n", schedules, grants, losses);
+    // The faults must have bitten.
+    assertThat(losses).isGreaterThanOrEqualTo(schedules / 10);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    assertThat(run(1, RecipeMistake.NONE, true)).isEqualTo(run(1, RecipeMistake.NONE, false));
+  }
+
+  @Test
+  void mistakesAreCaught() {
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER);
+    assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE);
+    assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE);
+  }
+
+  private static void assertCaught(RecipeMistake mistake, String rule) {
+    assertThat(LongStream.rangeClosed(1, 100).anyMatch(seed -> breaks(seed, mistake, rule)))
+        .as("%s breaks \"%s\"", mistake, rule)
+        .isTrue();
+  }
+
+  private static boolean breaks(long seed, RecipeMistake mistake, String rule) {
+    try {
+      run(seed, mistake, false);
+      return false;
+    } catch (SimulationFailure failure) {
+      return failure.rule().equals(rule);
+    }
+  }
+
+  private static Path trace(long seed) throws IOException {
+    Path file =
+        Files.createDirectories(Path.of("target/simulation")).resolve("recipes-" + seed + ".txt");
+    try {
+      run(seed, RecipeMistake.NONE, true);
+    } catch (SimulationFailure failure) {
+      Files.writeString(file, failure.trace() + failure.getMessage() + "\n");
+    }
+    return file;
+  }
+
+  private static Report run(long seed, RecipeMistake mistake, boolean readable) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Simulation sim =
+        new Simulation(random, ONE_CLIENT.of(Swarm.draw(random)), Mutant.NONE, readable);
+    RecipeRules rules = new RecipeRules(sim.watch());
+    sim.watch().add(rules);
+    List<RecipeUser> users = new ArrayList<>();
+    for (int i = random.nextInt(2, 5); i > 0; i--) {
+      users.add(new RecipeUser(sim, new ClientProcess(sim, "app" + i, mistake), rules));
+    }
+    users.forEach(RecipeUser::start);
+    try {
+      sim.run();
+      long deadline = sim.queue().now() + TO_FINISH;
+      while (!users.stream().allMatch(RecipeUser::isFinished)) {
+        boolean goesOn = sim.queue().step() && sim.queue().now() < deadline;
+        rules.require(goesOn, "recipes work again after the faults", "%s", users);
+        sim.watch().check();
+      }
+    } catch (SimulationFailure failure) {
+      throw failure.in(sim.trace());
+    }
+    return new Report(sim.trace().hash(), rules.grants(), rules.losses());
+  }
+}
