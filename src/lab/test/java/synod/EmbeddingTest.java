@@ -2,13 +2,17 @@ package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -18,12 +22,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Ports;
+import synod.client.Range;
 import synod.client.RemoteGateway;
+import synod.client.SynodClient;
+import synod.http.HttpEndpoint;
+import synod.kv.KeyValue;
+import synod.node.Synod;
 
 /**
- * A foreign project that knows Synod by its coordinates alone: examples/embedded, built by Maven
- * with what a release would hold.
+ * Foreign projects that know Synod by its coordinates alone: the examples, built by Maven with what
+ * a release would hold.
  */
 @Tag("long")
 @Timeout(300)
@@ -49,7 +59,30 @@ class EmbeddingTest {
       }
       """;
 
+  /** Lets one start of Maven build and test all examples. They inherit nothing from it. */
+  private static final String ALL =
+      """
+      <project>
+        <modelVersion>4.0.0</modelVersion>
+        <groupId>example</groupId>
+        <artifactId>all</artifactId>
+        <version>1</version>
+        <packaging>pom</packaging>
+        <modules>
+          <module>client</module>
+          <module>embedded</module>
+          <module>service</module>
+          <module>worker</module>
+        </modules>
+      </project>
+      """;
+
+  /** These programs end before an optimizing compiler would pay off. */
+  private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
+
   private static final Path DIRECTORY = Path.of("src/lab/target/embedding").toAbsolutePath();
+  private static final String SUREFIRE =
+      "org.apache.maven.plugins:maven-surefire-plugin:3.5.4:test";
   private static final long MAX_CLIENT_BYTES = 5_000_000;
 
   private static Path repository;
@@ -60,23 +93,40 @@ class EmbeddingTest {
     repository = DIRECTORY.resolve("repository");
     run(Path.of(""), "rm", "-rf", DIRECTORY.toString());
     Files.createDirectories(DIRECTORY);
-    // The libraries by links, so that nothing is fetched and nothing of this is left behind.
+    // The libraries by links, so that little is fetched and nothing of this is left behind.
     run(Path.of(""), "cp", "-rs", localRepository() + "/.", repository.toString());
     // The local repository may hold an installed Synod; the one under test takes its place.
     Path group = repository.resolve(group());
+    run(Path.of(""), "rm", "-rf", group.toString());
     install(group, "synod", Path.of(""));
-    for (String module : List.of("core", "client", "node")) {
+    for (String module :
+        List.of("core", "client", "node", "akka", "etcd-messages", "server", "junit")) {
       install(group, "synod-" + module, Path.of("src", module));
     }
     project = copy("embedded");
     Path config = project.resolve("src/main/resources/application.conf");
-    Ports free = Ports.free(1).get(0);
-    Files.writeString(
-        config,
-        Files.readString(config)
-            .replace("25521", Integer.toString(free.akka()))
-            .replace("8081", Integer.toString(free.http())));
-    compile(project);
+    Files.writeString(config, oneNodeAt(Ports.free(1).get(0)));
+    for (String example : List.of("client", "service", "worker")) {
+      copy(example);
+    }
+    Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
+    // Not offline: a foreign project reads the POMs of versions that Synod's own build overrides.
+    run(
+        DIRECTORY,
+        "mvn",
+        "-B",
+        "-q",
+        "test-compile",
+        SUREFIRE,
+        "-DargLine=" + SHORT_LIVED,
+        "-Dmaven.repo.local=" + repository);
+  }
+
+  /** The configuration of examples/embedded, with other ports. */
+  private static String oneNodeAt(Ports ports) throws IOException {
+    return Files.readString(Path.of("examples/embedded/src/main/resources/application.conf"))
+        .replace("25521", Integer.toString(ports.akka()))
+        .replace("8081", Integer.toString(ports.http()));
   }
 
   /** An example without what somebody built there. */
@@ -86,14 +136,57 @@ class EmbeddingTest {
     return copy;
   }
 
-  private static void compile(Path example) throws Exception {
-    run(example, "mvn", "-o", "-B", "-q", "process-classes", "-Dmaven.repo.local=" + repository);
+  @Test
+  void aServiceIsTestedWithALeaderThatDies() {
+    assertThat(DIRECTORY.resolve("service/target/surefire-reports/example.GreeterTest.txt"))
+        .content()
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+  }
+
+  @Test
+  void anAkkaApplicationRunsItsWorkerUnderALease(@TempDir Path data) throws Exception {
+    Ports ports = Ports.free(1).get(0);
+    Config config =
+        ConfigFactory.parseMap(Map.of("synod.data-directory", data.toString()))
+            .withFallback(ConfigFactory.parseString(oneNodeAt(ports)));
+    try (Synod node = Synod.start("n1", config, new HttpEndpoint());
+        SynodClient store = node.client()) {
+      assertThat(node.awaitReady()).isTrue();
+      int port = Ports.free(1).get(0).akka();
+      String instance = "reports@127.0.0.1:" + port;
+      Process worker =
+          start(
+              DIRECTORY.resolve("worker"),
+              java(),
+              SHORT_LIVED,
+              "-Dport=" + port,
+              "-Dakka.cluster.seed-nodes.0=akka://" + instance,
+              "-Dakka.coordination.lease.synod.nodes.0=127.0.0.1:" + ports.http(),
+              "-cp",
+              "target/classes:target/lib/*",
+              "example.Reports");
+      try {
+        // On another thread, since the timeout can't interrupt a read from a pipe.
+        Future<Boolean> reports =
+            CompletableFuture.supplyAsync(
+                () ->
+                    worker
+                        .inputReader()
+                        .lines()
+                        .anyMatch(("report by akka://" + instance)::equals));
+        assertThat(reports.get()).as("the worker reports").isTrue();
+        assertThat(store.range(Range.prefix("akka/lease/")).await().entries())
+            .extracting(KeyValue::text)
+            .containsExactly(instance);
+      } finally {
+        worker.destroyForcibly().waitFor();
+      }
+    }
   }
 
   @Test
   void aProgramThatIsAClientBringsLittleAndWorks() throws Exception {
-    Path client = copy("client");
-    compile(client);
+    Path client = DIRECTORY.resolve("client");
     long bytes = 0;
     try (Stream<Path> libraries = Files.list(client.resolve("target/lib"))) {
       for (Path library : libraries.toList()) {
@@ -153,7 +246,6 @@ class EmbeddingTest {
 
   private static void install(Path group, String artifact, Path source) throws Exception {
     Path directory = group.resolve(artifact);
-    run(Path.of(""), "rm", "-rf", directory.toString());
     Path file = directory.resolve("0.1.0").resolve(artifact + "-0.1.0.");
     Files.createDirectories(file.getParent());
     Files.copy(source.resolve("pom.xml"), Path.of(file + "pom"));
@@ -184,12 +276,14 @@ class EmbeddingTest {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }
 
+  private static Process start(Path directory, String... command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putIfAbsent("MAVEN_OPTS", SHORT_LIVED);
+    return builder.directory(directory.toAbsolutePath().toFile()).redirectErrorStream(true).start();
+  }
+
   private static String run(Path directory, String... command) throws Exception {
-    Process process =
-        new ProcessBuilder(new ArrayList<>(List.of(command)))
-            .directory(directory.toAbsolutePath().toFile())
-            .redirectErrorStream(true)
-            .start();
+    Process process = start(directory, command);
     process.getOutputStream().close();
     String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(printed).isZero();

@@ -17,6 +17,7 @@ import synod.client.Watch;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.recipe.Cache;
+import synod.client.recipe.Counter;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
@@ -41,6 +42,8 @@ public final class Tour {
       lock(client);
       lead(client);
       cache(client);
+      long ticket = new Counter(client, "tickets").add(1).await();
+      System.out.println("ticket " + ticket);
       System.out.println(later(client).toCompletableFuture().join());
     }
   }

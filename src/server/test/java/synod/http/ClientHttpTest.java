@@ -406,11 +406,18 @@ class ClientHttpTest {
     }
   }
 
-  /** docs/java.md shows parts of a program that runs. */
+  /** docs/java.md shows parts of programs that run. */
   @Test
   void theGuidesExamplesWork() throws Exception {
     Path source = Path.of("examples/client/src/main/java/example/Tour.java");
-    String program = withoutSpaces(Files.readString(source));
+    String program =
+        withoutSpaces(
+            Files.readString(source)
+                // EmbeddingTest runs these.
+                + Files.readString(Path.of("examples/service/src/main/java/example/Greeter.java"))
+                + Files.readString(
+                    Path.of("examples/service/src/test/java/example/GreeterTest.java"))
+                + Files.readString(Path.of("examples/worker/src/main/java/example/Reports.java")));
     Matcher examples =
         Pattern.compile("```java\n(.+?)```", Pattern.DOTALL)
             .matcher(Files.readString(Path.of("docs/java.md")));
