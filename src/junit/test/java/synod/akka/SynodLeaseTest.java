@@ -69,12 +69,14 @@ class SynodLeaseTest {
 
     assertThat(done(ann.acquire())).isTrue();
     assertThat(done(bob.acquire())).isFalse();
+    assertThatThrownBy(() -> done(bob.release())).hasCauseInstanceOf(LeaseException.class);
     assertThat(ann.checkLease()).isTrue();
     assertThat(bob.checkLease()).isFalse();
 
     assertThat(done(ann.release())).isTrue();
     assertThat(ann.checkLease()).isFalse();
     assertThat(done(bob.acquire())).isTrue();
+    assertThat(bob.checkLease()).isTrue();
   }
 
   @Test
