@@ -77,4 +77,14 @@ public final class Http {
         .ifPresent(shown -> request.setHeader("Authorization", "Bearer " + shown));
     return request.build();
   }
+
+  /**
+   * Stops all HTTP clients of this process, before it exits. The JVM would wait 300 ms for their
+   * threads, which are in native code, and Java 17 has no method that closes a client.
+   */
+  static void stopAll() {
+    Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().matches("HttpClient-\\d+-SelectorManager"))
+        .forEach(Thread::interrupt);
+  }
 }

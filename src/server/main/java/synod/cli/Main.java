@@ -137,7 +137,17 @@ public final class Main implements Runnable {
     }
     // Some locales format numbers with other digits than those that addresses and files need.
     Locale.setDefault(Locale.ROOT);
-    System.exit(commandLineFor(args).execute(args));
+    CommandLine synod = commandLineFor(args);
+    int exitCode = synod.execute(args);
+    // Other commands may still need HTTP in their shutdown hooks.
+    if (synod.getSubcommands().values().stream().allMatch(Main::isClient)) {
+      Http.stopAll();
+    }
+    System.exit(exitCode);
+  }
+
+  private static boolean isClient(CommandLine command) {
+    return command.getCommand().getClass().getPackage() == StoreCommands.class.getPackage();
   }
 
   /** Without a subcommand the command line is wrong: prints an error and the usage. */
