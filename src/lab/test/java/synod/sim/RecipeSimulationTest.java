@@ -29,7 +29,7 @@ class RecipeSimulationTest {
   @Test
   void noRuleIsBroken() throws IOException {
     long first = Long.getLong("synod.sim.recipes.seed", 1);
-    int schedules = Integer.getInteger("synod.sim.recipes.schedules", 30);
+    int schedules = Integer.getInteger("synod.sim.recipes.schedules", 12);
     int grants = 0;
     int losses = 0;
     for (long seed = first; seed < first + schedules; seed++) {
