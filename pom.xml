@@ -85,6 +85,7 @@
     <maven.jar.plugin.version>3.5.0</maven.jar.plugin.version>
     <maven.javadoc.plugin.version>3.12.0</maven.javadoc.plugin.version>
     <maven.resources.plugin.version>3.4.0</maven.resources.plugin.version>
+    <maven.shade.plugin.version>3.6.1</maven.shade.plugin.version>
     <maven.source.plugin.version>3.4.0</maven.source.plugin.version>
     <maven.surefire.plugin.version>3.5.4</maven.surefire.plugin.version>
     <pitest.junit5.plugin.version>1.2.3</pitest.junit5.plugin.version>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-client</artifactId>
   <name>Synod: client</name>
-  <description>The client for any Java program. Needs nothing but the core, Netty and SLF4J.</description>
+  <description>The client for any Java program. Needs nothing but the core and SLF4J.</description>
 
   <dependencies>
     <dependency>
@@ -38,4 +38,54 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- The jar of the last build has Netty in it already. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+
+      <!-- Netty goes into the jar under another name: the client needs 4.2, and many applications are bound to 4.1. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>${maven.shade.plugin.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>io.netty:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>io.netty</pattern>
+                  <shadedPattern>io.netty.synod</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>io.netty:*</artifact>
+                  <includes>
+                    <include>io/netty/**</include>
+                    <!-- By these, scanners for vulnerabilities find its version. -->
+                    <include>META-INF/maven/**</include>
+                  </includes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

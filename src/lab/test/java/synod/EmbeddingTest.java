@@ -191,6 +191,7 @@ class EmbeddingTest {
     try (Stream<Path> libraries = Files.list(client.resolve("target/lib"))) {
       for (Path library : libraries.toList()) {
         bytes += Files.size(library);
+        assertThat(library.getFileName().toString()).matches("(synod|slf4j)-.*");
       }
     }
     assertThat(bytes).isLessThan(MAX_CLIENT_BYTES);
@@ -248,6 +249,13 @@ class EmbeddingTest {
     Path directory = group.resolve(artifact);
     Path file = directory.resolve("0.1.0").resolve(artifact + "-0.1.0.");
     Files.createDirectories(file.getParent());
+    if (artifact.equals("synod-client")) {
+      Path shaded = source.resolve("target/synod-client-0.1.0.jar");
+      assertThat(shaded).as("the jar with Netty in it, of mvn package -DskipTests").exists();
+      Files.copy(shaded, Path.of(file + "jar"));
+      Files.copy(source.resolve("dependency-reduced-pom.xml"), Path.of(file + "pom"));
+      return;
+    }
     Files.copy(source.resolve("pom.xml"), Path.of(file + "pom"));
     Path classes = source.resolve("target/classes");
     if (Files.exists(classes)) {
