@@ -366,7 +366,8 @@ public final class SynodClient implements AutoCloseable {
     return scheduler;
   }
 
-  boolean isClosed() {
+  /** Whether this client is closed, so that it refuses everything. */
+  public boolean isClosed() {
     return worker.stopped().toCompletableFuture().isDone();
   }
 

@@ -130,6 +130,8 @@ public final class Cache implements AutoCloseable {
                 begin(read);
               } else if (!ready.isDone()) {
                 ready.completeExceptionally(Line.cause(failure));
+              } else if (client.isClosed()) {
+                close();
               } else if (!ended.isDone()) {
                 client.scheduler().later(PAUSE, this::load);
               }
