@@ -147,6 +147,18 @@ public final class Learner {
         .forEach(peer -> sources.add(new Source(peer, Role.ACCEPTOR)));
   }
 
+  private Source presentSource() {
+    return sources.get(Math.floorMod(source, sources.size()));
+  }
+
+  /** The place of a source among all of them; one that is missing is added until the epoch ends. */
+  private int placeOf(Source wanted) {
+    if (!sources.contains(wanted)) {
+      sources.add(wanted);
+    }
+    return sources.indexOf(wanted);
+  }
+
   /**
    * The node has come to the next epoch: the state machine has applied the value that ended the
    * last one, and that is durable.
@@ -161,7 +173,11 @@ public final class Learner {
         applied);
     configuration = next;
     isEpochOver = false;
+    // It stays with the source that has brought it here: the machines of this epoch may be long
+    // gone.
+    Optional<Source> last = sources.isEmpty() ? Optional.empty() : Optional.of(presentSource());
     findSources();
+    last.ifPresent(kept -> source = placeOf(kept));
     List<Effect> effects = new ArrayList<>();
     tellProposer(effects);
     advance(now, effects);
@@ -239,6 +255,10 @@ public final class Learner {
       tellProposer(effects);
     } else if (message instanceof Message.Progress others) {
       toldUpTo = Math.max(toldUpTo, others.highestChosen());
+      Source sender = new Source(from, Role.LEARNER);
+      if (isOther(from) && others.firstUnchosenSlot() > applied + 1 && !sources.contains(sender)) {
+        source = placeOf(sender); // a member of a later epoch
+      }
       if (isOther(from) && others.highestChosen() < chosenUpTo()) {
         effects.add(toLearner(from, progress()));
       }
@@ -551,7 +571,7 @@ public final class Learner {
     acceptorPushes = false;
     fetchDeadline = now + settings.retransmitInterval().toNanos();
     long from = applied + 1;
-    Source next = sources.get(Math.floorMod(source, sources.size()));
+    Source next = presentSource();
     Message question =
         next.role() == Role.LEARNER
             ? new Message.FetchChosen(from)

@@ -327,6 +327,18 @@ class EpochsTest {
     assertThat(learner.receive("x", new Message.Progress(2, 1), now)).isEmpty();
   }
 
+  @Test
+  void aLearnerCatchesUpThroughEpochsWhoseMachinesAreAllGone() {
+    assertThat(sends(learner.receive("x", new Message.Progress(10, 9), now)))
+        .contains(new Effect.Send("x", Role.LEARNER, new Message.FetchChosen(1)));
+
+    List<byte[]> first = List.of(value("v"), value("v"), value("v"), value("v"), value("end 0"));
+    learner.receive("x", new Message.ChosenValues(1, first), now);
+
+    assertThat(sends(learner.enter(SECOND, now)))
+        .contains(new Effect.Send("x", Role.LEARNER, new Message.FetchChosen(6)));
+  }
+
   // The shells' part
 
   private List<Effect> asked(Message message) {
