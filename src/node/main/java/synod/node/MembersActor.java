@@ -230,20 +230,31 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
     }
     int version = node.status().replica().clusterVersion();
     if (version < FormatVersion.EPOCHS) {
-      return answer(
-          change,
-          MembersMessage.Result.INVALID,
-          "not all nodes run a program that can change members (format version "
-              + version
-              + " of "
-              + FormatVersion.EPOCHS
-              + ")");
+      return answer(change, MembersMessage.Result.REFUSED, whyTooOld(version));
     }
     long deadline = node.now() + change.patience().toNanos();
     Stream<String> names = change.nodes().stream().map(NodeConfig.Node::name);
     // As of now, like the reports: one that is dead keeps the others' waiting meanwhile.
     long chosen = node.status().view().progress().chosenSlot();
     return await(new Round(names, seen -> propose(change, seen, chosen, deadline)));
+  }
+
+  /** Only the leader's node knows the versions of the others' programs. */
+  private String whyTooOld(int version) {
+    Map<String, Integer> announced = node.status().replica().announced();
+    List<String> older =
+        node.members().nodes().stream()
+            .map(NodeConfig.Node::name)
+            .filter(name -> announced.getOrDefault(name, 0) < FormatVersion.EPOCHS)
+            .toList();
+    return "members can be changed from format version %d on, and %s has %d: %s"
+        .formatted(
+            FormatVersion.EPOCHS,
+            node.name(),
+            version,
+            announced.isEmpty() || older.isEmpty()
+                ? "it is catching up, or not all nodes run a newer program yet"
+                : "start a newer program on " + String.join(", ", older));
   }
 
   /**

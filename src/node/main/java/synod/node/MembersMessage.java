@@ -15,7 +15,16 @@ public sealed interface MembersMessage {
    * @param members the present ones, as far as this node knows
    * @param reports by name, of the nodes that have answered
    */
-  record Seen(Members members, SortedMap<String, Report> reports) {}
+  record Seen(Members members, SortedMap<String, Report> reports) {
+    /**
+     * Whether there are later members than these: another node has come to them, or the node that
+     * has looked is still catching up with the epochs before it joined.
+     */
+    public boolean isOutdated(String looker) {
+      return reports.values().stream().anyMatch(report -> report.epoch() > members.epoch())
+          || members.strangers().stream().anyMatch(node -> node.name().equals(looker));
+    }
+  }
 
   /**
    * How far a node is.

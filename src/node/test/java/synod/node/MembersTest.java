@@ -47,6 +47,19 @@ class MembersTest {
   }
 
   @Test
+  void aNodeThatCatchesUpKnowsThatItsMembersAreOutdated() {
+    for (long epoch : List.of(4L, 5L)) {
+      MembersMessage.Report other = new MembersMessage.Report("d2", epoch, 20, true, true, epoch);
+      assertThat(
+              new MembersMessage.Seen(members, new TreeMap<>(Map.of("n2", other))).isOutdated("n1"))
+          .isEqualTo(epoch == 5);
+    }
+    byte[] beforeItJoined = members(Map.of(), node("n2")).encode(CLUSTER);
+    Members past = Members.of(new Epoch(4, 17, beforeItJoined), RoleActorTest.config(), CLUSTER);
+    assertThat(new MembersMessage.Seen(past, new TreeMap<>()).isOutdated("n1")).isTrue();
+  }
+
+  @Test
   void theLogHoldsAllThatTheyAre() {
     NodeConfig config = RoleActorTest.config();
     NodeConfig.Node learner = node("n4", EnumSet.of(Role.LEARNER, Role.GATEWAY));

@@ -52,6 +52,8 @@ class RollingUpgradeTest {
           },
           "a leader that knows more has asked all");
       NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isEqualTo(1));
+      assertThat(cluster.change("n1", cluster.members("n1").nodes()).result())
+          .isEqualTo(MembersMessage.Result.REFUSED);
 
       cluster.stop("n2");
       cluster.start("n2");

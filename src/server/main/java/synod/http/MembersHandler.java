@@ -74,7 +74,17 @@ final class MembersHandler {
   CompletionStage<HttpResponse> get(HttpRequest request, Target target) {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
             services.system(), WHO, services.membership(), PATIENCE, MembersMessage.Look::new)
-        .thenApply(seen -> response(seen.members(), seen.reports()));
+        .thenApply(this::present);
+  }
+
+  /** A command would take earlier members for the present ones, and skip what is still to do. */
+  private HttpResponse present(MembersMessage.Seen seen) {
+    if (seen.isOutdated(services.config().self().name())) {
+      throw new Problem(
+          Problem.Type.UNAVAILABLE,
+          "this node hasn't caught up with the latest change of members; ask another one");
+    }
+    return response(seen.members(), seen.reports());
   }
 
   CompletionStage<HttpResponse> put(HttpRequest request, Target target) {
