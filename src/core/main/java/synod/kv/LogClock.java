@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * between two entries beyond the {@linkplain KvStateMachine#MAX_STEP_MILLIS limit} on one entry's
  * step: later entries would catch up on it at once, and so expire sessions that had just been used.
  *
+ * <p>So an entry that was never chosen may have a later time than the next leader's. Proposers must
+ * keep it from being chosen behind those: the log's time would jump, and leases would end early.
+ *
  * <p>For one thread at a time.
  */
 public final class LogClock {

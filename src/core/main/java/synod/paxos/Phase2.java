@@ -209,13 +209,24 @@ final class Phase2 {
       if (nextSlot <= recoverUpTo) {
         Entry entry = recovered.remove(nextSlot);
         propose(entry == null ? Entry.NO_OP : entry.value(), List.of(), now, effects);
-      } else if (isAllReported && !queue.isEmpty()) {
-        proposeBatch(now, effects);
-      } else {
+      } else if (!isAllReported || queue.isEmpty()) {
         break;
+      } else if (values.needPrimaryOrder() && mayHaveEarlierValueBehind(nextSlot)) {
+        propose(Entry.NO_OP, List.of(), now, effects);
+      } else {
+        proposeBatch(now, effects);
       }
     }
     return effects;
+  }
+
+  /**
+   * A leader proposes a new value at most the pipeline's depth behind a chosen slot, and the
+   * promises have reported all slots that earlier leaders can get chosen. This holds if no earlier
+   * leader had a deeper pipeline.
+   */
+  private boolean mayHaveEarlierValueBehind(long slot) {
+    return slot < recoverUpTo + settings.pipelineDepth();
   }
 
   private void proposeBatch(long now, List<Effect.Send> effects) {

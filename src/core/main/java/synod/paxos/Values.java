@@ -1,6 +1,9 @@
 package synod.paxos;
 
-/** Tells the cores which values end an epoch; otherwise values are opaque bytes to them. */
+/**
+ * Tells the cores which values end an epoch, and whether their order matters; otherwise values are
+ * opaque bytes to them.
+ */
 @FunctionalInterface
 public interface Values {
   /**
@@ -10,4 +13,28 @@ public interface Values {
    * the value is chosen.
    */
   boolean endsEpoch(byte[] value, long epoch);
+
+  /**
+   * Whether a value of an earlier leader must never be chosen behind a new value of a later one
+   * ("primary order"). Paxos by itself allows that: a third leader may recover what the first had
+   * in flight and the second didn't hear of.
+   */
+  default boolean needPrimaryOrder() {
+    return false;
+  }
+
+  /** The same values in {@linkplain #needPrimaryOrder primary order}. */
+  static Values inPrimaryOrder(Values values) {
+    return new Values() {
+      @Override
+      public boolean endsEpoch(byte[] value, long epoch) {
+        return values.endsEpoch(value, epoch);
+      }
+
+      @Override
+      public boolean needPrimaryOrder() {
+        return true;
+      }
+    };
+  }
 }

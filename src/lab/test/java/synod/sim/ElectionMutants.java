@@ -3,11 +3,13 @@ package synod.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import synod.kv.EntryCodec;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.paxos.Values;
 
 /** The classic mistakes in choosing a leader, one class each. */
 final class ElectionMutants {
@@ -120,6 +122,14 @@ final class ElectionMutants {
         }
       }
       return effects;
+    }
+  }
+
+  /** A new leader proposes right behind the last slot that its promises have reported. */
+  static final class IgnoresPrimaryOrder implements Mutant {
+    @Override
+    public Values values(SimNode node) {
+      return EntryCodec::endsEpoch;
     }
   }
 }

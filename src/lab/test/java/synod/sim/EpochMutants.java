@@ -29,7 +29,7 @@ final class EpochMutants {
   static final class ProposesBehindTheEnd implements Mutant {
     @Override
     public Values values(SimNode node) {
-      return (value, epoch) -> false;
+      return Values.inPrimaryOrder((value, epoch) -> false);
     }
   }
 

@@ -79,7 +79,12 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               50,
               ElectionMutants.TellsWithAcceptsAlone::new),
           new Mistake(
-              54, "an older copy of the disk that votes", 300, Mutants.VotesWithAnOlderCopy::new));
+              54, "an older copy of the disk that votes", 300, Mutants.VotesWithAnOlderCopy::new),
+          new Mistake(
+              56,
+              "a new value in front of an earlier leader's",
+              300,
+              ElectionMutants.IgnoresPrimaryOrder::new));
 
   /** What the first schedule that shows it breaks. */
   record Caught(int schedules, String rule) {}

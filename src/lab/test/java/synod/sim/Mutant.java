@@ -77,7 +77,7 @@ interface Mutant {
 
   /** What a proposer knows about values. */
   default Values values(SimNode node) {
-    return EntryCodec::endsEpoch;
+    return Values.inPrimaryOrder(EntryCodec::endsEpoch);
   }
 
   /** The round that a proposer finds on its disk when it starts. */

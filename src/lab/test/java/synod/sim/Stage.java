@@ -81,6 +81,12 @@ final class Stage {
     return this;
   }
 
+  /** Proposers keep primary order, as those of nodes do. */
+  Stage inPrimaryOrder() {
+    knownToProposers = Values.inPrimaryOrder(knownToProposers);
+    return this;
+  }
+
   /** The members of the next epoch. */
   void nextEpoch(long from, String... members) {
     Quorums quorums = Quorums.majority(List.of(members));

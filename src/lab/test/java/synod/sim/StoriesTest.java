@@ -2,14 +2,42 @@ package synod.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Changes of members that somebody thought of, since chance finds them too rarely. Each story is
- * told twice: as it is, and with the mistake that it is about, which must do harm.
+ * Changes of members and leaders that somebody thought of, since chance finds them too rarely. Each
+ * story is told twice: as it is, and with the mistake that it is about, which must do harm.
  */
 class StoriesTest {
+  @Test
+  void whatADeposedLeaderHadInFlightIsNeverChosenBehindItsSuccessorsValue() {
+    Stage right = new Stage("a", "b", "c").inPrimaryOrder();
+    deposedTwice(right, 10);
+    assertThat(right.chosen(10)).containsExactly("renewal");
+
+    Stage wrong = new Stage("a", "b", "c");
+    deposedTwice(wrong, 1);
+    wrong.accept("c", 2, "a", "c");
+    assertThat(wrong.chosen(1)).containsExactly("renewal");
+    assertThat(wrong.chosen(2)).containsExactly("late");
+  }
+
+  /** The second leader doesn't hear of the first one's ten slots in flight; the third does. */
+  private static void deposedTwice(Stage stage, long slotOfRenewal) {
+    List.of("a", "b", "c").forEach(name -> stage.enters(name, 0));
+    stage.campaigns("a", 0, 1, "a", "b");
+    stage.proposes("a", Collections.nCopies(10, "late").toArray(String[]::new));
+    LongStream.rangeClosed(1, 10).forEach(slot -> stage.accept("a", slot, "a"));
+    stage.campaigns("b", 0, 1, "b", "c");
+    stage.proposes("b", "renewal");
+    stage.accept("b", slotOfRenewal, "b", "c");
+    stage.campaigns("c", 0, 1, "a", "c");
+    stage.proposes("c");
+  }
+
   @Test
   void aChangeThatALaterLeaderWentPastNeverComesBack() {
     Stage right = new Stage("a", "b", "c");

@@ -42,6 +42,7 @@ public final class Watchers implements Watcher {
             new LeadersHaveTheirPromises(epochs, ledger),
             replicas,
             new TrimmedIsHeld(epochs),
+            new PrimaryOrder(),
             chronicle));
   }
 

@@ -14,6 +14,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Proposer;
 import synod.paxos.Role;
+import synod.paxos.Values;
 
 /** One incarnation of this node's proposer. */
 final class ProposerShell implements RoleShell {
@@ -36,7 +37,7 @@ final class ProposerShell implements RoleShell {
             node.members().configuration(),
             node.paxos(),
             () -> new LogClock(() -> node.logTime().millis(), node::now)::entry,
-            EntryCodec::endsEpoch,
+            Values.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());
   }
