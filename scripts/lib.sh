@@ -2,6 +2,7 @@
 # even if several scripts start at once), and runs Synod. Needs bash; doesn't change the caller's directory.
 #
 #   ensure_built                    build target/synod.jar and target/lib if they are not up to date
+#   ensure_package                  build target/synod-VERSION.tar.gz if it is not up to date; package_file prints its path
 #   ensure_archive                  create the class data archive for fast startup if it is older than the build
 #   run_synod JVM_FLAGS... -- ARGS  build if needed, then become `java JVM_FLAGS synod.cli.Main ARGS`
 #   run_test_tool CLASS ARGS...     build the tests too if needed, then become `java CLASS ARGS`
@@ -131,6 +132,23 @@ ensure_built() {
   if is_built; then return 0; fi
   find_build_tools
   with_build_lock build_if_needed || exit 1
+}
+
+package_file() { find "$SYNOD_ROOT/target" -maxdepth 1 -name 'synod-*.tar.gz' -newer "$SYNOD_STAMP" 2>/dev/null | head -n 1; }
+
+build_package_if_needed() {
+  local built
+  built="$(package_file)"
+  # The package also has files that a build doesn't check.
+  if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" -print -quit)" ]]; then return 0; fi
+  find_build_tools
+  say "building the package (the first time this downloads the libraries)"
+  maven_build -q -Dstyle.color=never package -Dmaven.test.skip=true >&2 || die "the build failed; see the messages above"
+}
+
+ensure_package() {
+  find_java
+  with_build_lock build_package_if_needed || exit 1
 }
 
 # Prints flags that only newer JVMs have: Akka uses sun.misc.Unsafe, which JDK 24 and newer report at every start unless told that it is known.

@@ -54,6 +54,7 @@
         <include>cluster</include>
         <include>demo</include>
         <include>deploy</include>
+        <include>etcd</include>
         <include>node</include>
         <include>service</include>
         <include>synod</include>
