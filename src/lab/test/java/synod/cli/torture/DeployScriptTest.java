@@ -191,7 +191,8 @@ class DeployScriptTest {
     Certificates.make(
         directory.resolve("certs"),
         NODES.stream().map(node -> node + "=" + network.address(node)).toArray(String[]::new));
-    for (String file : List.of("tokens:write,members write-0123456789", "token:write-0123456789")) {
+    for (String file :
+        List.of("tokens:write,members,backup write-0123456789", "token:write-0123456789")) {
       Path secret = directory.resolve(file.split(":")[0]);
       Files.writeString(secret, file.split(":")[1]);
       Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
@@ -247,9 +248,7 @@ class DeployScriptTest {
     assertThat(client("n3", "get", "deployed")).isEqualTo("yes");
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
-    String pid = Files.readString(directory.resolve("m-n2/node.pid")).split(" ")[0];
-    ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
-    ProcessHandle.of(Long.parseLong(pid)).ifPresent(process -> process.onExit().join());
+    kill("n2");
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
@@ -302,6 +301,35 @@ class DeployScriptTest {
     assertThat(client("n3", "member", "list"))
         .contains("3 of 3 acceptors vote")
         .doesNotContain("n1 ");
+
+    goOnAfterTheLossOfAMajority();
+  }
+
+  /** As docs/operations.md tells it, with a survivor that didn't form the old cluster. */
+  private void goOnAfterTheLossOfAMajority() throws IOException {
+    client(SPARE, "put", "last", "applied");
+    kill("n2");
+    kill("n3");
+    Path left = directory.resolve("left.txt");
+    Files.writeString(left, Files.readString(hosts).replaceAll("(?m)^n[23] .*\n", ""));
+    client(SPARE, "backup", path("last.backup"), "--stale");
+    assertThat(deploy(left, "restore", path("last.backup")).said())
+        .contains("is running: stop the cluster first", "nothing is restored");
+
+    assertThat(deploy(left, "stop").exitCode()).isZero();
+    assertThat(deploy(left, "restore", path("last.backup")).said())
+        .contains("restored, its old data is kept in ", "EVEN IF THEY WERE ACKNOWLEDGED");
+    assertThat(Files.readString(left)).doesNotContain("joins=");
+    assertThat(deploy(left, "start").exitCode()).isZero();
+    assertThat(client(SPARE, "get", "last")).isEqualTo("applied");
+    assertThat(client(SPARE, "put", "next", "one")).startsWith("revision ");
+  }
+
+  private void kill(String node) throws IOException {
+    String pid = Files.readString(directory.resolve("m-" + node + "/node.pid")).split(" ")[0];
+    ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    process.destroyForcibly();
+    process.onExit().join();
   }
 
   @Test

@@ -85,6 +85,11 @@ final class BackupCommand extends StoreCommand {
         if (problem.isEmpty()) {
           SnapshotFile backup = finish(part);
           report(backup, node, (System.nanoTime() - begin) / 1e9);
+          if (stale) {
+            say(
+                "WRITES AFTER REVISION %d ARE NOT IN THIS BACKUP, EVEN IF THEY WERE ACKNOWLEDGED"
+                    .formatted(backup.revision()));
+          }
           return ExitCode.OK;
         }
         troubles.add(node.name() + ": " + problem.get());

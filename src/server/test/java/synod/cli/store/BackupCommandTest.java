@@ -148,6 +148,7 @@ class BackupCommandTest {
     assertThat(run("--force", "--stale", "--json")).isZero();
     assertThat(Files.readAllBytes(file)).isEqualTo(snapshot);
     assertThat(node.received.get(0).target()).contains("consistency=stale");
+    assertThat(err.toString()).contains("EVEN IF THEY WERE ACKNOWLEDGED");
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"slot\":2", "\"sha256\":\"");
   }
 
