@@ -6,98 +6,152 @@ groups:
         expr: up{job="synod"} == 0
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} doesn't answer" }
+        annotations:
+          summary: "{{ $labels.instance }} doesn't answer"
+          description: "Read its log and start it again: it catches up by itself. Replace a machine that is lost for good."
+          runbook_url: docs/operations.md#synodnodedown
 
       - alert: SynodNoLeader
         expr: (sum by (job) (synod_leading) or sum by (job) (up{job="synod"}) * 0) == 0
         for: 15s
         labels: { severity: critical }
-        annotations: { summary: "no node leads: no writes and no linearizable reads are served" }
+        annotations:
+          summary: "no node leads: no writes and no linearizable reads are served"
+          description: "Bring acceptors or the network back until a quorum is connected. Never make an acceptor out of an empty disk."
+          runbook_url: docs/operations.md#synodnoleader
 
       - alert: SynodElections
         expr: sum by (job) (increase(synod_elections_total[10m])) > 5
         labels: { severity: warning }
-        annotations: { summary: "leaders change again and again: {{ $value | humanize }} times in ten minutes" }
+        annotations:
+          summary: "leaders change again and again: {{ $value | humanize }} times in ten minutes"
+          description: "Look for stalled disks, pauses, packet loss or chaos. No data is lost."
+          runbook_url: docs/operations.md#synodelections
 
       - alert: SynodNotReady
         # A node without a gateway is never ready.
         expr: synod_ready == 0 and on (job, instance) synod_role_up{role="gateway"}
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} doesn't serve linearizable requests" }
+        annotations:
+          summary: "{{ $labels.instance }} doesn't serve linearizable requests"
+          description: "Send clients to other nodes, and ask this one's /health/ready why. Don't restart it for this alone."
+          runbook_url: docs/operations.md#synodnotready
 
       - alert: SynodNotLive
         expr: synod_live == 0
         labels: { severity: critical }
-        annotations: { summary: "a role of {{ $labels.instance }} has stopped for good" }
+        annotations:
+          summary: "a role of {{ $labels.instance }} has stopped for good"
+          description: "Ask its /health/live why, and mend the cause before you restart it."
+          runbook_url: docs/operations.md#synodnotlive
 
       - alert: SynodRoleFails
         expr: increase(synod_role_failures_total[10m]) > 0
         labels: { severity: warning }
-        annotations: { summary: "the {{ $labels.role }} of {{ $labels.instance }} failed" }
+        annotations:
+          summary: "the {{ $labels.role }} of {{ $labels.instance }} failed"
+          description: "Read the error in the node's log. The role restarts by itself unless SynodNotLive fires too."
+          runbook_url: docs/operations.md#synodrolefails
 
       - alert: SynodReplicasDiffer
         expr: synod_replicas_differing > 0
         labels: { severity: critical }
-        annotations: { summary: "the replica of {{ $labels.instance }} differs from others" }
+        annotations:
+          summary: "the replica of {{ $labels.instance }} differs from others"
+          description: "Take a backup from a sound node, then let the wrong replica fetch the state anew, one node at a time."
+          runbook_url: docs/operations.md#synodreplicasdiffer
 
       - alert: SynodSnapshotsFail
         expr: increase(synod_snapshots_failed_total[1h]) > 0
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} can't take snapshots of its state" }
+        annotations:
+          summary: "{{ $labels.instance }} can't take snapshots of its state"
+          description: "Read the reason in its log; most often the disk needs room."
+          runbook_url: docs/operations.md#synodsnapshotsfail
 
       - alert: SynodForgotten
         expr: synod_forgotten == 1
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} has lost its data and doesn't vote" }
+        annotations:
+          summary: "{{ $labels.instance }} has lost its data and doesn't vote"
+          description: "Admit its new disk: synod member replace NAME."
+          runbook_url: docs/operations.md#synodforgotten
 
       - alert: SynodAcceptorSilent
         expr: synod_acceptor_silent_seconds > 10
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "the leader doesn't hear the acceptor {{ $labels.acceptor }}" }
+        annotations:
+          summary: "the leader doesn't hear the acceptor {{ $labels.acceptor }}"
+          description: "Check its process, machine and network. Stop no other node meanwhile."
+          runbook_url: docs/operations.md#synodacceptorsilent
 
       - alert: SynodReplicaBehind
         # A node without a learner applies nothing.
         expr: (scalar(max(synod_slot_chosen)) - synod_slot_applied > 1000) and on (job, instance) synod_role_up{role="learner"}
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "the replica of {{ $labels.instance }} is {{ $value | humanize }} slots behind" }
+        annotations:
+          summary: "the replica of {{ $labels.instance }} is {{ $value | humanize }} slots behind"
+          description: "Check its disk, processor and network, and send clients to other nodes."
+          runbook_url: docs/operations.md#synodreplicabehind
 
       - alert: SynodSlowDisk
         expr: histogram_quantile(0.99, rate(synod_log_flushes_seconds_bucket[5m])) > 0.1
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "one of a hundred syncs of {{ $labels.instance }}'s log takes {{ $value | humanizeDuration }} or more" }
+        annotations:
+          summary: "one of a hundred syncs of {{ $labels.instance }}'s log takes {{ $value | humanizeDuration }} or more"
+          description: "Take other load off that disk, or move the data directory to a faster one."
+          runbook_url: docs/operations.md#synodslowdisk
 
       - alert: SynodOverloaded
         expr: rate(synod_requests_refused_total{reason="overloaded"}[5m]) > 0
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} refuses requests because too many are in flight" }
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests because too many are in flight"
+          description: "Spread clients over all nodes, or let them send less. Refused requests have no effect and may be repeated."
+          runbook_url: docs/operations.md#synodoverloaded
 
       - alert: SynodUnknownOutcomes
         expr: increase(synod_requests_unknown_total[5m]) > 0
         labels: { severity: warning }
-        annotations: { summary: "writes through {{ $labels.instance }} ended without a known outcome" }
+        annotations:
+          summary: "writes through {{ $labels.instance }} ended without a known outcome"
+          description: "Look for elections and slow disks. Clients with a session may repeat these writes; others must read the key first."
+          runbook_url: docs/operations.md#synodunknownoutcomes
 
       - alert: SynodQuotaNear
         expr: sum by (instance) (synod_disk_used_bytes) > 0.8 * sum by (instance) (synod_disk_quota_bytes > 0)
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} has used more than 80 % of its disk quota" }
+        annotations:
+          summary: "{{ $labels.instance }} has used more than 80 % of its disk quota"
+          description: "Delete keys, or raise synod.storage.quota by a rolling restart."
+          runbook_url: docs/operations.md#synodquotanear
 
       - alert: SynodQuotaExceeded
         expr: synod_quota_exceeded == 1
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} has used up its disk quota: the cluster refuses puts" }
+        annotations:
+          summary: "{{ $labels.instance }} has used up its disk quota: the cluster refuses puts"
+          description: "Delete keys, or raise synod.storage.quota by a rolling restart. Reads and deletes go on."
+          runbook_url: docs/operations.md#synodquotaexceeded
 
       - alert: SynodCertificateExpires
         expr: synod_certificate_valid_seconds < 30 * 24 * 3600
         labels: { severity: warning }
-        annotations: { summary: "the certificate of {{ $labels.instance }} ends within 30 days" }
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} ends within 30 days"
+          description: "Renew it with scripts/certs --renew and copy the pair to the node. No restart is needed."
+          runbook_url: docs/operations.md#synodcertificateexpires
 
       - alert: SynodSpaceLow
         expr: synod_space_low == 1
         labels: { severity: critical }
-        annotations: { summary: "the disk of {{ $labels.instance }} is nearly full: no new values are accepted there" }
+        annotations:
+          summary: "the disk of {{ $labels.instance }} is nearly full: no new values are accepted there"
+          description: "Make room on that disk. Never delete single files of a data directory."
+          runbook_url: docs/operations.md#synodspacelow

@@ -73,7 +73,8 @@ public final class Assembler {
         serialization.deserialize(join(partial), part.serializer(), part.manifest());
     if (whole.isFailure()) {
       LOG.warn(
-          "dropped a message in parts that can't be read: {}", whole.failed().get().toString());
+          "dropped a message in parts that can't be read, which delays its sender like a lost one: {}",
+          whole.failed().get().toString());
     }
     return Optional.ofNullable(whole.getOrElse(() -> null));
   }

@@ -82,7 +82,7 @@ public final class CredentialRenewal {
     if (now.isAfter(remindedAt.plus(REMIND_EVERY))) {
       remindedAt = now;
       LOG.warn(
-          "the certificate in {} {} at {}: renew it (docs/security.md shows how); a restart isn't"
+          "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
               + " needed",
           tls,
           now.isAfter(tls.expires()) ? "expired" : "expires",

@@ -133,7 +133,8 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     try {
       return checkpoints.read(snapshot, offset, length);
     } catch (SnapshotException e) {
-      LOG.warn("{}", e.getMessage());
+      LOG.warn(
+          "{}; the node or backup that fetches this snapshot needs another one", e.getMessage());
       return Optional.empty();
     }
   }
@@ -195,7 +196,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     } catch (SnapshotException | StorageFailure | TransientStorageFailure e) {
       onFailed.accept(e.getMessage());
     } catch (RuntimeException e) {
-      LOG.error("a snapshot failed", e);
+      LOG.error("a snapshot failed, and isn't used", e);
       onFailed.accept(String.valueOf(e));
     }
   }

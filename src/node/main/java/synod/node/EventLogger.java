@@ -23,10 +23,17 @@ final class EventLogger {
           stopped.role().label(),
           stopped.downtime().toMillis());
     } else if (event instanceof NodeEvent.RoleFailed failed) {
-      LOG.warn("{} {} failed: {}", failed.node(), failed.role().label(), failed.reason());
+      LOG.warn(
+          "{} {} failed, and is away until it has restarted by itself: {}",
+          failed.node(),
+          failed.role().label(),
+          failed.reason());
     } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
       LOG.error(
-          "{} {} stopped for good: {}", failed.node(), failed.role().label(), failed.reason());
+          "{} {} stopped for good: {}. The cluster does without it until the cause is mended and the node is restarted",
+          failed.node(),
+          failed.role().label(),
+          failed.reason());
     } else if (event instanceof NodeEvent.RoleResumed resumed) {
       LOG.info(
           "{} {} is up (incarnation {})",
@@ -57,7 +64,9 @@ final class EventLogger {
       LOG.info("{}: the cluster has format version {}", raised.node(), raised.version());
     } else if (event instanceof NodeEvent.StateDiffers differs) {
       LOG.error(
-          "{} has a different state from {} at the same slot", differs.node(), differs.from());
+          "{} has a different state from {} at the same slot: reads at these nodes may differ until the wrong replica stops (docs/versions.md says what to do)",
+          differs.node(),
+          differs.from());
     } else if (event instanceof NodeEvent.QuotaExceeded quota) {
       if (quota.at().isEmpty()) {
         LOG.warn(
@@ -66,12 +75,15 @@ final class EventLogger {
         LOG.warn("{}: the disk quota of {} is used up: puts are refused", quota.node(), quota.at());
       }
     } else if (event instanceof NodeEvent.SnapshotFailed failed) {
-      LOG.warn("{} has taken no snapshot: {}", failed.node(), failed.reason());
+      LOG.warn(
+          "{} has taken no snapshot: {}. It serves on, but the log may grow until one succeeds",
+          failed.node(),
+          failed.reason());
     } else if (event instanceof NodeEvent.SpaceChanged space) {
       LOG.warn(
           space.low()
               ? "{}: the disk is nearly full: new values are not accepted"
-              : "{}: the disk has room again",
+              : "{}: the disk has room again: new values are accepted",
           space.node());
     }
   }

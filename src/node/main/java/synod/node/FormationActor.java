@@ -183,7 +183,7 @@ final class FormationActor extends AbstractBehavior<FormationActor.Command> {
       getContext()
           .getLog()
           .warn(
-              "{} asks for the cluster, but is configured otherwise (fingerprint {})",
+              "{} asks for the cluster, but is configured otherwise (fingerprint {}): it takes no part until it has the same cluster name, acceptors and quorums",
               question.from(),
               question.fingerprint());
     }

@@ -107,7 +107,10 @@ public final class Node {
               if (reason.isEmpty()) {
                 LOG.info("{}: the acceptor's log is written again", node.name());
               } else {
-                LOG.warn("{}: the acceptor's log has to wait: {}", node.name(), reason);
+                LOG.warn(
+                    "{}: the acceptor's log has to wait: {}. The acceptor doesn't vote meanwhile",
+                    node.name(),
+                    reason);
               }
               node.votingDelayed(reason);
             }
@@ -221,7 +224,8 @@ public final class Node {
         .thenRunAsync(
             () -> {
               if (ended.complete(Done.done())) {
-                LOG.warn("the connections to other nodes did not close in time, and are abandoned");
+                LOG.warn(
+                    "the connections to other nodes did not close in time, and are abandoned; no data is lost");
               }
             },
             CompletableFuture.delayedExecutor(REST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));

@@ -188,7 +188,7 @@ public final class Synod implements AutoCloseable {
                 + " name another, as 0.0.0.0");
       }
       if (!said) {
-        LOG.warn("waits until its host {} is known", self.host());
+        LOG.warn("waits until its host {} is known, and serves nobody until then", self.host());
       }
       LockSupport.parkNanos(NAME_POLL.toNanos());
     }

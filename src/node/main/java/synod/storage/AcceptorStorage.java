@@ -235,7 +235,10 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
       try {
         Files.delete(trimmed.file());
       } catch (IOException e) {
-        LOG.warn("{} is no longer needed and can't be deleted: {}", trimmed.file(), e.toString());
+        LOG.warn(
+            "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
+            trimmed.file(),
+            e.toString());
       }
     }
   }

@@ -85,7 +85,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       MessageCodec.Addressed message = MessageCodec.read(reader);
       channels.local().receive(from, message.role(), message.message());
     } catch (CodecException e) {
-      LOG.warn("a message from {} can't be read and is dropped: {}", from, e.getMessage());
+      LOG.warn(
+          "a message from {} can't be read and is dropped, which delays its sender like a lost one: {}",
+          from,
+          e.getMessage());
     }
   }
 

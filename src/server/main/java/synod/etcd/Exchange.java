@@ -459,7 +459,9 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     if (cause instanceof NotPermittedException refusal) {
       return Refusal.of(refusal.verdict());
     }
-    LOG.error("a call of etcd's interface has failed", cause);
+    LOG.error(
+        "a call of etcd's interface has failed: its client gets INTERNAL, and a write may or may not be applied",
+        cause);
     return Refusal.of(Refusal.Code.INTERNAL, "this request has failed; the node's log says why");
   }
 

@@ -187,7 +187,10 @@ final class ClusterView implements LiveView, AutoCloseable {
       feed.publish(StreamEvent.decode(from, report));
     } catch (CodecException e) {
       if (unreadable.add(from)) {
-        LOG.warn("what {} shows of itself can't be read: {}", from, e.getMessage());
+        LOG.warn(
+            "what {} shows of itself can't be read, so the live page lacks it; the store isn't affected: {}",
+            from,
+            e.getMessage());
       }
     }
   }

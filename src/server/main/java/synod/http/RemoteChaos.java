@@ -82,7 +82,7 @@ final class RemoteChaos {
     if (cause instanceof Problem problem) {
       return new Answer(problem.type(), problem.getMessage(), null);
     }
-    LOG.error("an order of another node failed", cause);
+    LOG.error("a chaos order of another node failed: its client gets 500", cause);
     return new Answer(
         Problem.Type.INTERNAL, "it failed at the other node, whose log says why", null);
   }

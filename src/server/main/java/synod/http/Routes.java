@@ -507,7 +507,10 @@ final class Routes {
           : problem.toResponse();
     }
     String id = UUID.randomUUID().toString();
-    LOG.error("request failed, error id {}", id, cause);
+    LOG.error(
+        "request failed, error id {}: its client gets 500, and a write may or may not be applied",
+        id,
+        cause);
     return new Problem(Problem.Type.INTERNAL, "an error was logged under this id: " + id)
         .with("errorId", id)
         .toResponse();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,18 @@ class OperationsDocTest {
   void everyRuleHasItsSectionAndNoOther() throws IOException {
     assertThat(found(SECTION, Files.readString(OPERATIONS)))
         .isEqualTo(found(ALERT, Files.readString(ALERTS)));
+  }
+
+  @Test
+  void everyRuleSaysWhatToDoAndLinksToItsSection() throws IOException {
+    assertThat(Stream.of(Files.readString(ALERTS).split("- alert: ")).skip(1))
+        .isNotEmpty()
+        .allSatisfy(
+            rule -> {
+              String anchor = rule.substring(0, rule.indexOf('\n')).toLowerCase(Locale.ROOT);
+              assertThat(rule)
+                  .contains("description: ", "runbook_url: docs/operations.md#" + anchor + "\n");
+            });
   }
 
   @Test
