@@ -1,198 +1,155 @@
 package synod.cli.store;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.URI;
+import java.io.LineNumberReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.node.SecretFile;
-import synod.node.Tls;
+import synod.cli.CommandFailedException;
+import synod.client.Pending;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
+import synod.kv.KeyValue;
+import synod.kv.KvLimits;
+import synod.kv.Query.KeyAnswer;
 
-/** {@code import-etcd}: copies the keys of an etcd, with their leases. */
+/** {@code import}: puts the keys of a file, many at a time. */
 @Command(
-    name = "import-etcd",
+    name = "import",
     sortOptions = false,
     description = {
-      "Copy all keys with their leases from a running etcd, as of one revision.",
-      "It can be repeated: only what is missing is written. Keys that differ here stay as they are, unless"
-          + " --mirror is given."
+      "Put the keys of a file made by export.",
+      "Each line is like {\"key\":\"a\",\"value\":\"b\"}, or has key64 or value64 in Base64. The whole file is checked"
+          + " first. Keys appear one by one, and the command can be repeated."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
-      "0:this store has all keys of etcd",
-      "1:failed, or some keys are too large; what was copied stays",
+      "0:the store has all keys of the file",
+      "1:failed; imported keys stay",
       "2:wrong usage",
       "4:some keys differ, and were left as they are",
       "5:outcome unknown: repeat it"
     })
 final class ImportCommand extends StoreCommand {
-  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+  private static final int BATCH_KEYS = 128;
 
-  @Parameters(
-      paramLabel = "ENDPOINT",
-      description = "Where etcd serves clients, as in 10.0.0.1:2379 or https://etcd1:2379.")
-  private String endpoint;
+  @Parameters(paramLabel = "FILE", description = "The file to read.")
+  private Path file;
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "KEY",
-      defaultValue = "",
-      description = "Only keys that begin with this.")
-  private String prefix;
+  @Option(names = "--overwrite", description = "Replace the values of keys that exist.")
+  private boolean overwrite;
 
-  @Option(
-      names = "--mirror",
-      description = "Make this store the same: replace keys that differ, delete those etcd lacks.")
-  private boolean mirror;
-
-  @Option(
-      names = "--etcd-ca",
-      paramLabel = "FILE",
-      description = "Trust an etcd with a certificate of this authority.")
-  private Path ca;
-
-  @Option(
-      names = "--etcd-cert",
-      paramLabel = "FILE",
-      description = "Show etcd this certificate; needs --etcd-key.")
-  private Path certificate;
-
-  @Option(names = "--etcd-key", paramLabel = "FILE", description = "The certificate's key.")
-  private Path key;
-
-  @Option(
-      names = "--etcd-user",
-      paramLabel = "NAME",
-      description = "Log in at etcd; needs --etcd-password-file.")
-  private String user;
-
-  @Option(
-      names = "--etcd-password-file",
-      paramLabel = "FILE",
-      description = "File with the password, and nothing else.")
-  private Path passwordFile;
-
-  /** When to tell how far it is. */
-  private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
+  private final Map<byte[], KeyLine> batch = new TreeMap<>(Arrays::compareUnsigned);
+  private long batchBytes;
+  private long imported;
+  private long same;
+  private long differing;
+  private byte[] lastDiffering;
 
   ImportCommand(Access access, Streams streams) {
     super(access, streams);
   }
 
   @Override
-  String whenCancelled() {
-    return ": what was copied stays, and repeating the command goes on";
-  }
-
-  @Override
   int run() {
-    EtcdSource source = new EtcdSource(address(), tls(), Text.utf8(prefix), timeout());
-    if ((user == null) != (passwordFile == null)) {
-      throw new UsageException("--etcd-user and --etcd-password-file go together");
+    if (!Files.isRegularFile(file)) {
+      return fail(
+          ExitCode.SOFTWARE,
+          file + (Files.exists(file) ? " is no regular file" : ": no such file"));
     }
-    if (user != null) {
-      source.logIn(user, password());
+    // A mistake in the last line must not leave half an import.
+    read(line -> {});
+    try (SynodClient client = access().connect(timeout())) {
+      read(line -> add(line, client));
+      flush(client);
     }
-    EtcdImport.Report report =
-        new EtcdImport(
-                source, access().nodes(), Text.utf8(prefix), mirror, timeout(), this::progress)
-            .run();
-    streams().line(wantsJson() ? json(report).toString() : text(report));
-    return complain(report);
+    streams()
+        .line(
+            wantsJson()
+                ? Json.object()
+                    .put("imported", imported)
+                    .put("same", same)
+                    .put("differing", differing)
+                    .toString()
+                : "imported "
+                    + Text.count(imported, "key")
+                    + (same == 0 ? "" : "; found " + same + " already here"));
+    return differing == 0
+        ? ExitCode.OK
+        : fail(
+            ExitCodes.CONDITION_FAILED,
+            "kept the store's value of %s, such as %s; --overwrite takes the file's"
+                .formatted(Text.count(differing, "key"), Text.printable(lastDiffering)));
   }
 
-  private URI address() {
-    String scheme = ca == null ? "http://" : "https://";
-    try {
-      URI address = URI.create(endpoint.contains("://") ? endpoint : scheme + endpoint);
-      if (address.getHost() != null && address.getPort() > 0) {
-        return address;
+  private void read(Consumer<KeyLine> each) {
+    try (LineNumberReader in = new LineNumberReader(Files.newBufferedReader(file))) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (!line.isBlank()) {
+          each.accept(parse(line, in.getLineNumber()));
+        }
       }
+    } catch (CharacterCodingException e) {
+      throw new CommandFailedException(
+          file + " is no text in UTF-8; for a backup, see synod restore --help", e);
+    } catch (IOException e) {
+      throw new CommandFailedException(file + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  private KeyLine parse(String line, int number) {
+    try {
+      return KeyLine.parse(line);
     } catch (IllegalArgumentException e) {
-      throw notAnAddress();
-    }
-    throw notAnAddress();
-  }
-
-  private UsageException notAnAddress() {
-    return new UsageException("ENDPOINT is HOST:PORT or a URL with a port, not " + endpoint);
-  }
-
-  private Optional<SSLContext> tls() {
-    if ((certificate == null) != (key == null) || certificate != null && ca == null) {
-      throw new UsageException("--etcd-cert and --etcd-key go together, with --etcd-ca");
-    }
-    try {
-      return ca == null
-          ? Optional.empty()
-          : Optional.of(
-              certificate == null ? Tls.trusting(ca) : Tls.read(certificate, key, ca).client());
-    } catch (IOException e) {
-      throw new UsageException(e.getMessage());
+      throw new CommandFailedException(file + ": line " + number + ": " + e.getMessage(), e);
     }
   }
 
-  private String password() {
-    try {
-      return SecretFile.read(passwordFile).strip();
-    } catch (IOException e) {
-      throw new UsageException("--etcd-password-file: " + e.getMessage());
+  private void add(KeyLine line, SynodClient client) {
+    // Two lines for one key take effect in their order.
+    if (batch.size() == BATCH_KEYS
+        || batchBytes > KvLimits.MAX_PAGE_BYTES
+        || batch.containsKey(line.key())) {
+      flush(client);
     }
+    batch.put(line.key(), line);
+    batchBytes += line.value().length;
   }
 
-  private void progress(long keys) {
-    if (System.nanoTime() - reportAt >= 0) {
-      say(Text.count(keys, "key") + " so far");
-      reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
-    }
+  private void flush(SynodClient client) {
+    WriteOptions options = overwrite ? WriteOptions.DEFAULT : WriteOptions.DEFAULT.ifAbsent();
+    Map<KeyLine, Pending<WriteResult>> puts = new LinkedHashMap<>();
+    batch.values().forEach(line -> puts.put(line, client.put(line.key(), line.value(), options)));
+    Map<KeyLine, Pending<KeyAnswer>> existing = new LinkedHashMap<>();
+    puts.forEach(
+        (line, put) -> {
+          if (put.await() instanceof WriteResult.Applied) {
+            imported++;
+          } else {
+            existing.put(line, client.get(line.key()));
+          }
+        });
+    existing.forEach((line, get) -> compare(line, get.await().found()));
+    batch.clear();
+    batchBytes = 0;
   }
 
-  private String text(EtcdImport.Report report) {
-    return "copied %s with %s, as of revision %d; %d were here already%s%s"
-        .formatted(
-            Text.count(report.written(), "key"),
-            Text.count(report.leases(), "lease"),
-            report.revision(),
-            report.same(),
-            mirror ? "; deleted " + report.deleted() : "",
-            report.ended() == 0 ? "" : "; the leases of " + report.ended() + " have ended");
-  }
-
-  private static ObjectNode json(EtcdImport.Report report) {
-    return Json.object()
-        .put("revision", report.revision())
-        .put("copied", report.written())
-        .put("leases", report.leases())
-        .put("same", report.same())
-        .put("deleted", report.deleted())
-        .put("ended", report.ended())
-        .put("differing", report.differing().count())
-        .put("tooLarge", report.tooLarge().count());
-  }
-
-  private int complain(EtcdImport.Report report) {
-    int exitCode = ExitCode.OK;
-    if (report.differing().count() > 0) {
-      exitCode =
-          fail(
-              ExitCodes.CONDITION_FAILED,
-              "left as they are, since they differ here: "
-                  + report.differing()
-                  + "; --mirror takes those of etcd");
+  private void compare(KeyLine line, KeyValue stored) {
+    if (stored != null && Arrays.equals(stored.value(), line.value())) {
+      same++;
+    } else {
+      differing++;
+      lastDiffering = line.key();
     }
-    if (report.tooLarge().count() > 0) {
-      exitCode =
-          fail(
-              ExitCode.SOFTWARE,
-              "not copied, since a key has at most 4 KiB and a value 1.5 MiB: "
-                  + report.tooLarge());
-    }
-    return exitCode;
   }
 }

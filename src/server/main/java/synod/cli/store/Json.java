@@ -1,6 +1,7 @@
 package synod.cli.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -29,6 +30,13 @@ final class Json {
    */
   static JsonNode parse(String json) throws JsonProcessingException {
     return Mapper.INSTANCE.readTree(json);
+  }
+
+  /**
+   * @throws JsonProcessingException if it isn't JSON, or anything follows the first value
+   */
+  static JsonNode parseWhole(String json) throws JsonProcessingException {
+    return Mapper.INSTANCE.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
   }
 
   static ObjectNode object() {

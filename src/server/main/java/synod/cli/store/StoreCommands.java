@@ -27,7 +27,9 @@ public final class StoreCommands {
           LogLevelCommand::new,
           MoveLeaderCommand::new,
           BackupCommand::new,
+          ExportCommand::new,
           ImportCommand::new,
+          ImportEtcdCommand::new,
           StatusCommand::new);
 
   private static final List<BiFunction<Access, Streams, StoreCommand>> CHAOS =

@@ -112,6 +112,66 @@ class OneNodeStoreTest {
     return Integer.parseInt(run("list", prefix, "--count").out().strip());
   }
 
+  // Files
+
+  private static String file(String name, String text) throws IOException {
+    return Files.writeString(directory.resolve(name), text).toString();
+  }
+
+  private static String keyLine(String key, String value) {
+    return "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}\n";
+  }
+
+  @Test
+  void anExportHasEveryImportedByteAndNoKeyOfALease() throws IOException {
+    // More than a page, and at last "file/" with the byte FF.
+    String lines =
+        IntStream.range(1000, 2100)
+                .mapToObj(i -> keyLine("file/" + i, "é\\n" + i))
+                .collect(joining())
+            + "{\"key64\":\"ZmlsZS//\",\"value64\":\"/wA=\"}\n";
+    assertThat(run("import", file("in.jsonl", lines)).out()).contains("imported 1101 keys");
+    String lease = Json.parse(run("lease", "grant", "60s", "--json").out()).path("lease").asText();
+    run("put", "file/leased", "x", "--lease", lease);
+    run("put", "filed", "elsewhere");
+    String out = file("out.jsonl", "precious");
+
+    assertThat(run("export", out).err()).contains("--force replaces it");
+    Ended exported = run("export", out, "--prefix", "file/", "--force");
+    run("lease", "revoke", lease);
+
+    assertThat(exported.out()).contains("exported 1101 keys", "left out 1 key of leases");
+    assertThat(Files.readString(Path.of(out))).isEqualTo(lines);
+  }
+
+  @Test
+  void anImportReplacesValuesOnlyWhenTold() throws IOException {
+    run("put", "kept/a", "1");
+    run("put", "kept/b", "mine");
+    String file =
+        file(
+            "kept.jsonl", keyLine("kept/a", "1") + keyLine("kept/b", "2") + keyLine("kept/c", "3"));
+
+    Ended careful = run("import", file);
+    assertThat(careful.exitCode()).isEqualTo(4);
+    assertThat(careful.out()).contains("imported 1 key; found 1 already here");
+    assertThat(careful.err()).contains("kept/b", "--overwrite");
+    assertThat(run("get", "kept/b").out()).isEqualTo("mine\n");
+
+    assertThat(run("import", file, "--overwrite").exitCode()).isZero();
+    assertThat(run("get", "kept/b").out()).isEqualTo("2\n");
+  }
+
+  @Test
+  void aFileWithAMistakeImportsNothing() throws IOException {
+    String good = keyLine("wrong/a", "1");
+    for (String bad : List.of("a=b", "{\"key\":\"a\"}", keyLine("", "1"), good.strip() + good)) {
+      assertThat(run("import", file("wrong.jsonl", good + good + bad)).err())
+          .contains("wrong.jsonl: line 3: ");
+    }
+    assertThat(count("wrong/")).isZero();
+  }
+
   // The console
 
   private static Ended pipe(String lines) throws IOException {
