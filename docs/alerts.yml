@@ -78,6 +78,15 @@ groups:
           description: "Admit its new disk: synod member replace NAME."
           runbook_url: docs/operations.md#synodforgotten
 
+      - alert: SynodDiskMissing
+        expr: max by (job) (synod_members{state="without_disk"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "an acceptor runs without the disk that has its vote: the store bears one failure less"
+          description: "synod member list names it. Put its data directory back, or admit the new disk: synod member replace NAME."
+          runbook_url: docs/operations.md#synoddiskmissing
+
       - alert: SynodAcceptorSilent
         expr: synod_acceptor_silent_seconds > 10
         for: 1m

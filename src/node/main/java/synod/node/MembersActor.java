@@ -18,6 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.gateway.Reply;
@@ -35,12 +37,16 @@ import synod.paxos.Role;
 
 /**
  * Replaces the members of the cluster, from any node: asks all of them how far they are, and has a
- * {@link Command.Configure} applied if the new ones are fit to go on.
+ * {@link Command.Configure} applied if the new ones are fit to go on. Also surveys the members at
+ * intervals, for the log and the metrics.
  */
 final class MembersActor extends AbstractBehavior<MembersMessage> {
   static final String NAME = "members";
 
+  private static final Logger LOG = LoggerFactory.getLogger("synod.members");
+
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
   /** How long to wait for nodes that may be down. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -52,7 +58,8 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
       ". Leave all machines running until the members are known again";
 
   private enum Timer implements MembersMessage.Internal {
-    LOOK
+    LOOK,
+    SURVEY
   }
 
   private record Answered(List<Reply> replies) implements MembersMessage.Internal {}
@@ -120,6 +127,7 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
     this.answers =
         context.messageAdapter(
             GatewayMessage.Replies.class, answered -> new Answered(answered.replies()));
+    timers.startTimerWithFixedDelay(Timer.SURVEY, SURVEY_INTERVAL);
   }
 
   static Behavior<MembersMessage> create(NodeContext node) {
@@ -137,6 +145,7 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
         .onMessage(MembersMessage.Introduce.class, this::onIntroduce)
         .onMessage(Answered.class, this::onAnswered)
         .onMessageEquals(Timer.LOOK, this::onLook)
+        .onMessageEquals(Timer.SURVEY, this::onSurvey)
         .build();
   }
 
@@ -147,7 +156,7 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
     waiting.clear();
     all.stream().filter(one -> !one.isOver(now)).forEach(waiting::add);
     if (waiting.isEmpty()) {
-      timers.cancelAll();
+      timers.cancel(Timer.LOOK);
     } else if (!timers.isTimerActive(Timer.LOOK)) {
       timers.startTimerWithFixedDelay(Timer.LOOK, LOOK_INTERVAL);
     }
@@ -177,6 +186,25 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
               together.forEach(one -> one.tell(seen));
               together.clear();
             }));
+  }
+
+  private Behavior<MembersMessage> onSurvey() {
+    // Until the cluster has formed, no disk has a vote.
+    return node.status().view().membership() == NodeStatus.Membership.FORMING
+        ? this
+        : await(new Round(node.members().nodes().stream().map(NodeConfig.Node::name), this::show));
+  }
+
+  private void show(Seen seen) {
+    MemberStates states = MemberStates.of(seen);
+    if (node.status().memberStates().filter(states::equals).isEmpty()) {
+      node.status().memberStates(states);
+      if (states.lacksVotes()) {
+        LOG.warn(states.summary());
+      } else {
+        LOG.info(states.summary());
+      }
+    }
   }
 
   private Behavior<MembersMessage> onAsk(MembersMessage.Ask question) {

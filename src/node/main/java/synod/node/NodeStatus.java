@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -339,6 +340,7 @@ public final class NodeStatus {
       new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, false, Set.of(), Map.of());
 
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
+  private volatile MemberStates memberStates;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
   /** Null until the replica has opened its state; so it stays on a node without one. */
@@ -382,6 +384,15 @@ public final class NodeStatus {
 
   void diskUse(DiskUse measured) {
     diskUse = measured;
+  }
+
+  /** The members' states, some seconds old; empty until this node has first asked for them. */
+  public Optional<MemberStates> memberStates() {
+    return Optional.ofNullable(memberStates);
+  }
+
+  void memberStates(MemberStates found) {
+    memberStates = found;
   }
 
   /**

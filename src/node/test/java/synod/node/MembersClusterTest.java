@@ -86,6 +86,14 @@ class MembersClusterTest {
           () -> cluster.status("n3").membership() == NodeStatus.Membership.FORGOTTEN,
           "n3 has no vote");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 has caught up");
+      NodeStatus other = cluster.node("n1").services().status();
+      TestCluster.await(
+          () ->
+              other
+                  .memberStates()
+                  .filter(all -> all.byName().get("n3") == MemberStates.State.WITHOUT_DISK)
+                  .isPresent(),
+          "n1 misses the disk of n3");
 
       assertDone(cluster.change("n1", cluster.members("n1").nodes()));
       TestCluster.await(

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.node.MemberStates;
 import synod.node.Members;
 import synod.node.MembersMessage;
 import synod.node.NodeConfig;
@@ -67,9 +68,10 @@ final class MembersHandler {
   /**
    * @param disk that the node has
    * @param votes whether its acceptor has a vote with that disk
+   * @param failed whether it has a vote, but its acceptor or learner has stopped for good
    * @param slotsBehind the one that is furthest
    */
-  record StateJson(String disk, boolean votes, long epoch, long slotsBehind) {}
+  record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
   CompletionStage<HttpResponse> get(HttpRequest request, Target target) {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
@@ -167,7 +169,11 @@ final class MembersHandler {
         report == null
             ? null
             : new StateJson(
-                report.disk(), report.hasVote(), report.epoch(), highest - report.applied()));
+                report.disk(),
+                report.hasVote(),
+                MemberStates.State.of(node, report) == MemberStates.State.FAILED,
+                report.epoch(),
+                highest - report.applied()));
   }
 
   private static NodeConfig.Node node(MemberJson member) {

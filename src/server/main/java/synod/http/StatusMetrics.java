@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import synod.node.MemberStates;
 import synod.node.NodeConfig;
 import synod.node.NodeLoad;
 import synod.node.NodeStatus;
@@ -46,6 +47,7 @@ final class StatusMetrics {
     slots();
     leadership();
     health();
+    members();
     queues();
     disk(config.limits().quotaBytes());
     of(
@@ -122,6 +124,18 @@ final class StatusMetrics {
         "Nodes whose replica was found to hold another state than this one",
         status::replica,
         replica -> replica.differing().size());
+  }
+
+  private void members() {
+    for (MemberStates.State state : MemberStates.State.values()) {
+      Gauge.builder(
+              "synod.members",
+              status,
+              now -> now.memberStates().map(all -> (double) all.count(state)).orElse(Double.NaN))
+          .description("Members in each state, as this node last found them")
+          .tag("state", state.label())
+          .register(registry);
+    }
   }
 
   private void queues() {

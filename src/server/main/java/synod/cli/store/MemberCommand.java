@@ -26,6 +26,7 @@ import synod.cli.store.HttpNodes.Answer;
 import synod.client.RefusedException;
 import synod.client.UnknownOutcomeException;
 import synod.gateway.Outcome.Reason;
+import synod.node.MemberStates;
 
 /** {@code member}: shows and changes the members of the cluster. */
 @Command(
@@ -240,6 +241,8 @@ final class MemberCommand implements Runnable {
         return "no answer";
       } else if (votes(member) && !state.path("votes").asBoolean()) {
         return "without its vote: its disk isn't the one that has it, see member replace";
+      } else if (state.path("failed").asBoolean()) {
+        return "a role has stopped for good, its /health/live says why";
       }
       long behind = state.path("slotsBehind").asLong();
       return behind == 0 ? "up" : "up, " + behind + " slots behind";
@@ -247,18 +250,17 @@ final class MemberCommand implements Runnable {
 
     private static String summary(ObjectNode members) {
       long up =
-          each(members).filter(member -> member.path("state").path("votes").asBoolean()).count();
+          each(members)
+              .map(member -> member.path("state"))
+              .filter(state -> state.path("votes").asBoolean() && !state.path("failed").asBoolean())
+              .count();
       long acceptors = each(members).filter(MemberCommand::votes).count();
       JsonNode quorums = members.path("quorums");
       long needed = Math.max(quorums.path("phase1").asLong(), quorums.path("phase2").asLong());
-      return "epoch %d: %d of %d acceptors vote; %s"
-          .formatted(
-              members.path("epoch").asLong(),
-              up,
-              acceptors,
-              up < needed
-                  ? needed + " are needed"
-                  : up == needed ? "one more failure stops writes" : (up - needed) + " may fail");
+      return "epoch "
+          + members.path("epoch").asLong()
+          + ": "
+          + MemberStates.tolerance(up, acceptors, needed);
     }
   }
 
