@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
@@ -31,8 +32,18 @@ final class NodeCommand implements Runnable {
 
   @Mixin private NodeOptions options;
 
+  @Option(
+      names = "--join",
+      paramLabel = "HOST:PORT",
+      description =
+          "Instead of --cluster, after synod member add: the HTTP address of any member, which is asked at the first start.")
+  private String member;
+
   @Override
   public void run() {
+    if (member != null) {
+      options.join(member);
+    }
     String name = options.name();
     Config config = options.load();
     NodeConfig node = ConfigReader.read(config, name);

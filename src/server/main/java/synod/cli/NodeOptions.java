@@ -3,10 +3,13 @@ package synod.cli;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.store.Joining;
 import synod.node.ConfigFiles;
+import synod.node.ConfigurationException;
 
 /** Options that select a node and the sources of its configuration. */
 final class NodeOptions {
@@ -39,6 +42,14 @@ final class NodeOptions {
 
   String name() {
     return name;
+  }
+
+  /** Takes the cluster file from a running member, whose address is {@code HOST:PORT}. */
+  void join(String member) {
+    if (clusterFile != null) {
+      throw new ConfigurationException(List.of("give --join or --cluster, and not both"));
+    }
+    clusterFile = Joining.clusterFile(name, member, load());
   }
 
   /**

@@ -240,20 +240,25 @@ public final class HttpAccess implements Access {
   }
 
   private Address address(String hostAndPort) {
+    return address("--http", hostAndPort, ca != null);
+  }
+
+  /** Parses the value of an option. */
+  static Address address(String option, String hostAndPort, boolean hasTls) {
     int colon = hostAndPort.lastIndexOf(':');
     try {
       int port = Integer.parseInt(hostAndPort.substring(colon + 1));
       if (colon > 0 && port > 0 && port < 65536) {
         String host = Hosts.bare(hostAndPort.substring(0, colon));
-        return new Address(hostAndPort, host, port, ca != null, true);
+        return new Address(hostAndPort, host, port, hasTls, true);
       }
     } catch (NumberFormatException e) {
-      throw notAnAddress(hostAndPort);
+      throw notAnAddress(option, hostAndPort);
     }
-    throw notAnAddress(hostAndPort);
+    throw notAnAddress(option, hostAndPort);
   }
 
-  private static UsageException notAnAddress(String text) {
-    return new UsageException("--http takes HOST:PORT, as in 127.0.0.1:8081, not " + text);
+  private static UsageException notAnAddress(String option, String text) {
+    return new UsageException(option + " takes HOST:PORT, as in 127.0.0.1:8081, not " + text);
   }
 }

@@ -143,11 +143,9 @@ final class MemberCommand implements Runnable {
     }
   }
 
-  private static ObjectNode members(Access access, Duration timeout) {
+  static ObjectNode members(HttpNodes nodes, Duration timeout) {
     Answer answer =
-        access
-            .nodes()
-            .askAny(false, timeout, (node, limit) -> HttpRequest.newBuilder(node.uri(TARGET)));
+        nodes.askAny(false, timeout, (node, limit) -> HttpRequest.newBuilder(node.uri(TARGET)));
     if (answer.status() != 200) {
       throw new RefusedException(
           answer.status() < 500 ? Reason.INVALID : Reason.UNAVAILABLE, answer.problem());
@@ -160,7 +158,7 @@ final class MemberCommand implements Runnable {
         .map(ObjectNode.class::cast);
   }
 
-  private static Optional<ObjectNode> find(ObjectNode members, String name) {
+  static Optional<ObjectNode> find(ObjectNode members, String name) {
     return each(members).filter(member -> member.path("name").asText().equals(name)).findFirst();
   }
 
@@ -200,6 +198,49 @@ final class MemberCommand implements Runnable {
     }
   }
 
+  /**
+   * The cluster.conf of a new node. All nodes run all roles by it: another one that joins may start
+   * with it, and get a vote.
+   */
+  static String clusterConf(ObjectNode members, String name) {
+    StringBuilder nodes = new StringBuilder();
+    each(members)
+        .forEach(
+            member ->
+                nodes.append(
+                    "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+                        .formatted(
+                            member.path("name").asText(),
+                            member.path("host").asText(),
+                            member.path("akkaPort").asInt(),
+                            member.path("httpPort").asInt(),
+                            // Unknown with the other one, and then not to be named.
+                            member.path("httpPort").asInt() == 0
+                                ? ""
+                                : ", etcd-port = " + member.path("etcdPort").asInt())));
+    List<String> acceptors =
+        each(members).filter(MemberCommand::votes).map(m -> m.path("name").asText()).toList();
+    return """
+      # For %s, which joins a running cluster.
+      synod.cluster {
+        name = %s
+        joins = "%s"
+        nodes = [
+      %s  ]
+        acceptors = [%s]
+        seed-nodes = [%s]
+        quorum { phase1 = majority, phase2 = majority }
+      }\
+      """
+        .formatted(
+            name,
+            members.path("cluster").asText(),
+            members.path("joins").asText(),
+            nodes,
+            String.join(", ", acceptors),
+            String.join(", ", acceptors.subList(0, Math.min(2, acceptors.size()))));
+  }
+
   /** {@code member list}. */
   @Command(
       name = "list",
@@ -212,7 +253,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       if (wantsJson()) {
         streams().line(members.toString());
         return ExitCode.OK;
@@ -341,53 +382,15 @@ final class MemberCommand implements Runnable {
     }
 
     final void explain(ObjectNode members, String name) {
-      say("%s is a member. Start it with this cluster.conf:".formatted(name));
+      say(
+          "%s is a member. Start it with --join and the HOST:PORT of a member, or with this cluster.conf:"
+              .formatted(name));
       streams().line(clusterConf(members, name));
     }
 
     final boolean movesTo(ObjectNode member) {
       address.putInto(member);
       return address.isGiven();
-    }
-
-    /** All nodes run all roles by it: another one that joins may start with it, and get a vote. */
-    private static String clusterConf(ObjectNode members, String name) {
-      StringBuilder nodes = new StringBuilder();
-      each(members)
-          .forEach(
-              member ->
-                  nodes.append(
-                      "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
-                          .formatted(
-                              member.path("name").asText(),
-                              member.path("host").asText(),
-                              member.path("akkaPort").asInt(),
-                              member.path("httpPort").asInt(),
-                              // Unknown with the other one, and then not to be named.
-                              member.path("httpPort").asInt() == 0
-                                  ? ""
-                                  : ", etcd-port = " + member.path("etcdPort").asInt())));
-      List<String> acceptors =
-          each(members).filter(MemberCommand::votes).map(m -> m.path("name").asText()).toList();
-      return """
-      # For %s, which joins a running cluster.
-      synod.cluster {
-        name = %s
-        joins = "%s"
-        nodes = [
-      %s  ]
-        acceptors = [%s]
-        seed-nodes = [%s]
-        quorum { phase1 = majority, phase2 = majority }
-      }\
-      """
-          .formatted(
-              name,
-              members.path("cluster").asText(),
-              members.path("joins").asText(),
-              nodes,
-              String.join(", ", acceptors),
-              String.join(", ", acceptors.subList(0, Math.min(2, acceptors.size()))));
     }
   }
 
@@ -410,7 +413,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       if (find(members, name).isPresent()) {
         explain(members, name);
       } else {
@@ -435,7 +438,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       List<ObjectNode> learners =
           names.stream().map(name -> require(members, name)).filter(node -> !votes(node)).toList();
       String vote = String.join(", ", names) + (names.size() == 1 ? " votes" : " vote");
@@ -473,7 +476,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       if (successor == null) {
         movesTo(require(members, old).putNull("disk"));
         return done(replace(members), old + " votes with its new disk");
@@ -509,7 +512,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       String out = String.join(", ", names);
       if (names.stream().noneMatch(name -> find(members, name).isPresent())) {
         return done(members, "no member is named " + out);
@@ -534,7 +537,7 @@ final class MemberCommand implements Runnable {
 
     @Override
     int run() {
-      ObjectNode members = members(access(), timeout());
+      ObjectNode members = members(access().nodes(), timeout());
       if (!movesTo(require(members, name))) {
         throw new UsageException("update needs a new --host or port");
       }

@@ -1,0 +1,70 @@
+package synod.cli.store;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import synod.cli.CommandFailedException;
+import synod.client.RefusedException;
+import synod.node.ConfigReader;
+import synod.node.ConfigurationException;
+import synod.node.LocalAccess;
+import synod.storage.DataDirectory;
+
+/**
+ * Gets the {@code cluster.conf} of a new node from one member of a running cluster. The file is
+ * kept beside the node's data directory, so that later starts don't need that member.
+ */
+public final class Joining {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private Joining() {}
+
+  /**
+   * The node's cluster file. Blocks while the member is asked.
+   *
+   * @param member its HTTP address, as {@code HOST:PORT}
+   * @param settings of the node, which name its data directory, authority and tokens
+   * @throws CommandFailedException if the member doesn't answer, or the node wasn't added
+   */
+  public static Path clusterFile(String name, String member, Config settings) {
+    Path data = Path.of(settings.getString("synod.data-directory"), name);
+    Path file = data.resolveSibling(name + ".cluster.conf");
+    // The data directory is made later, so it proves that the file is complete.
+    if (Files.exists(data) && Files.exists(file)) {
+      return file;
+    }
+    try {
+      String text = ask(name, member, ConfigReader.localAccess(settings));
+      DataDirectory.makeParent(data);
+      Files.deleteIfExists(file);
+      return Files.writeString(
+          file, text + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+    } catch (UsageException e) {
+      throw new ConfigurationException(List.of(e.getMessage()));
+    } catch (IOException | RefusedException e) {
+      throw new CommandFailedException(name + " can't join: " + e.getMessage(), e);
+    }
+  }
+
+  private static String ask(String name, String member, LocalAccess access) throws IOException {
+    Address address = HttpAccess.address("--join", member, access.ca().isPresent());
+    HttpNodes nodes =
+        new HttpNodes(List.of(address), access.token().map(token -> () -> token), access.trust());
+    ObjectNode members = MemberCommand.members(nodes, PATIENCE);
+    if (MemberCommand.find(members, name).isEmpty()) {
+      throw new CommandFailedException(
+          "%1$s is no member yet; add it first: synod member add %1$s --host HOST --http %2$s"
+              .formatted(name, member));
+    } else if (members.path("epoch").asLong() == 0) {
+      throw new CommandFailedException(
+          name
+              + " is one of the nodes that formed this cluster: start it with their --cluster file");
+    }
+    return MemberCommand.clusterConf(members, name);
+  }
+}
