@@ -12,6 +12,7 @@ import java.util.List;
  * data/NODE/         the node's durable state
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
+ * run/joining        the name of a new node, until the command that brings it has succeeded
  * run/lock           held by a command that starts or stops nodes
  * </pre>
  */
@@ -42,6 +43,10 @@ record LocalFiles(Path directory) {
 
   Path pid(String node) {
     return run().resolve(node + ".pid");
+  }
+
+  Path joining() {
+    return run().resolve("joining");
   }
 
   Path lock() {

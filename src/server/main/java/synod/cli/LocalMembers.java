@@ -58,9 +58,7 @@ public final class LocalMembers {
    * @return its name
    */
   String add() {
-    String name = startNew();
-    promote(List.of(name));
-    return name;
+    return bring(name -> promote(List.of(name)));
   }
 
   /**
@@ -70,8 +68,7 @@ public final class LocalMembers {
    */
   String replace(String old) {
     LocalNode leaving = cluster().node(old);
-    String name = startNew();
-    replace(old, name);
+    String name = bring(successor -> replace(old, successor));
     leaving.terminate();
     return name;
   }
@@ -122,19 +119,31 @@ public final class LocalMembers {
     remember(staying);
   }
 
-  private String startNew() {
+  /** Starts a new node and gives it its vote. After a failure it goes on with the same node. */
+  private String bring(Consumer<String> giveVote) {
+    Path note = files.joining();
+    try {
+      String unfinished = Files.exists(note) ? Files.readString(note) : "";
+      String name = unfinished.isEmpty() ? freeName() : unfinished;
+      Files.writeString(note, name);
+      admit(name, HOST, Ports.free(1).get(0));
+      cluster().node(name).start();
+      progress.accept("starting " + name + ", which gets its vote when it has caught up");
+      giveVote.accept(name);
+      Files.delete(note);
+      return name;
+    } catch (IOException e) {
+      throw new CommandFailedException("can't use " + note + ": " + e, e);
+    }
+  }
+
+  private String freeName() {
     List<String> taken = cluster().nodes().stream().map(LocalNode::name).toList();
-    String name =
-        IntStream.iterate(taken.size() + 1, i -> i + 1)
-            .mapToObj(i -> "n" + i)
-            .filter(free -> !taken.contains(free) && !Files.exists(files.data().resolve(free)))
-            .findFirst()
-            .orElseThrow();
-    Ports ports = Ports.free(1).get(0);
-    admit(name, HOST, ports);
-    cluster().node(name).start();
-    progress.accept("starting " + name + ", which gets its vote when it has caught up");
-    return name;
+    return IntStream.iterate(taken.size() + 1, i -> i + 1)
+        .mapToObj(i -> "n" + i)
+        .filter(free -> !taken.contains(free) && !Files.exists(files.data().resolve(free)))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Has the cluster's file name those who are members now. Repeating an addition prints it. */

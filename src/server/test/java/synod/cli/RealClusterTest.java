@@ -1,6 +1,7 @@
 package synod.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +99,17 @@ class RealClusterTest {
     cluster.start(PATIENCE, System.out::println);
     put(cluster.node("n1"), "k", "kept");
     cluster.node("n3").kill();
+
+    Consumer<String> breakOff =
+        progress -> {
+          throw new CommandFailedException("broken off");
+        };
+    assertThatThrownBy(
+            () ->
+                new LocalMembers(cluster.directory(), NodeLauncher.BESIDE_OTHERS, breakOff)
+                    .replace("n3"))
+        .hasMessage("broken off");
+    cluster = LocalCluster.open(cluster.directory(), NodeLauncher.BESIDE_OTHERS);
 
     LocalMembers members =
         new LocalMembers(cluster.directory(), NodeLauncher.BESIDE_OTHERS, System.out::println);
