@@ -11,6 +11,9 @@ interface Access {
   /** Talks to individual nodes, for status and administration. */
   HttpNodes nodes();
 
+  /** Whether the user means all members, and hasn't picked nodes by name or address. */
+  boolean isWholeCluster();
+
   /**
    * A client for what lasts, such as locks. The caller closes it.
    *

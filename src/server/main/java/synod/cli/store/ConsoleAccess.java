@@ -41,6 +41,11 @@ final class ConsoleAccess implements Access, AutoCloseable {
   }
 
   @Override
+  public boolean isWholeCluster() {
+    return http.isWholeCluster();
+  }
+
+  @Override
   public SynodClient connect(Duration timeout) {
     return http.connect(timeout);
   }

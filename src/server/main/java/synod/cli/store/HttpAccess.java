@@ -115,6 +115,11 @@ public final class HttpAccess implements Access {
   }
 
   @Override
+  public boolean isWholeCluster() {
+    return only == null && !isHttpOnly();
+  }
+
+  @Override
   public SynodClient connect(Duration timeout) {
     // A program that has just started may be slow itself, which is no reason to leave a node.
     return SynodClient.connect(

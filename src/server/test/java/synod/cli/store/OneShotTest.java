@@ -489,6 +489,30 @@ class OneShotTest {
   }
 
   @Test
+  void statusShowsThePresentMembersThoughTheFileIsOld(@TempDir Path files) throws IOException {
+    FakeNode successor = node(Reply.json(200, "{\"ready\":true}"));
+    String members =
+        """
+        {"config":{"epoch":2,"nodes":[{"name":"n4","host":"127.0.0.1","httpPort":%s}]}}
+        """;
+    FakeNode former = node(Reply.json(200, members.formatted(successor.address().split(":")[1])));
+    String old =
+        """
+        synod.cluster {
+          name = synod, acceptors = [n1], seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
+          nodes = [{ name = n1, host = 127.0.0.1, akka-port = 1, http-port = %s,
+            roles = [acceptor, proposer, learner, gateway] }]
+        }
+        """;
+    Path file =
+        Files.writeString(files.resolve("old.conf"), old.formatted(former.address().split(":")[1]));
+
+    assertThat(runAsIs("status", "--cluster", file.toString())).isZero();
+    assertThat(printed()).containsPattern("n4 +ready").doesNotContain("n1");
+    assertThat(runAsIs("status", "--cluster", file.toString(), "--node", "n1")).isEqualTo(1);
+  }
+
+  @Test
   void chaosGoesToEveryNode() {
     FakeNode first = node(Reply.json(200, "{\"detail\":\"chaos is on\"}"));
     FakeNode second = node(Reply.json(200, "{\"detail\":\"chaos is on\"}"));
