@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.Table;
@@ -106,7 +107,10 @@ final class StatusCommand extends StoreCommand {
   }
 
   private static boolean votes(NodeAnswer answer) {
+    // A node that has joined runs its acceptor before it has a vote.
     return answer.isOk()
+        && StreamSupport.stream(answer.json().at("/config/acceptors").spliterator(), false)
+            .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
         && !answer.json().at("/cluster/membership").asText().equals("forgotten");
   }

@@ -473,11 +473,10 @@ class OneShotTest {
 
   @Test
   void statusSaysHowManyAcceptorsMayStillFail() throws IOException {
-    Reply up =
-        Reply.json(
-            200,
-            "{\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"
-                + "\"acceptors\":[\"n1\",\"n2\",\"n3\"],\"quorums\":{\"phase1\":2,\"phase2\":2}}}");
+    String status =
+        "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"
+            + "\"acceptors\":[\"n1\",\"n2\",\"n3\"],\"quorums\":{\"phase1\":2,\"phase2\":2}}}";
+    Reply up = Reply.json(200, status.formatted("n1"));
     String two = node(up).address() + "," + node(up).address();
     runAsIs("status", "--http", two + "," + node(up).address());
     assertThat(printed()).endsWith("are a quorum: 1 more may fail while the store serves\n");
@@ -486,6 +485,9 @@ class OneShotTest {
         .endsWith("2 of 3 acceptors are up, and 2 are a quorum: none of them may fail\n");
     runAsIs("status", "--http", two);
     assertThat(printed().split("are a quorum")).as("not all nodes were asked").hasSize(3);
+    FakeNode withoutVote = node(Reply.json(200, status.formatted("n4")));
+    runAsIs("status", "--http", two + "," + withoutVote.address());
+    assertThat(printed()).endsWith("none of them may fail\n");
   }
 
   @Test
