@@ -61,7 +61,7 @@ final class NodeAnswers {
   private static NodeAnswer ask(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout) {
     try {
-      Answer answer = http.ask(node, request, timeout);
+      Answer answer = askPatiently(http, node, request, timeout);
       return answer.status() == 200
           ? new NodeAnswer(node, answer.json(), null)
           : new NodeAnswer(node, null, answer.problem());
@@ -71,6 +71,24 @@ final class NodeAnswers {
       return new NodeAnswer(node, null, "is not trusted: " + e.getMessage());
     } catch (IOException e) {
       return new NodeAnswer(node, null, "no answer");
+    }
+  }
+
+  /** On a busy machine, a program's first TLS handshake outlasts the time limit of a connection. */
+  private static Answer askPatiently(
+      HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout)
+      throws IOException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Duration left = timeout;
+    while (true) {
+      try {
+        return http.ask(node, request, left);
+      } catch (HttpConnectTimeoutException e) {
+        left = Duration.ofNanos(deadline - System.nanoTime());
+        if (!node.tls() || left.toMillis() <= 0) {
+          throw e;
+        }
+      }
     }
   }
 }
