@@ -1,5 +1,6 @@
 package synod.cli.sandbox;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The rules of "Paxos Made Simple" that the sandbox can break. */
@@ -37,6 +38,18 @@ enum Rule {
     this.text = text;
     this.broken = broken;
     this.why = why;
+  }
+
+  /**
+   * @throws IllegalArgumentException if no rule has this name
+   */
+  static Rule named(String name) {
+    for (Rule rule : values()) {
+      if (rule.toString().equals(name)) {
+        return rule;
+      }
+    }
+    throw new IllegalArgumentException(name + " is no rule; take one of " + List.of(values()));
   }
 
   String text() {

@@ -48,8 +48,24 @@ final class Sandbox {
    * @param story for people, line by line
    * @param log the values of the log's slots at the end, in their order
    * @param lost the acknowledged writes that aren't in it
+   * @param acceptors their disks after the last step
    */
-  record Outcome(List<String> story, List<String> log, List<String> lost) {}
+  record Outcome(
+      List<String> story,
+      List<String> log,
+      List<String> acknowledged,
+      List<String> lost,
+      List<Disk> acceptors) {}
+
+  /**
+   * An acceptor's durable state.
+   *
+   * @param promised null if it has promised nothing
+   */
+  record Disk(String name, String promised, List<Vote> votes) {}
+
+  /** An accepted value. */
+  record Vote(long slot, String ballot, String value) {}
 
   /** A quorum of one, which the production class refuses to make. */
   private static final class OneIsEnough extends Quorums {
@@ -246,9 +262,24 @@ final class Sandbox {
     SandboxProposer reader =
         new SandboxProposer(READER, configuration(new Quorums(Step.ACCEPTORS, all, 1)));
     List<String> story = List.copyOf(lines);
+    List<Disk> disks = Step.ACCEPTORS.stream().map(this::disk).toList();
     lead(reader, Step.ACCEPTORS);
     List<String> lost = new ArrayList<>(acknowledged);
     lost.removeAll(reader.log());
-    return new Outcome(story, reader.log().stream().map(Sandbox::text).toList(), lost);
+    return new Outcome(
+        story, reader.log().stream().map(Sandbox::text).toList(), acknowledged, lost, disks);
+  }
+
+  private Disk disk(String name) {
+    SandboxAcceptor acceptor = acceptors.get(name);
+    return new Disk(
+        name,
+        acceptor.promised().equals(Ballot.NONE) ? null : acceptor.promised().toString(),
+        acceptor.accepted().stream().map(Sandbox::vote).toList());
+  }
+
+  private static Vote vote(Entry entry) {
+    return new Vote(
+        entry.slot(), entry.ballot().toString(), text(new String(entry.value(), UTF_8)));
   }
 }

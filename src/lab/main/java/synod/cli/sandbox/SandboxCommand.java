@@ -1,7 +1,7 @@
 package synod.cli.sandbox;
 
+import java.io.IOException;
 import java.io.PrintStream;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.AddedCommand;
+import synod.cli.page.PageServer;
 
 /** {@code synod sandbox}: the same schedule without a rule of Paxos and with it. */
 @Command(
@@ -59,13 +60,24 @@ public final class SandboxCommand implements AddedCommand {
         paramLabel = "N",
         description = "The seeds from 1 to N: tells only which of them lose a write.")
     private int count;
+
+    @Option(
+        names = "--page",
+        description = "Choose and watch schedules in a browser: prints the page's address.")
+    private boolean page;
   }
 
   private final PrintStream out = System.out;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, InterruptedException {
     Rule broken = rule();
+    if (choice.page) {
+      try (PageServer server = SandboxPage.serve()) {
+        server.serveUntilEnded("#" + broken);
+      }
+      return 0;
+    }
     if (choice.count > 0) {
       List<String> losing =
           LongStream.rangeClosed(1, choice.count)
@@ -96,14 +108,11 @@ public final class SandboxCommand implements AddedCommand {
   }
 
   private Rule rule() {
-    return Arrays.stream(Rule.values())
-        .filter(each -> each.toString().equals(rule))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    spec.commandLine(),
-                    "--break takes one of %s, not %s".formatted(List.of(Rule.values()), rule)));
+    try {
+      return Rule.named(rule);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--break: " + e.getMessage(), e);
+    }
   }
 
   private List<Step> schedule(Rule broken) {
