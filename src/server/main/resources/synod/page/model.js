@@ -10,7 +10,14 @@ const MOMENTS_KEPT = 8;
 const UNREACHABLE_MILLIS = 3000;
 
 export class Model {
-  constructor() {
+  /** @param now returns the time in milliseconds since 1970; a playback has its own */
+  constructor(now = Date.now) {
+    this.now = now;
+    this.reset();
+  }
+
+  /** Forgets the configuration and all events. */
+  reset() {
     this.config = null;
     this.servedBy = null;
     /** Nodes by name: { status, at, silentSince, tellsMoments } */
@@ -121,7 +128,7 @@ export class Model {
     if (node.silentSince === null) {
       return 'heard';
     }
-    return Date.now() - node.silentSince < UNREACHABLE_MILLIS ? 'suspected' : 'unreachable';
+    return this.now() - node.silentSince < UNREACHABLE_MILLIS ? 'suspected' : 'unreachable';
   }
 
   /** Returns { state, backIn } with state: up, down, recovering, failed, suspected, unreachable, none. */
@@ -138,7 +145,7 @@ export class Model {
     if (role === 'acceptor' && told.state === 'up' && node.status.cluster.membership === 'forgotten') {
       return { state: 'forgotten' };
     }
-    const backIn = told.backInMillis === null ? null : Math.max(0, told.backInMillis - (Date.now() - node.at));
+    const backIn = told.backInMillis === null ? null : Math.max(0, told.backInMillis - (this.now() - node.at));
     return { state: told.state, backIn, detail: told.detail };
   }
 
@@ -195,7 +202,7 @@ const HANDLERS = {
     const node = contactMade(model, event);
     const { slots, revision } = node.tellsMoments ? node.status : event.status;
     node.status = { ...event.status, slots, revision };
-    node.at = Date.now();
+    node.at = model.now();
   },
   progress(model, event) {
     const node = contactMade(model, event);
@@ -218,7 +225,7 @@ const HANDLERS = {
     forgetMoments(model, model.moments.size - MOMENTS_KEPT);
   },
   silent(model, event) {
-    model.node(event.node).silentSince = Date.now() - 1300;
+    model.node(event.node).silentSince = model.now() - 1300;
   },
   heard(model, event) {
     contactMade(model, event);

@@ -22,7 +22,7 @@ export class Stream {
     this.wake = () => {};
     this.stop = () => {};
     this.isAsleep = false;
-    document.addEventListener('visibilitychange', () => this.visibilityChanged());
+    this.isClosed = false;
   }
 
   /** Sets the nodes' addresses, this page's own first. */
@@ -48,9 +48,15 @@ export class Stream {
     }
   }
 
+  /** Ends the stream for good. */
+  close() {
+    this.isClosed = true;
+    this.stop();
+  }
+
   async run() {
     let failures = 0;
-    for (;;) {
+    while (!this.isClosed) {
       while (this.isAsleep) {
         await this.pause(600000);
       }

@@ -91,7 +91,6 @@ export class Strip {
     const cell = { marks: acceptors.map(() => el('i')), number: el('span'), slot: null };
     const show = () => this.show(cell.slot);
     const choose = () => {
-      this.chosen = cell.slot.slot;
       this.cells.forEach((each) => setAttribute(each.button, 'aria-pressed', String(each === cell)));
       this.onChoose(cell.slot);
     };

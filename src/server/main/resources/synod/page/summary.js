@@ -37,7 +37,7 @@ export function summarize(model) {
 /** Names who wants to lead, in the first moments. */
 function candidate(model) {
   const last = model.news.findLast((event) => event.kind === 'prepare');
-  return last && Date.now() - last.at < 2000 ? `, ${last.node} asks for promises` : '';
+  return last && model.now() - last.at < 2000 ? `, ${last.node} asks for promises` : '';
 }
 
 /** Describes the log's state and growth for the second line. */

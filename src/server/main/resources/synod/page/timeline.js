@@ -84,8 +84,8 @@ export class Timeline {
       this.newest = newest;
       this.drawList();
     }
-    const now = Date.now();
-    if ((isNew || now - this.drawnAt >= STEP_MILLIS) && isSeen(byId('timeline'))) {
+    const now = this.model.now();
+    if ((isNew || Math.abs(now - this.drawnAt) >= STEP_MILLIS) && isSeen(byId('timeline'))) {
       this.drawnAt = now;
       this.drawPicture(now);
     }

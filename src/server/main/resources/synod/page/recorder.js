@@ -1,0 +1,64 @@
+// Records a run as a file for `synod playback`. The file has a line of JSON each: the header, then { at, status } for a configuration or
+// { at, event }, with the browser's time of arrival in milliseconds.
+
+import { Api } from './api.js';
+import { byId, el, setHidden, setText } from './dom.js';
+import { Stream } from './stream.js';
+
+const HEADER = '{"synodRecording":1}\n';
+const FILE = 'synod-run.jsonl';
+
+/** Limit on a recording, which is held in memory: at this size it is saved and ends. */
+const CHARACTERS_MAX = 20e6;
+
+export class Recorder {
+  constructor() {
+    /** Null unless a recording runs. */
+    this.stream = null;
+    byId('record').addEventListener('click', () => (this.stream ? this.save() : this.start()));
+  }
+
+  /** Takes a node's answer to /v1/status, and the nodes' addresses. */
+  configure({ cluster, config }, bases) {
+    this.status = { cluster, config };
+    this.bases = bases;
+    this.stream?.nodes(bases);
+    this.add({ status: this.status });
+    setHidden(byId('record'), false);
+  }
+
+  start() {
+    this.lines = [HEADER];
+    this.characters = 0;
+    // A stream of its own begins with the events that the node has kept, and goes on while the tab is hidden.
+    this.stream = new Stream(new Api(), (event) => this.add({ event }), () => {});
+    this.stream.nodes(this.bases);
+    this.add({ status: this.status });
+    this.stream.run();
+    setText(byId('record'), 'Stop and save');
+  }
+
+  add(entry) {
+    if (!this.stream) {
+      return;
+    }
+    const line = `${JSON.stringify({ at: Date.now(), ...entry })}\n`;
+    this.lines.push(line);
+    this.characters += line.length;
+    if (this.characters >= CHARACTERS_MAX) {
+      this.save();
+    } else if (entry.event?.kind === 'status') {
+      setText(byId('record-note'), 'Recording. The file will hold the beginnings of the keys and values that are written.');
+    }
+  }
+
+  save() {
+    this.stream.close();
+    this.stream = null;
+    const href = URL.createObjectURL(new Blob(this.lines.splice(0)));
+    el('a', { href, download: FILE }).click();
+    URL.revokeObjectURL(href);
+    setText(byId('record'), 'Record');
+    setText(byId('record-note'), `Saved among your downloads. Play it with: scripts/synod playback ~/Downloads/${FILE}`);
+  }
+}
