@@ -47,7 +47,8 @@ function stateOf(model, name) {
   }
   const away = ROLES.map((role) => [role, model.role(name, role)]).filter(([, { state }]) => !['up', 'none'].includes(state));
   if (away.length > 0) {
-    return { text: away.map(([role, { state }]) => `${role} ${state === 'down' ? 'stopped' : state}`).join(', '), isWell: false };
+    const troubles = away.map(([role, { state }]) => `${role} ${state === 'down' ? 'stopped' : state}`).join(', ');
+    return { text: model.leader()?.node === name ? `leads; ${troubles}` : troubles, isWell: false };
   }
   return { text: model.leader()?.node === name ? 'leads' : model.config.acceptors.includes(name) ? 'votes' : 'has no vote', isWell: true };
 }
@@ -62,8 +63,8 @@ export class Health {
   build() {
     this.config = this.model.config;
     this.rows = this.config.nodes.map(({ name, host, httpPort }) => {
-      const cells = ['state', 'behind', 'used', 'free', 'version'].map((id) => [id, el('td')]);
-      const row = el('tr', {}, el('th', { scope: 'row' }, name), ...cells.map(([, cell]) => cell), el('td', {}, `${host}:${httpPort}`));
+      const cells = ['state', 'behind', 'used', 'free', 'version'].map((id) => [id, el('span')]);
+      const row = el('tr', {}, el('th', { scope: 'row' }, name), ...cells.map(([, cell]) => el('td', {}, cell)), el('td', {}, `${host}:${httpPort}`));
       return { name, row, ...Object.fromEntries(cells) };
     });
     byId('health').tBodies[0].replaceChildren(...this.rows.map(({ row }) => row));
@@ -90,7 +91,7 @@ export class Health {
       setText(state, text);
       setAttribute(state, 'data-well', String(isWell));
       setAttribute(row, 'data-leads', String(text === 'leads'));
-      setText(behind, lag === null ? '–' : lag === 0 ? 'no' : `${number(lag)} slots`);
+      setText(behind, lag === null ? '–' : lag === 0 ? 'none' : `${number(lag)} ${lag === 1 ? 'slot' : 'slots'}`);
       setAttribute(behind, 'data-well', String(lag !== null && lag < BEHIND));
       setText(used, status ? bytes(Object.values(status.disk.used).reduce((sum, part) => sum + part, 0)) : '–');
       setText(free, status ? bytes(status.disk.free) : '–');

@@ -33,7 +33,9 @@ function readable(bytes) {
   const text = textOf(bytes);
   if (text !== null && /^\s*[[{]/.test(text) && text.length <= SHOWN_ALONE) {
     try {
-      return JSON.stringify(JSON.parse(text), null, 2);
+      // Numbers keep their digits where the browser can do that: an id of 64 bits would be rounded otherwise.
+      const exact = (name, value, context) => (typeof value === 'number' && context ? JSON.rawJSON(context.source) : value);
+      return JSON.stringify(JSON.parse(text, exact), null, 2);
     } catch {
       // It only looks like JSON.
     }
@@ -98,6 +100,7 @@ export class Keys {
       this.next = page.next;
       this.revision = page.revision;
       byId('keys').tBodies[0].replaceChildren(...page.rows.map((row) => this.row(row, folderOf(prefix))));
+      this.markChosen();
       setHidden(byId('next'), !page.next);
       setHidden(byId('first'), !after);
       setHidden(byId('up'), folderOf(prefix) === '');
@@ -151,14 +154,21 @@ export class Keys {
     const name = folder ?? shown(fromBase64(entry.key64));
     const open = folder ? () => this.open(folder) : () => this.choose(entry);
     const label = name.startsWith(parent) ? name.slice(parent.length) : name;
-    return el('tr', {},
+    return el('tr', { 'data-key': entry?.key64 },
       el('td', {}, el('button', { type: 'button', class: folder ? 'folder' : 'key', 'aria-label': name, click: open }, label || '(empty)')),
       el('td', {}, folder ? '' : shown(fromBase64(entry.value64))));
+  }
+
+  markChosen() {
+    for (const row of byId('keys').tBodies[0].rows) {
+      row.classList.toggle('chosen', this.chosen !== null && row.dataset.key === this.chosen.key64);
+    }
   }
 
   /** Shows a key with all that is known of it. */
   choose(entry) {
     this.chosen = entry;
+    this.markChosen();
     const key = fromBase64(entry.key64);
     const slot = this.slots.get(entry.modRevision) ?? this.model.keySlots.get(shown(key));
     setHidden(byId('entry'), false);

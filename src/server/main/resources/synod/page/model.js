@@ -26,7 +26,10 @@ export class Model {
     this.moments = new Map();
     /** What the node allows this page's user, as in the tokens file. */
     this.permissions = [];
-    /** Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands } */
+    /**
+     * Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands }, and over all ballots
+     * the events { votes, firstChosen }.
+     */
     this.slots = new Map();
     this.news = [];
     this.elections = new Map();
@@ -90,6 +93,11 @@ export class Model {
   }
 
   addNews(event) {
+    // Without a quorum, proposers miss the leader several times a second, which would push out all other news.
+    const isMissed = (each) => each.kind === 'leader-missed';
+    if (isMissed(event) && this.news.slice(this.news.findLastIndex((each) => !isMissed(each)) + 1).some(({ node }) => node === event.node)) {
+      return;
+    }
     const at = event.atMicros / 1000;
     let place = this.news.length;
     while (place > 0 && this.news[place - 1].at > at) {
@@ -104,7 +112,7 @@ export class Model {
   slot(number) {
     let slot = this.slots.get(number);
     if (!slot) {
-      slot = { slot: number, ballot: null, accepted: new Map(), chosen: null, applied: new Map(), commands: null };
+      slot = { slot: number, ballot: null, accepted: new Map(), chosen: null, applied: new Map(), commands: null, votes: [], firstChosen: null };
       this.slots.set(number, slot);
       if (this.slots.size > SLOTS_KEPT + 50) {
         const numbers = [...this.slots.keys()].sort((a, b) => a - b);
@@ -117,6 +125,11 @@ export class Model {
   /** The last reported slots, in order. */
   lastSlots(count) {
     return [...this.slots.values()].sort((a, b) => a.slot - b.slot).slice(-count);
+  }
+
+  /** Whether every learner has applied a slot, by its event or, if the page missed that, by its progress. */
+  isAppliedEverywhere({ slot, applied }) {
+    return this.config.nodes.every(({ name, roles }) => !roles.includes('learner') || applied.has(name) || this.node(name).status?.slots.applied >= slot);
   }
 
   /** Returns heard, suspected or unreachable. */
@@ -172,6 +185,18 @@ export class Model {
     const up = names.filter((name) => this.role(name, 'acceptor').state === 'up');
     return { all: names, up, down: names.filter((name) => !up.includes(name)) };
   }
+}
+
+/** Reads the ballot of an event, such as 3.n5 or 1:3.n5. */
+export function ballotOf(text) {
+  const [, epoch = 0, round, proposer] = text.match(/^(?:(\d+):)?(\d+)\.(.*)$/);
+  return { epoch: Number(epoch), round: Number(round), proposer };
+}
+
+/** Whether a ballot is higher than another. */
+export function isAbove(ballot, other) {
+  const part = ['epoch', 'round', 'proposer'].find((each) => ballot[each] !== other[each]);
+  return part !== undefined && ballot[part] > other[part];
 }
 
 function contactMade(model, event) {
@@ -254,12 +279,14 @@ const HANDLERS = {
     }
     slot.ballot = slot.chosen?.ballot ?? event.ballot;
     slot.accepted.set(event.node, event.atMicros);
+    slot.votes.push(event);
     slot.bytes = event.bytes;
   },
   chosen(model, event) {
     const slot = model.slot(event.slot);
     slot.ballot = event.ballot;
     slot.chosen = event;
+    slot.firstChosen ??= event;
     slot.bytes = event.bytes;
   },
   applied(model, event) {

@@ -21,14 +21,14 @@ export class Plots {
     const make = (id, series, values) => new uPlot({
       width: byId(id).clientWidth, height: HEIGHT, cursor: { show: false }, legend: { show: false },
       scales: { x: { range: (plot, low, high) => [high - SECONDS, high] }, y: { range: (plot, low, high) => [0, Math.max(1, high * 1.1)] } },
-      axes: [{ ...axis, space: 80, values: (plot, ticks) => ticks.map((second) => clock(second * 1000)), size: 30 }, { ...axis, size: 62, values: (plot, ticks) => ticks.map(values) }],
+      axes: [{ ...axis, grid: { show: false }, gap: 10, space: 70, values: (plot, ticks) => ticks.map((second) => clock(second * 1000)), size: 30 }, { ...axis, size: 56, values: (plot, ticks) => ticks.map(values) }],
       series: [{}, ...series],
     }, [[], [], []], byId(id));
     const first = css.getPropertyValue('--accent');
     const second = css.getPropertyValue('--chosen');
     this.rate = make('rate-plot', [{ stroke: first, width: 2 }, { stroke: second, width: 2, dash: [6, 4] }], number);
     // A value without neighbours is drawn as a point.
-    const points = { show: true, size: 4 };
+    const points = { show: true, size: 3 };
     this.latency = make('latency-plot', [{ stroke: first, width: 2, points }, { stroke: second, width: 2, dash: [6, 4], points }], duration);
   }
 
@@ -56,8 +56,9 @@ export class Plots {
     const p99 = rates.map((each) => percentile(each.requestMicros, 0.99));
     this.rate.setData([x, rates.map((each) => each.requests), rates.map((each) => each.chosen)]);
     this.latency.setData([x, p50, p99]);
-    setText(byId('rate-text'), `${number(Math.round(last.requests))} requests/s, ${number(Math.round(last.chosen))} slots/s (dashed)`);
-    setText(byId('latency-text'), p50.at(-1) === null ? 'no requests just now'
-      : `half below ${duration(p50.at(-1))}, 99 % below ${duration(p99.at(-1))} (dashed)`);
+    setText(byId('requests'), number(Math.round(last.requests)));
+    setText(byId('slots'), number(Math.round(last.chosen)));
+    setText(byId('median'), p50.at(-1) === null ? 'idle' : duration(p50.at(-1)));
+    setText(byId('tail'), p99.at(-1) === null ? 'idle' : duration(p99.at(-1)));
   }
 }

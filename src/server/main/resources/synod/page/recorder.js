@@ -2,11 +2,10 @@
 // { at, event }, with the browser's time of arrival in milliseconds.
 
 import { Api } from './api.js';
-import { byId, el, setHidden, setText } from './dom.js';
+import { byId, clock, el, setHidden, setText } from './dom.js';
 import { Stream } from './stream.js';
 
 const HEADER = '{"synodRecording":1}\n';
-const FILE = 'synod-run.jsonl';
 
 /** Limit on a recording, which is held in memory: at this size it is saved and ends. */
 const CHARACTERS_MAX = 20e6;
@@ -16,6 +15,11 @@ export class Recorder {
     /** Null unless a recording runs. */
     this.stream = null;
     byId('record').addEventListener('click', () => (this.stream ? this.save() : this.start()));
+    addEventListener('hashchange', () => {
+      if (!this.stream) {
+        setText(byId('record-note'), '');
+      }
+    });
   }
 
   /** Takes a node's answer to /v1/status, and the nodes' addresses. */
@@ -30,6 +34,7 @@ export class Recorder {
   start() {
     this.lines = [HEADER];
     this.characters = 0;
+    this.counts = new Map();
     // A stream of its own begins with the events that the node has kept, and goes on while the tab is hidden.
     this.stream = new Stream(new Api(), (event) => this.add({ event }), () => {});
     this.stream.nodes(this.bases);
@@ -47,8 +52,17 @@ export class Recorder {
     this.characters += line.length;
     if (this.characters >= CHARACTERS_MAX) {
       this.save();
-    } else if (entry.event?.kind === 'status') {
-      setText(byId('record-note'), 'Recording. The file will hold the beginnings of the keys and values that are written.');
+    } else if (entry.event) {
+      this.count(entry.event.kind);
+    }
+  }
+
+  /** Counts an event, and tells the counts once the recording can be played. */
+  count(kind) {
+    const of = (each) => this.counts.get(each) ?? 0;
+    this.counts.set(kind, of(kind) + 1);
+    if (of('status') > 0) {
+      setText(byId('record-note'), `Recording, with the beginnings of written keys and values. Elections: ${of('elected')}. Stopped roles: ${of('role-stopped')}.`);
     }
   }
 
@@ -56,9 +70,10 @@ export class Recorder {
     this.stream.close();
     this.stream = null;
     const href = URL.createObjectURL(new Blob(this.lines.splice(0)));
-    el('a', { href, download: FILE }).click();
+    const download = `synod-${clock(Date.now()).replaceAll(':', '')}.jsonl`;
+    el('a', { href, download }).click();
     URL.revokeObjectURL(href);
     setText(byId('record'), 'Record');
-    setText(byId('record-note'), `Saved among your downloads. Play it with: scripts/synod playback ~/Downloads/${FILE}`);
+    setText(byId('record-note'), `Saved among your downloads. Play it with: scripts/synod playback ~/Downloads/${download}`);
   }
 }

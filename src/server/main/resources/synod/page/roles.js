@@ -10,6 +10,19 @@ const FIGURES = [
   ['applied', (status) => number(status.slots.applied)],
 ];
 
+const MEANINGS = {
+  acceptor: 'votes, and remembers',
+  proposer: 'leads, or stands by',
+  learner: 'applies the log',
+  gateway: 'serves clients',
+  promised: 'lowest ballot it accepts',
+  accepted: 'last slot it voted for',
+  chosen: 'last slot with a quorum',
+  applied: 'last slot in its replica',
+};
+
+const heading = (word) => el('th', { scope: 'row' }, word, ' ', el('small', {}, MEANINGS[word]));
+
 /** The text for a role's state. */
 function words({ state, backIn }) {
   switch (state) {
@@ -32,7 +45,7 @@ export class Roles {
     this.config = this.model.config;
     const names = this.model.config.nodes.map((node) => node.name);
     this.cells = { heads: new Map(), roles: [], figures: [] };
-    const head = el('tr', {}, el('th', { scope: 'col' }, 'role'));
+    const head = el('tr', {}, el('th', { scope: 'col' }, 'Node'));
     for (const name of names) {
       const note = el('small');
       const cell = el('th', { scope: 'col' }, name, note);
@@ -41,7 +54,7 @@ export class Roles {
     }
     const body = el('tbody');
     for (const role of ROLES) {
-      const row = el('tr', {}, el('th', { scope: 'row' }, role));
+      const row = el('tr', {}, heading(role));
       for (const name of names) {
         const button = el('button', { type: 'button', class: 'role', click: () => this.onRole(name, role) });
         this.cells.roles.push({ name, role, button });
@@ -50,7 +63,7 @@ export class Roles {
       body.append(row);
     }
     for (const [label, figure] of FIGURES) {
-      const row = el('tr', {}, el('th', { scope: 'row' }, label));
+      const row = el('tr', {}, heading(label));
       for (const name of names) {
         const cell = el('td', { class: 'figure' });
         this.cells.figures.push({ name, figure, cell });
@@ -75,7 +88,7 @@ export class Roles {
       const leads = leader?.node === name;
       setAttribute(cell, 'data-leader', String(leads));
       setAttribute(cell, 'data-contact', contact);
-      setText(note, leads ? `leader, ballot ${leader.leader.round}` : contact !== 'heard' ? contact : leader ? 'follows' : 'no leader');
+      setText(note, leads ? 'leads' : contact !== 'heard' ? contact : leader ? 'follows' : 'no leader');
     }
     for (const { name, role, button } of this.cells.roles) {
       const view = this.model.role(name, role);

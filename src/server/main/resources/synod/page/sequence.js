@@ -3,64 +3,87 @@
 import { byId, duration, el, list, setText, svg } from './dom.js';
 
 const STEP_MILLIS = 700;
-const LANE = 110;
-const ROW = 34;
-const TOP = 34;
 
-/** Returns the steps of a slot in order: { at, from, to, label, text, kind } with kind: arrow, answer, mark, applied. */
+/** Limit on the votes that are named of one promise. */
+const VOTES_NAMED = 3;
+
+/**
+ * Returns the steps of a slot: { from, to, label, text, kind } with the receivers in `to`, and kind: request, answer, mark, insight. They
+ * are in the protocol's order, because the nodes' clocks differ.
+ */
 export function stepsOf(model, slot) {
   const leader = slot.ballot?.split('.').slice(1).join('.');
-  const steps = [];
-  const first = model.elections.get(slot.ballot);
-  const isFirst = first?.elected && slot.slot === first.elected.fromSlot;
-  if (first?.elected) {
-    addPhase1(steps, first, leader, isFirst);
-    addSharedAcceptor(steps, model, first.elected);
-  }
-  const start = slot.chosen ? slot.chosen.atMicros - slot.chosen.micros : Math.min(...slot.accepted.values());
-  for (const [name, at] of [...slot.accepted].sort((a, b) => a[1] - b[1])) {
-    const counted = slot.chosen?.acceptedBy.includes(name);
-    steps.push({ at: start, from: leader, to: name, label: 'accept', kind: 'arrow', order: 2,
-      text: `${leader} asks ${name} to accept slot ${slot.slot} at ballot ${slot.ballot}.` });
-    steps.push({ at, from: name, to: leader, label: 'accepted', kind: 'answer', order: counted ? 3 : 5,
-      text: `${name} has it on disk and answers accepted (+${duration((at - start) / 1000)})${counted ? '; its vote is counted' : ''}.` });
-  }
-  if (slot.chosen) {
-    steps.push({ at: slot.chosen.atMicros, from: leader, to: leader, label: 'chosen', kind: 'mark', order: 4,
-      text: `A quorum has accepted: slot ${slot.slot} is chosen (+${duration(slot.chosen.micros / 1000)}).` });
-  }
-  for (const [name, at] of [...slot.applied].sort((a, b) => a[1] - b[1])) {
-    steps.push({ at, from: name, to: name, label: 'applied', kind: 'applied', order: 5,
-      text: `The learner of ${name} applies it (+${duration(Math.max(0, at - start) / 1000)}).` });
-  }
-  // The nodes' clocks differ, so the protocol's order comes first.
-  return steps.sort((a, b) => a.order - b.order || a.at - b.at);
+  const election = model.elections.get(slot.ballot);
+  return [...(election?.elected ? [...phase1(model, election, leader), ...sharedAcceptor(model, election.elected)] : []), ...phase2(slot, leader)];
 }
 
-function addPhase1(steps, { prepare, promised, elected }, leader, isFirst) {
-  const when = isFirst ? '' : ' (once for all slots, before this one)';
-  const at = prepare?.atMicros ?? elected.atMicros;
-  for (const name of elected.promisedBy) {
-    steps.push({ at, from: leader, to: name, label: 'prepare', kind: 'arrow', order: 0,
-      text: `Phase 1${when}: ${leader} asks ${name} for a promise at ballot ${elected.ballot}.` });
-    steps.push({ at: promised.get(name) ?? elected.atMicros, from: name, to: leader, label: 'promise', kind: 'answer', order: 1,
-      text: `${name} promises to take nothing below it.` });
-  }
+function phase1(model, election, leader) {
+  const { ballot, promisedBy, fromSlot } = election.elected;
+  return [
+    { from: leader, to: promisedBy, label: 'prepare', kind: 'request',
+      text: `Phase 1, once for all slots: ${leader} asks for a promise to accept nothing below ballot ${ballot}, and for earlier votes from slot ${fromSlot} on.` },
+    ...promisedBy.map((name) => ({ from: name, to: [leader], label: 'promise', kind: 'answer', text: `${name} promises, and ${report(model, election, name)}.` })),
+  ];
 }
 
-/** Why a new leader misses nothing: somebody who promised has accepted what was chosen under the leader before. */
-function addSharedAcceptor(steps, model, { ballot, promisedBy, fromSlot, atMicros }) {
-  const before = model.lastSlots(Infinity).findLast((slot) => slot.slot < fromSlot && slot.chosen && slot.chosen.ballot !== ballot);
-  if (!before) {
-    return;
+/** Describes the votes in an acceptor's promise. No event lists them, so they are taken from the acceptor's earlier events. */
+function report(model, { promised, elected: { ballot, fromSlot, recoverUpTo, atMicros } }, name) {
+  if (recoverUpTo < fromSlot) {
+    return `reports no vote from slot ${fromSlot} on`;
   }
-  const shared = before.chosen.acceptedBy.filter((name) => promisedBy.includes(name));
+  const isEarlier = (vote) => vote.node === name && vote.ballot !== ballot && vote.atMicros <= (promised.get(name) ?? atMicros);
+  const votes = model.lastSlots(Infinity).filter(({ slot }) => slot >= fromSlot && slot <= recoverUpTo).flatMap((slot) => slot.votes.findLast(isEarlier) ?? []);
+  if (votes.length === 0) {
+    return `has no vote from slot ${fromSlot} on to report, as far as the page has seen`;
+  }
+  const named = votes.slice(0, VOTES_NAMED).map((vote) => `slot ${vote.slot} at ballot ${vote.ballot}`);
+  return `reports its vote for ${list(votes.length > VOTES_NAMED ? [...named, 'more'] : named)}`;
+}
+
+/** Why a new leader misses nothing: an acceptor that promised has voted for the last slot chosen under an earlier leader. */
+function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMicros }) {
+  const before = model.lastSlots(Infinity).map((slot) => slot.firstChosen)
+    .findLast((chosen) => chosen && chosen.ballot !== ballot && (chosen.slot < fromSlot || (chosen.slot <= recoverUpTo && chosen.atMicros < atMicros)));
+  // Empty also if the members were replaced in between.
+  const shared = before?.acceptedBy.filter((name) => promisedBy.includes(name)) ?? [];
   if (shared.length === 0) {
-    return; // The members were replaced in between.
+    return [];
   }
-  steps.push({ at: atMicros, from: shared[0], to: shared[0], label: `has slot ${before.slot}`, kind: 'mark', order: 1.5,
-    text: `Nothing is lost: slot ${before.slot}, the last one of the leader before, was chosen by ${list(before.chosen.acceptedBy)}, and ${list(shared)} promised too. `
-      + 'Any two quorums have an acceptor in common, and it tells the new leader what it has accepted.' });
+  const consequence = before.slot < fromSlot ? `The new leader knew that slot already; otherwise ${shared[0]} would have reported it.`
+    : 'So the new leader hears of that value, and proposes it again.';
+  return [{ from: shared[0], to: shared, label: 'in both', kind: 'insight',
+    text: `Nothing is lost: the old quorum (${before.acceptedBy.join(', ')}), which chose slot ${before.slot}, and the new one (${promisedBy.join(', ')}) share ${list(shared)}. ${consequence}` }];
+}
+
+function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
+  const start = chosen ? chosen.atMicros - chosen.micros : Math.min(...accepted.values());
+  const since = (at) => `+${duration(Math.max(0, at - start) / 1000)}`.replace(' ', '\u00a0');
+  const inOrder = (times) => [...times].sort((a, b) => a[1] - b[1]);
+  const isLate = (name) => chosen !== null && !chosen.acceptedBy.includes(name);
+  const votes = inOrder(accepted).map(([name, at]) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
+    text: isLate(name) ? `${name} votes too (${since(at)}); nobody waited for it.` : `${name} has the value on disk and votes for it (${since(at)}).` }));
+  return [
+    leader && { from: leader, to: [...accepted.keys()], label: 'accept', kind: 'request',
+      text: `Phase 2: ${leader} asks the acceptors to accept a value for slot ${slot} at ballot ${ballot}.` },
+    ...votes.filter(({ from }) => !isLate(from)),
+    chosen && { from: leader, to: [], label: 'chosen', kind: 'insight', text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}).` },
+    ...votes.filter(({ from }) => isLate(from)),
+    ...inOrder(applied).map(([name, at]) => ({ from: name, to: [], label: 'applied', kind: 'mark', text: `The learner of ${name} applies it (${since(at)}).` })),
+  ].filter(Boolean);
+}
+
+/** Draws a step's row of the diagram. Horizontal places are percentages, so that it fits every width. */
+function picture({ from, to, label, kind }, lanes) {
+  const x = (name) => `${(100 * (Math.max(0, lanes.indexOf(name)) + 0.5)) / lanes.length}%`;
+  const dot = (name) => svg('circle', { cx: x(name), cy: 22, r: 4 });
+  const arrow = (name) => [
+    svg('line', { class: 'arrow', x1: x(from), x2: x(name), y1: 22, y2: 22 }),
+    svg('svg', { x: x(name), y: 22 }, svg('path', { d: `M0 0 l${lanes.indexOf(name) > lanes.indexOf(from) ? -9 : 9} -4 v8 z` })),
+  ];
+  return svg('svg', { 'aria-hidden': 'true' },
+    ...lanes.map((name) => svg('line', { class: 'lane', x1: x(name), x2: x(name), y1: 0, y2: '100%' })),
+    dot(from), ...to.filter((name) => name !== from).flatMap(kind === 'insight' ? dot : arrow),
+    svg('text', { x: x(from), y: 13, 'text-anchor': 'middle' }, label));
 }
 
 export class Sequence {
@@ -73,7 +96,7 @@ export class Sequence {
 
   follow(slot) {
     this.slot = slot;
-    byId('replay').disabled = false;
+    byId('replay').hidden = false;
     this.play();
   }
 
@@ -81,22 +104,18 @@ export class Sequence {
     clearInterval(this.timer);
     const steps = stepsOf(this.model, this.slot);
     const lanes = this.model.config.nodes.map((node) => node.name);
-    const shapes = this.draw(steps, lanes);
-    const lines = steps.map((step) => el('li', { hidden: true }, step.text));
+    const lines = steps.map((step) => el('li', { class: `later ${step.kind}` }, picture(step, lanes), el('p', {}, step.text)));
+    byId('diagram').replaceChildren(...lanes.map((name) => el('b', {}, name)));
     byId('steps').replaceChildren(...lines);
     setText(byId('motion-note'), `Slot ${this.slot.slot}, ballot ${this.slot.ballot}: ${steps.length} steps; times are the nodes' own, since the first accept.`);
     const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     let at = 0;
     const advance = () => {
-      lines[at - 1]?.removeAttribute('data-now');
       if (at === steps.length) {
         clearInterval(this.timer);
         return;
       }
-      shapes[at].classList.remove('later');
-      lines[at].hidden = false;
-      lines[at].setAttribute('data-now', 'true');
-      at++;
+      lines[at++].classList.remove('later');
     };
     if (isCalm) {
       steps.forEach(advance);
@@ -104,35 +123,5 @@ export class Sequence {
       advance();
       this.timer = setInterval(advance, STEP_MILLIS);
     }
-  }
-
-  draw(steps, lanes) {
-    // Leaves space beside the last lane for its labels.
-    const width = LANE * (lanes.length + 0.75);
-    const height = TOP + ROW * (steps.length + 0.5);
-    const x = (name) => LANE * (Math.max(0, lanes.indexOf(name)) + 0.5);
-    const picture = svg('svg', { viewBox: `0 0 ${width} ${height}`, width: 1.15 * width, role: 'img', 'aria-label': 'The steps in the list beside, as arrows between the nodes' });
-    for (const name of lanes) {
-      picture.append(svg('line', { class: 'lane', x1: x(name), x2: x(name), y1: TOP - 8, y2: height }),
-        svg('text', { x: x(name), y: 16, 'text-anchor': 'middle' }, name));
-    }
-    const shapes = steps.map((step, row) => this.shape(step, x(step.from), x(step.to), TOP + ROW * (row + 0.5)));
-    picture.append(...shapes);
-    byId('diagram').replaceChildren(picture);
-    return shapes;
-  }
-
-  shape(step, from, to, y) {
-    const group = svg('g', { class: 'later' });
-    if (from === to) {
-      group.append(svg('circle', { class: `mark ${step.kind}`, cx: from, cy: y, r: 6 }));
-      group.append(svg('text', { x: from + 10, y: y + 4 }, step.kind === 'arrow' || step.kind === 'answer' ? `${step.label} (to itself)` : step.label));
-      return group;
-    }
-    const side = to > from ? 1 : -1;
-    group.append(svg('line', { class: `arrow ${step.kind}`, x1: from, x2: to - 6 * side, y1: y - 4, y2: y + 4 }),
-      svg('path', { class: 'tip', d: `M${to} ${y + 4} l${-8 * side} -4 l0 8 z` }),
-      svg('text', { x: (from + to) / 2, y: y - 6, 'text-anchor': 'middle' }, step.label));
-    return group;
   }
 }

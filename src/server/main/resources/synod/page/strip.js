@@ -6,11 +6,11 @@ const WIDTH = 28;
 const FEWEST = 8;
 const MOST = 60;
 
-export function stateOf(slot, learners) {
+export function stateOf(slot, model) {
   if (slot.commands?.noOp || (slot.chosen && slot.bytes === 0)) {
     return 'no-op';
   }
-  if (slot.applied.size >= learners && learners > 0) {
+  if (model.isAppliedEverywhere(slot)) {
     return 'applied';
   }
   return slot.chosen || slot.applied.size > 0 ? 'chosen' : 'accepted';
@@ -19,9 +19,9 @@ export function stateOf(slot, learners) {
 const command = (each) => `${each.op}${each.key === undefined ? '' : ` ${each.key}`}${each.value === undefined ? '' : ` = ${each.value}`}`;
 
 /** Describes a slot in text. */
-export function describe(slot, learners) {
+export function describe(slot, model) {
   const by = [...slot.accepted.keys()].sort();
-  const parts = [`Slot ${slot.slot}${slot.ballot ? `, ballot ${slot.ballot}` : ''}: ${stateOf(slot, learners)}.`];
+  const parts = [`Slot ${slot.slot}${slot.ballot ? `, ballot ${slot.ballot}` : ''}: ${stateOf(slot, model)}.`];
   if (by.length > 0) {
     parts.push(`Accepted by ${list(by)}.`);
   }
@@ -63,11 +63,11 @@ export class Strip {
     if (this.config !== this.model.config) {
       this.config = this.model.config;
       this.cells.splice(0).forEach((cell) => cell.button.remove());
+      byId('voters').replaceChildren(...this.config.acceptors.map((name) => el('span', {}, name)));
     }
     const fit = Math.max(FEWEST, Math.min(MOST, Math.floor(strip.clientWidth / WIDTH)));
     const slots = this.model.lastSlots(fit);
     const acceptors = this.model.config.acceptors;
-    const learners = this.model.config.nodes.filter((node) => node.roles.includes('learner')).length;
     while (this.cells.length < slots.length) {
       this.add(acceptors);
     }
@@ -77,12 +77,14 @@ export class Strip {
     slots.forEach((slot, at) => {
       const cell = this.cells[at];
       cell.slot = slot;
-      setAttribute(cell.button, 'data-state', stateOf(slot, learners));
+      setAttribute(cell.button, 'data-state', stateOf(slot, this.model));
       setAttribute(cell.button, 'aria-pressed', String(slot.slot === this.chosen));
-      setAttribute(cell.button, 'aria-label', `Slot ${slot.slot}: ${stateOf(slot, learners)}`);
-      acceptors.forEach((name, row) => cell.marks[row].classList.toggle('on', slot.accepted.has(name)));
+      setAttribute(cell.button, 'aria-label', `Slot ${slot.slot}: ${stateOf(slot, this.model)}`);
+      const voters = [...slot.accepted.keys(), ...(slot.chosen?.acceptedBy ?? [])];
+      acceptors.forEach((name, row) => cell.marks[row].classList.toggle('on', voters.includes(name)));
       setText(cell.number, String(slot.slot));
     });
+    setAttribute(strip, 'data-long-numbers', String(slots.at(-1)?.slot > 999));
     const every = this.model.toldEvery;
     setText(byId('sampling'), every > 1 ? `Many slots a second: every ${every}th is shown.` : '');
   }
@@ -101,7 +103,6 @@ export class Strip {
   }
 
   show(slot) {
-    const learners = this.model.config.nodes.filter((node) => node.roles.includes('learner')).length;
-    setText(byId('slot-detail'), describe(slot, learners));
+    setText(byId('slot-detail'), describe(slot, this.model));
   }
 }

@@ -1,19 +1,19 @@
 // The leaders and stopped roles of the last two minutes, as bars and as text.
 
 import { byId, clock, duration, el, svg } from './dom.js';
+import { ballotOf, isAbove } from './model.js';
 import { isSeen } from './seen.js';
 
 const SPAN = 120000;
-const WIDTH = 1000;
-const LABEL = 70;
-const LANE = 20;
+const LABEL = 56;
+const LANE = 24;
 const LINES = 40;
 
 /** Interval at which the timeline moves while nothing happens; a step is hardly visible. */
 const STEP_MILLIS = 2000;
 
 function words(event) {
-  const ballot = event.ballot?.split('.')[0];
+  const { ballot } = event;
   switch (event.kind) {
     case 'prepare': return `${event.node} prepares ballot ${ballot} from slot ${event.fromSlot}`;
     case 'elected': return `${event.node} leads at ballot ${ballot}, promised by ${event.promisedBy.join(', ')}`;
@@ -33,7 +33,7 @@ function words(event) {
 }
 
 /** Returns the states with their time spans: { lane, from, to, label, kind }. */
-function bars(news, now) {
+export function bars(news, now) {
   const all = [];
   const open = new Map();
   const end = (key, at) => {
@@ -51,11 +51,15 @@ function bars(news, now) {
   for (const event of news) {
     const role = `${event.node} ${event.role}`;
     if (event.kind === 'elected') {
-      begin('leader', { lane: 'leader', from: event.at, label: `${event.node}, ballot ${event.ballot.split('.')[0]}`, kind: 'reign', node: event.node });
+      const ballot = ballotOf(event.ballot);
+      // The loser of a duel may count its promises later than the winner.
+      if (!open.has('leader') || isAbove(ballot, open.get('leader').ballot)) {
+        begin('leader', { lane: 'leader', from: event.at, label: `${event.node}, ballot ${event.ballot.split('.')[0]}`, kind: 'reign', node: event.node, ballot });
+      }
     } else if (event.kind === 'stepped-down' && open.get('leader')?.node === event.node) {
       end('leader', event.at);
     } else if (event.kind.startsWith('role-') && event.kind !== 'role-up') {
-      begin(role, { lane: event.node, from: event.at, label: event.role, kind: 'down' });
+      begin(role, { lane: event.node, from: event.at, label: `${event.role} down`, kind: 'down' });
     } else if (event.kind === 'role-up') {
       end(role, event.at);
     } else if (event.kind === 'silent') {
@@ -72,6 +76,7 @@ export class Timeline {
     this.model = model;
     this.newest = null;
     this.drawnAt = 0;
+    this.windowWidth = 0;
   }
 
   draw() {
@@ -85,8 +90,9 @@ export class Timeline {
       this.drawList();
     }
     const now = this.model.now();
-    if ((isNew || Math.abs(now - this.drawnAt) >= STEP_MILLIS) && isSeen(byId('timeline'))) {
+    if ((isNew || this.windowWidth !== innerWidth || Math.abs(now - this.drawnAt) >= STEP_MILLIS) && isSeen(byId('timeline')) && byId('timeline').clientWidth > 0) {
       this.drawnAt = now;
+      this.windowWidth = innerWidth;
       this.drawPicture(now);
     }
   }
@@ -98,25 +104,26 @@ export class Timeline {
 
   drawPicture(now) {
     const lanes = ['leader', ...this.model.config.nodes.map((node) => node.name)];
+    const width = byId('timeline').clientWidth;
     const height = lanes.length * LANE + 20;
-    const x = (at) => LABEL + ((Math.max(at, now - SPAN) - now + SPAN) / SPAN) * (WIDTH - LABEL);
-    const picture = svg('svg', { viewBox: `0 0 ${WIDTH} ${height}`, role: 'img', 'aria-label': 'Leaders and stopped roles; the list below says the same' });
+    const x = (at) => LABEL + ((Math.max(at, now - SPAN) - now + SPAN) / SPAN) * (width - LABEL);
+    const picture = svg('svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Leaders and stopped roles; the list below says the same' });
     lanes.forEach((lane, row) => picture.append(
       svg('text', { x: 0, y: row * LANE + 14 }, lane),
-      svg('line', { class: 'lane', x1: LABEL, x2: WIDTH, y1: (row + 1) * LANE, y2: (row + 1) * LANE })));
+      svg('line', { class: 'lane', x1: LABEL, x2: width, y1: (row + 1) * LANE, y2: (row + 1) * LANE })));
     const labelled = new Map();
     for (const bar of bars(this.model.news, now).filter((each) => each.to > now - SPAN && lanes.includes(each.lane)).reverse()) {
       const y = lanes.indexOf(bar.lane) * LANE;
-      picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: y + 15, width: Math.max(3, x(bar.to) - x(bar.from)), height: 4 }));
-      const left = Math.min(x(bar.from) + 2, WIDTH - 100);
+      picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: y + 18, width: Math.max(3, x(bar.to) - x(bar.from) - 2), height: 4 }));
+      const left = Math.min(x(bar.from) + 2, width - 7 * bar.label.length);
       // A label that would cover a later one is omitted; the list below contains it.
-      if (left + 9 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {
+      if (left + 7 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {
         labelled.set(bar.lane, left);
-        picture.append(svg('text', { x: left, y: y + 13 }, bar.label));
+        picture.append(svg('text', { x: left, y: y + 14 }, bar.label));
       }
     }
     picture.append(svg('text', { class: 'soft', x: LABEL, y: height - 4 }, '2 min ago'),
-      svg('text', { class: 'soft', x: WIDTH, y: height - 4, 'text-anchor': 'end' }, 'now'));
+      svg('text', { class: 'soft', x: width, y: height - 4, 'text-anchor': 'end' }, 'now'));
     byId('timeline').replaceChildren(picture);
   }
 }

@@ -35,7 +35,7 @@ export class Votes {
     }
     const { all, up } = this.model.acceptors();
     const { phase1, phase2 } = this.model.config.quorums;
-    const needed = phase1 === phase2 ? phase2 : `${phase1} in phase 1, ${phase2} in phase 2`;
-    setText(this.tally, `${up.length} of ${all.length} can vote; a quorum is ${needed}`);
+    const election = phase1 === phase2 ? '' : `, an election one of ${phase1}`;
+    setText(this.tally, `${up.length} of ${all.length} can vote; a write needs a quorum of ${phase2}${election}.`);
   }
 }

@@ -24,7 +24,8 @@ class PageHttpTest {
     assertThat(page.header("Content-Security-Policy"))
         .contains("default-src 'none'", "script-src 'self';", "connect-src 'self' ", ":8082")
         .doesNotContain("unsafe");
-    String all = page.text() + server.get("/page/main.js").text();
+    String all =
+        page.text() + server.get("/page/main.js").text() + server.get("/page/board.js").text();
     assertThat(page.text()).doesNotContain("style=", "onclick").containsOnlyOnce("<script");
     assertThat(NAMED.matcher(all).results().map(MatchResult::group).count()).isGreaterThan(10);
     NAMED

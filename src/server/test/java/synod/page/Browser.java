@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -137,10 +138,18 @@ final class Browser implements AutoCloseable {
 
   /** Waits until an expression is true. */
   void await(String expression, Duration patience) {
+    await(
+        expression,
+        () -> Boolean.TRUE.equals(driver.executeScript("return !!(" + expression + ")")),
+        patience);
+  }
+
+  /** Waits until a condition holds. */
+  void await(String name, BooleanSupplier condition, Duration patience) {
     long deadline = System.nanoTime() + patience.toNanos();
-    while (!Boolean.TRUE.equals(driver.executeScript("return !!(" + expression + ")"))) {
+    while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
-        throw new AssertionError("waited in vain for " + expression + "; the page shows " + page());
+        throw new AssertionError("waited in vain for " + name + "; the page shows " + page());
       }
       java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
     }

@@ -156,7 +156,7 @@ class LivePageTest {
   @Test
   void keysAreShownAsFoldersAndWithTheirEarlierValues() throws Exception {
     put("n1", "shop%2Fopen", "no");
-    put("n1", "shop%2Fopen", "{\"open\":true}");
+    put("n1", "shop%2Fopen", "{\"open\":true,\"id\":9007199254740993}");
     for (int i = 0; i < 60; i++) {
       put("n1", "shop%2Forders%2F" + i, "x");
     }
@@ -168,7 +168,8 @@ class LivePageTest {
     // More keys than a page has lie between the two others.
     browser.await("keys", "open.*orders.owner *ann", PATIENCE);
     browser.driver().findElement(By.cssSelector("[aria-label='shop/open']")).click();
-    browser.await("entry-value", "^{\\n  \"open\": true\\n}$", PATIENCE);
+    browser.await(
+        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", PATIENCE);
     browser.await("past", "revision \\d+ no$", PATIENCE);
     browser.id("prefix").sendKeys("orders/5");
     browser.await("keys", "^KeyValue5x50x51x[^]*59x$", PATIENCE);
@@ -253,6 +254,72 @@ class LivePageTest {
                 });
                 """);
     assertThat(shown).isEqualTo("1 1/1 1/1 1/1 1/1 1/1 1/1 20/20 30/30");
+  }
+
+  @Test
+  void slowMotionTellsEachPromisesReportAndTheAcceptorOfBothQuorums() {
+    String steps =
+        withModel(
+            """
+        take('accepted', 'n1', { slot: 7, ballot: '1.n1' });
+        take('accepted', 'n2', { slot: 7, ballot: '1.n1' });
+        take('chosen', 'n1', { slot: 7, ballot: '1.n1', acceptedBy: ['n1', 'n2'], micros: 2 });
+        take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 7 });
+        take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
+        take('accepted', 'n3', { slot: 7, ballot: '2.n3' });
+        take('chosen', 'n3', { slot: 7, ballot: '2.n3', acceptedBy: ['n2', 'n3'], micros: 2 });
+        const { stepsOf } = await import('/page/sequence.js');
+        return stepsOf(model, model.slot(7)).map((step) => step.text).join(' ');
+        """);
+    assertThat(steps)
+        .contains(
+            "n2 promises, and reports its vote for slot 7 at ballot 1.n1.",
+            "n3 promises, and has no vote",
+            "the old quorum (n1, n2), which chose slot 7, and the new one (n2, n3) share n2.",
+            "proposes it again");
+  }
+
+  @Test
+  void ofSeveralNodesThatClaimToLeadTheHighestBallotIsShown() {
+    String leader =
+        withModel(
+            """
+        for (const [node, round] of [['n1', 10], ['n2', 10], ['n3', 9]]) {
+          const leader = { epoch: 0, round, proposer: node };
+          take('status', node, { status: { node, leader, leading: true, roles: { proposer: { state: 'up' } } } });
+        }
+        return model.leader().node;
+        """);
+    assertThat(leader).isEqualTo("n2");
+  }
+
+  @Test
+  void theWinnerOfADuelLeadsOnTheTimelineThoughTheLoserWasElectedLater() {
+    String bars =
+        withModel(
+            """
+            take('elected', 'n3', { ballot: '4.n3' });
+            take('elected', 'n2', { ballot: '4.n2' });
+            take('stepped-down', 'n2', { ballot: '4.n2' });
+            const { bars } = await import('/page/timeline.js');
+            return bars(model.news, 9).map(({ node, to }) => `${node} until ${to}`).join();
+            """);
+    assertThat(bars).isEqualTo("n3 until 9");
+  }
+
+  /** Runs a script that has an empty {@code model}, and {@code take} to give it events. */
+  private static String withModel(String script) {
+    open("n1");
+    String whole =
+        """
+        return import('/page/model.js').then(async ({ Model }) => {
+          const model = new Model();
+          let atMicros = 0;
+          const take = (kind, node, rest) => model.take({ kind, node, atMicros: ++atMicros, ...rest });
+          %s
+        });
+        """;
+    return (String) browser.driver().executeScript(whole.formatted(script));
   }
 
   @Tag("long")
