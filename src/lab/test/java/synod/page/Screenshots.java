@@ -16,6 +16,8 @@ import synod.cli.LocalCluster;
 import synod.cli.LocalNode;
 import synod.cli.NodeLauncher;
 import synod.cli.Ports;
+import synod.cli.page.PageServer;
+import synod.cli.sandbox.SandboxPage;
 
 /**
  * Takes the pictures of docs/images from the real page of clusters of five processes, by doing what
@@ -43,6 +45,9 @@ public final class Screenshots {
   /** Nearly equal, so that several candidates start at once. */
   private static final String DUEL = "synod.timing.election-timeout-min = 399 ms\n";
 
+  /** Duration of the reads that give the plots something to show. */
+  private static final Duration LOAD = Duration.ofSeconds(15);
+
   private static final int MOST_DUELS = 20;
 
   private final Browser browser;
@@ -61,6 +66,18 @@ public final class Screenshots {
     try (Browser browser = new Browser(work.resolve("profile"), 1280, 900)) {
       with(browser, work.resolve("usual"), "", pictures, Screenshots::walk);
       with(browser, work.resolve("duel"), DUEL, pictures, Screenshots::duel);
+      sandbox(browser, pictures.resolve("sandbox.png"));
+    }
+  }
+
+  private static void sandbox(Browser browser, Path file) throws Exception {
+    try (PageServer server = SandboxPage.serve()) {
+      browser.driver().get(server.url());
+      browser.await("stepper", "B restarts", PATIENCE);
+      browser.id("play").click();
+      browser.await("broken", "Lost: w1", PATIENCE);
+      browser.screenshot(file, "title", "why");
+      System.out.println(file);
     }
   }
 
@@ -108,9 +125,15 @@ public final class Screenshots {
     browser.await("summary", "2 of 5 acceptors are down", PATIENCE);
     follow();
     take("two-down", "summary", "strip", 1280, "dark");
-    open(others.get(1));
     browser.driver().findElement(By.linkText("Cluster")).click();
     browser.await("summary", "2 of 5 acceptors are down", PATIENCE);
+    HttpRequest read =
+        HttpRequest.newBuilder(URI.create(cluster.node(leader).url() + "/v1/kv/capital/italy"))
+            .build();
+    long loadEnd = System.nanoTime() + LOAD.toNanos();
+    while (System.nanoTime() < loadEnd) {
+      expect(HTTP.send(read, BodyHandlers.ofString()));
+    }
     take("page", 1280, "light");
     take("page-narrow", 390, "light");
     browser.driver().findElement(By.linkText("Keys")).click();
@@ -162,7 +185,7 @@ public final class Screenshots {
     Object news =
         browser.driver().executeScript("return document.getElementById('news').textContent");
     return ((String) news)
-        .matches("(?s).*prepares ballot (?!1 )(\\d+) from.*prepares ballot \\1 from.*");
+        .matches("(?s).*prepares ballot (?!1\\.)(\\d+)\\..*prepares ballot \\1\\..*");
   }
 
   private void open(String node) {
