@@ -30,7 +30,7 @@ export function summarize(model) {
   }
   // If the leader's node is the next to fail, another one needs a quorum of promises.
   const spare = up.length - Math.max(phase1, phase2);
-  const bears = spare <= 0 ? 'no other may fail' : `${spare}${down.length > 0 ? ' more' : ''} may fail`;
+  const bears = spare <= 0 ? 'one more failure stops writes' : `${spare}${down.length > 0 ? ' more' : ''} may fail`;
   return { text: `The store serves. ${leader.node} leads, ${state}, and ${bears}.`, tone: down.length === 0 ? 'good' : 'degraded' };
 }
 

@@ -84,7 +84,7 @@ class LivePageTest {
     browser.await(role("n3", "acceptor") + ".includes('stopped, back in')", Duration.ofSeconds(1));
     browser.await(
         "summary",
-        "The store serves.* 1 of 3 acceptors is down .n3., and no other may fail",
+        "The store serves.* 1 of 3 acceptors is down .n3., and one more failure stops writes",
         PATIENCE);
     browser.await(role("n3", "acceptor") + " === 'up'", PATIENCE);
   }
