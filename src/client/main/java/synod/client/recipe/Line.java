@@ -11,8 +11,10 @@ import synod.client.Lease;
 import synod.client.LeaseEndedException;
 import synod.client.Pending;
 import synod.client.Range;
+import synod.client.RefusedException;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
+import synod.gateway.Outcome.Reason;
 import synod.kv.KeyRange;
 import synod.kv.KeyValue;
 import synod.kv.Selection.Order;
@@ -123,11 +125,7 @@ final class Line {
             (entered, failure) -> {
               if (failure == null) {
                 if (entered.succeeded() || waits) {
-                  begin(
-                      new Ownership(client, lease, key, entered.revision()),
-                      entered,
-                      turn,
-                      () -> enter(value, waits, turn));
+                  begin(new Ownership(client, lease, key, entered.revision()), entered, turn);
                 } else {
                   lease.giveBack();
                   turn.cancel(false);
@@ -144,14 +142,15 @@ final class Line {
             });
   }
 
-  /**
-   * @param again enters the line anew, if the first place was lost before its owner heard of it
-   */
-  private void begin(Ownership place, TxnResult entered, Pending<Ownership> turn, Runnable again) {
+  private void begin(Ownership place, TxnResult entered, Pending<Ownership> turn) {
     if (!entered.succeeded()) {
       new Waiting(client, before(place), place, turn).begin();
     } else if (!place.begin(turn)) {
-      place.release().whenComplete((released, failure) -> again.run());
+      place.release();
+      turn.completeExceptionally(
+          new RefusedException(
+              Reason.UNAVAILABLE,
+              name + " was lost before the store's answer came: try again, or with a longer ttl"));
     }
   }
 
