@@ -4,7 +4,7 @@
     synod.log.level   level of everything that is not Akka's (INFO)
     synod.log.akka    level of Akka's own chatter (WARN)
     synod.log.target  System.out or System.err (System.out; short commands keep it free for their answer)
-    synod.node        the node's name, unless the MDC names one
+    synod.node        the node's name; read for each line, since the log may begin before it is known
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
@@ -13,7 +13,7 @@
     <target>${synod.log.target:-System.out}</target>
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %X{synod.node:-${synod.node:--}} %logger{0} - %msg%n%ex</pattern>
+      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %replace(%property{synod.node}){'null','-'} %logger{0} - %msg%n%ex</pattern>
     </encoder>
   </appender>
 
