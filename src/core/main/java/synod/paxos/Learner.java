@@ -173,9 +173,11 @@ public final class Learner {
         applied);
     configuration = next;
     isEpochOver = false;
-    // It stays with the source that has brought it here: the machines of this epoch may be long
-    // gone.
-    Optional<Source> last = sources.isEmpty() ? Optional.empty() : Optional.of(presentSource());
+    // While it is behind, it stays with its source: the machines of this epoch may be gone.
+    Optional<Source> last =
+        chosenUpTo() > applied && !sources.isEmpty()
+            ? Optional.of(presentSource())
+            : Optional.empty();
     findSources();
     last.ifPresent(kept -> source = placeOf(kept));
     List<Effect> effects = new ArrayList<>();

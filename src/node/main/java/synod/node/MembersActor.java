@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -189,8 +190,9 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
   }
 
   private Behavior<MembersMessage> onSurvey() {
-    // Until the cluster has formed, no disk has a vote.
+    // Until the cluster has formed, no disk has a vote; programs without epochs don't answer.
     return node.status().view().membership() == NodeStatus.Membership.FORMING
+            || node.status().replica().clusterVersion() < FormatVersion.EPOCHS
         ? this
         : await(new Round(node.members().nodes().stream().map(NodeConfig.Node::name), this::show));
   }
@@ -275,14 +277,15 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
             .map(NodeConfig.Node::name)
             .filter(name -> announced.getOrDefault(name, 0) < FormatVersion.EPOCHS)
             .toList();
-    return "members can be changed from format version %d on, and %s has %d: %s"
-        .formatted(
-            FormatVersion.EPOCHS,
-            node.name(),
-            version,
-            announced.isEmpty() || older.isEmpty()
-                ? "it is catching up, or not all nodes run a newer program yet"
-                : "start a newer program on " + String.join(", ", older));
+    return String.format(
+        Locale.ROOT,
+        "members can be changed from format version %d on, and %s has %d: %s",
+        FormatVersion.EPOCHS,
+        node.name(),
+        version,
+        announced.isEmpty() || older.isEmpty()
+            ? "it is catching up, or not all nodes run a newer program yet"
+            : "start a newer program on " + String.join(", ", older));
   }
 
   /**

@@ -20,9 +20,10 @@ public sealed interface MembersMessage {
      * Whether there are later members than these: another node has come to them, or the node that
      * has looked is still catching up with the epochs before it joined.
      */
-    public boolean isOutdated(String looker) {
+    public boolean isOutdated(NodeConfig looker) {
       return reports.values().stream().anyMatch(report -> report.epoch() > members.epoch())
-          || members.strangers().stream().anyMatch(node -> node.name().equals(looker));
+          || members.strangers().stream().anyMatch(node -> node.name().equals(looker.self().name()))
+          || (members.epoch() == 0 && looker.joins().isPresent());
     }
   }
 

@@ -51,12 +51,14 @@ class MembersTest {
     for (long epoch : List.of(4L, 5L)) {
       MembersMessage.Report other = new MembersMessage.Report("d2", epoch, 20, true, true, epoch);
       assertThat(
-              new MembersMessage.Seen(members, new TreeMap<>(Map.of("n2", other))).isOutdated("n1"))
+              new MembersMessage.Seen(members, new TreeMap<>(Map.of("n2", other)))
+                  .isOutdated(RoleActorTest.config()))
           .isEqualTo(epoch == 5);
     }
     byte[] beforeItJoined = members(Map.of(), node("n2")).encode(CLUSTER);
     Members past = Members.of(new Epoch(4, 17, beforeItJoined), RoleActorTest.config(), CLUSTER);
-    assertThat(new MembersMessage.Seen(past, new TreeMap<>()).isOutdated("n1")).isTrue();
+    assertThat(new MembersMessage.Seen(past, new TreeMap<>()).isOutdated(RoleActorTest.config()))
+        .isTrue();
   }
 
   @Test

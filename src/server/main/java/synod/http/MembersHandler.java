@@ -81,7 +81,7 @@ final class MembersHandler {
 
   /** A command would take earlier members for the present ones, and skip what is still to do. */
   private HttpResponse present(MembersMessage.Seen seen) {
-    if (seen.isOutdated(services.config().self().name())) {
+    if (seen.isOutdated(services.config())) {
       throw new Problem(
           Problem.Type.UNAVAILABLE,
           "this node hasn't caught up with the latest change of members; ask another one");
