@@ -13,6 +13,8 @@ import synod.node.NodeStatus;
  * cluster's id and the nodes' names, so that all nodes agree on them. May be used by any thread.
  */
 final class Identity {
+  private static final long LEAST = 1L << 60;
+
   private final NodeStatus status;
   private final long member;
   private volatile long cluster;
@@ -53,11 +55,12 @@ final class Identity {
     return number("member " + node);
   }
 
-  /** Never 0, which means none. */
+  /** Always of 16 hexadecimal digits: etcdctl pads shorter ones, which scripts don't expect. */
   private static long number(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-      return Math.max(1, ByteBuffer.wrap(digest).getLong() & Long.MAX_VALUE);
+      long number = ByteBuffer.wrap(digest).getLong() & Long.MAX_VALUE;
+      return number < LEAST ? number + LEAST : number;
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
