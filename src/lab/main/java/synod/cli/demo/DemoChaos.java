@@ -1,7 +1,6 @@
 package synod.cli.demo;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import synod.cli.Endpoint;
 import synod.cli.workload.NodeHttp;
@@ -46,7 +46,7 @@ final class DemoChaos {
   private final Quorums quorums;
   private final NodeHttp http;
   private final Random random;
-  private final Deque<Shot> plan = new ArrayDeque<>();
+  private final Deque<Shot> plan = new ConcurrentLinkedDeque<>();
   private long intervalNanos;
 
   /** The next stop's planned time, and the earliest time for it or its retry. */
@@ -167,6 +167,11 @@ final class DemoChaos {
     } else {
       nextShotAt = now + TimeUnit.MILLISECONDS.toNanos(100);
     }
+  }
+
+  /** Whether all planned stops were made. Any thread may ask. */
+  boolean isDone() {
+    return plan.isEmpty();
   }
 
   private boolean fire(Shot shot, NodeStatuses statuses) {

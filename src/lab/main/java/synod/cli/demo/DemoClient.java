@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import synod.check.Bytes;
 import synod.check.Invocation;
@@ -28,7 +29,7 @@ final class DemoClient implements Runnable {
   private final Tally tally;
   private final Random random;
   private final long pauseNanos;
-  private final long endNanos;
+  private final BooleanSupplier goesOn;
   private long visits;
 
   /**
@@ -44,7 +45,7 @@ final class DemoClient implements Runnable {
       Tally tally,
       Random random,
       long pauseNanos,
-      long endNanos) {
+      BooleanSupplier goesOn) {
     this.name = name;
     this.prefix = prefix;
     this.nodes = nodes;
@@ -52,7 +53,7 @@ final class DemoClient implements Runnable {
     this.tally = tally;
     this.random = random;
     this.pauseNanos = pauseNanos;
-    this.endNanos = endNanos;
+    this.goesOn = goesOn;
   }
 
   @Override
@@ -63,7 +64,7 @@ final class DemoClient implements Runnable {
     }
     Collections.shuffle(first, random);
     Pace pace = new Pace(pauseNanos);
-    while (!first.isEmpty() || System.nanoTime() < endNanos) {
+    while (!first.isEmpty() || goesOn.getAsBoolean()) {
       DataSet.Item item = DataSet.ITEMS.get(random.nextInt(DataSet.ITEMS.size()));
       perform(first.isEmpty() ? draw() : first.remove(0), item);
       pace.await();

@@ -22,7 +22,7 @@ final class DemoOptions {
       names = "--duration",
       defaultValue = "20s",
       converter = Durations.class,
-      description = "duration of the clients' work, as in 90s or 2m (${DEFAULT-VALUE})")
+      description = "least duration of the clients' work, as in 90s or 2m (${DEFAULT-VALUE})")
   private Duration duration;
 
   @Option(names = "--seed", description = "seed of clients and chaos (a random one)")

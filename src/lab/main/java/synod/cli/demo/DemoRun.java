@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import synod.check.History;
 import synod.check.LinearizabilityChecker;
@@ -91,20 +92,23 @@ final class DemoRun {
 
   /** Fills the store, and lets clients and chaos work for the wanted time. */
   void play(DemoChaos chaos) throws IOException, InterruptedException {
-    DemoClient populating = client("setup", new Tally(), 0, 0);
+    DemoClient populating = client("setup", new Tally(), 0, () -> false);
     DataSet.ITEMS.forEach(populating::populate);
     out.printf(
         "filled the store with %d capitals; first: %s%s = %s%n",
         DataSet.ITEMS.size(), prefix, DataSet.ITEMS.get(0).key(), DataSet.ITEMS.get(0).value());
     long start = System.nanoTime();
     long end = start + options.duration().toNanos();
+    // A stop may have to wait until other roles are back, so the plan can outlast a short duration.
+    BooleanSupplier goesOn =
+        () -> System.nanoTime() - end < (chaos.isDone() ? 0 : REST_PATIENCE.toNanos());
     tally.start(start);
     chaos.start(start, options.duration().toNanos());
     Narrator narrator =
         new Narrator(out, System.console() != null, quorums, start, options.duration().toNanos());
     List<Future<?>> working = new ArrayList<>();
     for (int i = 1; i <= options.clients(); i++) {
-      working.add(threads.submit(client("c" + i, tally, i, end)));
+      working.add(threads.submit(client("c" + i, tally, i, goesOn)));
     }
     try {
       watch(working, chaos, narrator);
@@ -155,7 +159,7 @@ final class DemoRun {
     }
   }
 
-  private DemoClient client(String name, Tally counting, int number, long endNanos) {
+  private DemoClient client(String name, Tally counting, int number, BooleanSupplier goesOn) {
     Random random = new Random(options.seed() + number);
     StoreClient client =
         new StoreClient(name, http, Recorder.of(history), acknowledged, CLIENT_PATIENCE, random);
@@ -167,12 +171,12 @@ final class DemoRun {
         counting,
         random,
         number == 0 ? 0 : options.pauseNanos(),
-        endNanos);
+        goesOn);
   }
 
   /** Reads every key through every node, for the history. */
   void readEverywhere() {
-    DemoClient reading = client("reader", new Tally(), 0, 0);
+    DemoClient reading = client("reader", new Tally(), 0, () -> false);
     DataSet.ITEMS.forEach(reading::readEverywhere);
   }
 

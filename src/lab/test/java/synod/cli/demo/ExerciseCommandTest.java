@@ -117,7 +117,7 @@ class ExerciseCommandTest {
               "--cluster",
               directory.resolve("cluster/cluster.conf").toString(),
               "--duration",
-              "5s",
+              "2s", // less than the planned stops take
               "--json",
               result.toString());
 
