@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
@@ -41,6 +42,25 @@ class SynodExtensionTest {
       assertThat(seen.poll(20, TimeUnit.SECONDS).getEvents())
           .extracting(event -> event.getKeyValue().getValue())
           .containsExactly(bytes("open"));
+    }
+  }
+
+  /** With the test above, these are the calls of jetcd's example program. */
+  @Test
+  void jetcdReadsAndWatchesThePast() throws Exception {
+    try (Client etcd = etcd(synod.clientEndpoints())) {
+      long then = done(etcd.getKVClient().put(KEY, bytes("open"))).getHeader().getRevision();
+      done(etcd.getKVClient().put(KEY, bytes("shut")));
+      CompletableFuture<WatchResponse> first = new CompletableFuture<>();
+      etcd.getWatchClient()
+          .watch(KEY, WatchOption.builder().withRevision(then).build(), first::complete);
+
+      assertThat(
+              done(etcd.getKVClient().get(KEY, GetOption.builder().withRevision(then).build()))
+                  .getKvs())
+          .extracting(KeyValue::getValue)
+          .containsExactly(bytes("open"));
+      assertThat(done(first).getEvents().get(0).getKeyValue().getValue()).isEqualTo(bytes("open"));
     }
   }
 
