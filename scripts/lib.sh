@@ -101,7 +101,8 @@ with_build_lock() {
   ) 9<"$SYNOD_ROOT"
 }
 
-run_maven() { mvn -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
+# A build ends before an optimizing compiler would pay off.
+run_maven() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {

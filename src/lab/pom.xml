@@ -140,6 +140,32 @@
         </executions>
       </plugin>
 
+      <!-- Long tests that measure nothing are also tagged "parallel", and run two at a time. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>long-tests</id>
+            <configuration>
+              <groups>long &amp; !parallel</groups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>parallel-long-tests</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skipTests>${test.long.skipped}</skipTests>
+              <groups>parallel</groups>
+              <excludedGroups combine.self="override"/>
+              <reportNameSuffix>parallel</reportNameSuffix>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- Beside the program's libraries, where scripts/synod finds it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The package of {@code scripts/deb}, installed by dpkg in namespaces of its own. Needs root. */
 @Tag("long")
+@Tag("parallel")
 @Timeout(240)
 class DebianPackageTest {
   private static final String UNSHARE = "unshare --mount --net --pid --kill-child ";

@@ -36,6 +36,7 @@ import synod.node.Synod;
  * a release would hold.
  */
 @Tag("long")
+@Tag("parallel")
 @Timeout(300)
 class EmbeddingTest {
   private static final Pattern GROUP = Pattern.compile("<groupId>(.+?)</groupId>");

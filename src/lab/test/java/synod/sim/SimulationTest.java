@@ -23,6 +23,7 @@ class SimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(500);
   }

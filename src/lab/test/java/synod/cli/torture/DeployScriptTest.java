@@ -39,6 +39,7 @@ import synod.cli.store.Streams;
  * system, so each node has a directory of its own in it.
  */
 @Tag("long")
+@Tag("parallel")
 @Timeout(400)
 class DeployScriptTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -125,7 +126,7 @@ class DeployScriptTest {
             StrictModes no
             UsePAM no
             PidFile none
-            SetEnv JAVA_HOME=%s
+            SetEnv JAVA_HOME=%s SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1
             """
                 .formatted(
                     network.address(node),

@@ -47,6 +47,7 @@ class ActorSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(25);
   }
@@ -111,6 +112,7 @@ class ActorSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("parallel")
   void theSameSeedGivesTheSameRunWhicheverItIs() {
     repeat(4, 8);
   }

@@ -120,6 +120,7 @@ class BrokenShellsTest {
   }
 
   @Tag("long")
+  @Tag("parallel")
   @ParameterizedTest(name = "{0}")
   @MethodSource("rareMistakes")
   void aRareMistakeIsCaughtWithinItsBudget(
