@@ -74,7 +74,10 @@ public final class TortureCommand implements AddedCommand {
           "Time in which faults are started, as in 90s or 10m (${DEFAULT-VALUE}); every kind occurs at least once.")
   private Duration duration;
 
-  @Option(names = "--faults", paramLabel = "KIND,...", description = "Kinds of faults (all).")
+  @Option(
+      names = "--faults",
+      paramLabel = "KIND,...",
+      description = "Kinds of faults (all but the turnovers, which take minutes each).")
   private String faults;
 
   @Option(
@@ -190,7 +193,7 @@ public final class TortureCommand implements AddedCommand {
 
   private Set<Kind> wanted() {
     if (faults == null) {
-      return EnumSet.allOf(Kind.class);
+      return EnumSet.complementOf(EnumSet.of(Kind.TURNOVER, Kind.TURNOVER_KILL));
     }
     try {
       return Kind.parse(faults);
