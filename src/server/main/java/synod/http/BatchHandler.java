@@ -164,9 +164,14 @@ final class BatchHandler {
       return write.command() instanceof Command.Put put && put.wantPrevious()
           || write.command() instanceof Command.Delete delete && delete.wantPrevious();
     }
-    return !(query(operation) instanceof Query.Get)
+    return !isOneKey(query(operation))
         || operation instanceof Operation.StaleRead stale
             && stale.minRevision() > status.view().revision();
+  }
+
+  private static boolean isOneKey(Query query) {
+    return query instanceof Query.Get
+        || query instanceof Query.Range range && range.selection().range().isOneKey();
   }
 
   private static Query query(Operation operation) {
@@ -181,8 +186,12 @@ final class BatchHandler {
    * gets the client's address.
    */
   private static Operation small(Operation operation, HttpRequest request) {
-    if (query(operation) instanceof Query.Get get) {
-      Query small = new Query.Get(get.key(), Reads.SMALL);
+    Query query = query(operation);
+    if (isOneKey(query)) {
+      Query small =
+          query instanceof Query.Range range
+              ? new Query.Range(range.selection(), range.revision(), range.changes(), Reads.SMALL)
+              : new Query.Get(((Query.Get) query).key(), Reads.SMALL);
       return operation instanceof Operation.StaleRead stale
           ? new Operation.StaleRead(small, stale.minRevision())
           : new Operation.LinearizableRead(small);

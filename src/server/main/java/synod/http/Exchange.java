@@ -228,11 +228,15 @@ final class Exchange implements HttpRequest.Body {
 
   /**
    * Takes over the memory reserved for the next bytes, until they are sent or evicted. The first
-   * piece of a stream may come with the reservation of the whole response.
+   * piece of a stream may come with the reservation of the whole response, or replace it with its
+   * own.
    */
   private void keep(MemoryBudget.Reservation next, Runnable evict) {
     if (next == null) {
       return;
+    }
+    if (reservation != null) {
+      reservation.release();
     }
     reservation = next;
     if (ended) {

@@ -27,6 +27,7 @@ import synod.gateway.Outcome;
 import synod.gateway.Request;
 import synod.kv.Command;
 import synod.kv.KvLimits;
+import synod.kv.Query;
 import synod.kv.Query.KeyAnswer;
 
 /** The Java client with a node's HTTP server. */
@@ -85,6 +86,24 @@ class BatchHttpTest {
         .isEqualTo("1");
     assertThat(get(client.list(new byte[0], new byte[0], 10, ReadOptions.LINEARIZABLE)).entries())
         .hasSize(1);
+  }
+
+  @Test
+  void aBatchOfPagesGivesAllItsMemoryBack() throws Exception {
+    Operation page =
+        new Operation.LinearizableRead(new Query.ListKeys(new byte[0], new byte[0], 1));
+    List<Request> pages =
+        List.of(new Request(1, page, null, 5_000), new Request(2, page, null, 5_000));
+
+    assertThat(post(ClientCodec.encodeRequests(pages)).status()).isEqualTo(200);
+
+    SharedResources shared = server.binding.resources();
+    MemoryBudget budget = shared.answers();
+    assertThat(
+            get(
+                CompletableFuture.supplyAsync(
+                    () -> budget.tryReserve(budget.size()), shared.loop())))
+        .isNotNull();
   }
 
   @Test

@@ -113,6 +113,8 @@ class ClientHttpTest {
       client.put("large/" + i, value).await();
     }
     assertThat(client.range(Range.prefix("large/")).await().entries()).hasSize(8);
+    TxnResult one = client.transaction().get("large/0").commit().await();
+    assertThat(one.steps().get(0).entry().orElseThrow().value()).hasSize(value.length());
     assertThat(client.range(Range.prefix("large/").descending().limit(5)).await().entries())
         .extracting(entry -> new String(entry.key(), UTF_8))
         .containsExactly("large/7", "large/6", "large/5", "large/4", "large/3");

@@ -75,7 +75,7 @@ final class ServerFixture implements AutoCloseable {
     Optional<byte[]> read(long offset, int length);
   }
 
-  private final ServerBinding binding;
+  final ServerBinding binding;
   private final HttpClient client = HttpClient.newHttpClient();
 
   ServerFixture() {
