@@ -1,6 +1,9 @@
 package synod.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.Config;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -35,7 +38,9 @@ final class RehearseCommand implements Runnable {
 
   /** Short commands, whose classes go into the archive too. */
   private static final List<String> COMMANDS =
-      List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status");
+      List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status", "console");
+
+  private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
 
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -61,7 +66,11 @@ final class RehearseCommand implements Runnable {
       }
       String file = new LocalFiles(cluster.directory()).cluster().toString();
       for (String command : COMMANDS) {
-        Streams streams = new Streams(null, OutputStream.nullOutputStream(), Streams.Format.RAW);
+        Streams streams =
+            new Streams(
+                new ByteArrayInputStream(CONSOLE_LINES.getBytes(UTF_8)),
+                OutputStream.nullOutputStream(),
+                Streams.Format.RAW);
         Main.commandLine(streams).execute((command + " --cluster " + file).split(" "));
       }
     } finally {

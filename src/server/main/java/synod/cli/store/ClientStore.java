@@ -41,6 +41,9 @@ final class ClientStore implements Store, AutoCloseable {
             loglevel = ERROR
             stdout-loglevel = OFF
             daemonic = on
+            # Nothing is serialized or looked up here, and their start takes long.
+            library-extensions = []
+            actor.typed.library-extensions = []
             jvm-exit-on-fatal-error = off
             coordinated-shutdown.run-by-jvm-shutdown-hook = off
           }
@@ -72,7 +75,8 @@ final class ClientStore implements Store, AutoCloseable {
               replyTo -> new ClientActor.Execute(operation, timeout, replyTo),
               LONGEST,
               system.scheduler())
-          .thenAccept(whenDone);
+          // Scala's future would otherwise start a thread for each answer on a small machine.
+          .thenAcceptAsync(whenDone, Runnable::run);
     }
 
     @Override

@@ -1,6 +1,9 @@
 package synod.cli.store;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,12 +19,28 @@ final class Json {
     static final ObjectMapper INSTANCE = new ObjectMapper();
   }
 
+  private static final JsonFactory PARSERS = new JsonFactory();
+
   private Json() {}
 
   /**
+   * Parses any JSON; a flat object of whole numbers, the answer to most writes, without loading the
+   * mapper.
+   *
    * @throws JsonProcessingException if it isn't JSON
    */
   static JsonNode parse(byte[] json) throws IOException {
+    try (JsonParser parser = PARSERS.createParser(json)) {
+      if (parser.nextToken() == JsonToken.START_OBJECT) {
+        ObjectNode numbers = object();
+        while (parser.nextValue() == JsonToken.VALUE_NUMBER_INT) {
+          numbers.put(parser.currentName(), parser.getLongValue());
+        }
+        if (parser.currentToken() == JsonToken.END_OBJECT) {
+          return numbers;
+        }
+      }
+    }
     return Mapper.INSTANCE.readTree(json);
   }
 
