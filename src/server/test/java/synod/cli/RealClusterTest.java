@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,8 +135,9 @@ class RealClusterTest {
       eventually(() -> put(node, "k", "v"));
       Random random = new Random(1);
       for (int i = 0; i < 20; i++) {
-        sendGarbage(random, node.config().akkaPort());
-        sendGarbage(random, node.config().httpPort());
+        sendGarbage("", random, node.config().akkaPort());
+        sendGarbage("", random, node.config().httpPort());
+        sendGarbage("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", random, node.config().etcdPort().number());
       }
       assertThat(get(node, "k")).isEqualTo("v");
 
@@ -143,7 +145,10 @@ class RealClusterTest {
 
       assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(process.exitValue()).isZero();
-      assertThat(directory.resolve("log")).content().contains("n1 serves at " + node.url());
+      assertThat(directory.resolve("log"))
+          .content()
+          .contains("n1 serves at " + node.url())
+          .doesNotContainPattern("ERROR .* Connection");
     } finally {
       process.destroyForcibly();
     }
@@ -154,10 +159,11 @@ class RealClusterTest {
         directory.resolve("c"), Ports.free(nodes), "", NodeLauncher.BESIDE_OTHERS);
   }
 
-  private static void sendGarbage(Random random, int port) throws IOException {
+  private static void sendGarbage(String beginning, Random random, int port) throws IOException {
     byte[] garbage = new byte[1 + random.nextInt(5_000)];
     random.nextBytes(garbage);
     try (Socket socket = new Socket("127.0.0.1", port)) {
+      socket.getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(garbage);
     }
   }
