@@ -35,6 +35,11 @@ import picocli.CommandLine.Option;
 final class WatchCommand implements Callable<Integer> {
   private static final int WATCHES_MAX = 100_000;
 
+  private static final int WARM_UP_WATCHES = 4;
+
+  /** Puts a second. */
+  private static final int WARM_UP_RATE = 500;
+
   @Option(
       names = "--targets",
       split = ",",
@@ -180,13 +185,16 @@ final class WatchCommand implements Callable<Integer> {
     List<Watched> left = new ArrayList<>(stores);
     for (int round = warmUp > 0 ? 0 : 1; round <= rounds; round++) {
       String when = round == 0 ? "warm-up" : "round " + round + " of " + rounds;
-      Duration window = Duration.ofSeconds(round == 0 ? warmUp : seconds);
+      Duration window = Duration.ofSeconds(seconds);
       for (Iterator<Watched> each = left.iterator(); each.hasNext(); ) {
         Watched store = each.next();
         progress.begin(when + ": " + store.name());
         try (Watchers watchers =
             new Watchers(store.leader().address(), "watched/", watches, clients)) {
           watchers.awaitBegun();
+          if (round == 0) {
+            warmUp(store);
+          }
           long before = cpuNanos(store);
           Histogram delays = watchers.measure(store.writer(), rate, window);
           if (round > 0) {
@@ -219,6 +227,15 @@ final class WatchCommand implements Callable<Integer> {
     long live = store.servers().liveHeapBytes(store.leader());
     return new WatchReport.Memory(
         live, Processes.residentBytes(List.of(store.leader().pid().orElseThrow())).orElse(0));
+  }
+
+  /** The few puts of a round would take ten minutes to get a JVM's code for writes compiled. */
+  private void warmUp(Watched store) throws LostException, InterruptedException {
+    try (Watchers few =
+        new Watchers(store.leader().address(), "warm/", WARM_UP_WATCHES, WARM_UP_WATCHES)) {
+      few.awaitBegun();
+      few.measure(store.writer(), WARM_UP_RATE, Duration.ofSeconds(warmUp));
+    }
   }
 
   /** All options, for people. */
