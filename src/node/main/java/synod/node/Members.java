@@ -1,5 +1,6 @@
 package synod.node;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -143,6 +144,24 @@ public record Members(
       disks.put(name, disk);
     }
     return new NodeConfig.Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(held));
+  }
+
+  /** In what the nodes of a cluster file differ from these members: one phrase for each node. */
+  List<String> differencesOf(List<NodeConfig.Node> file) {
+    List<String> differences = new ArrayList<>();
+    for (NodeConfig.Node member : nodes) {
+      String address = Hosts.withPort(member.host(), member.akkaPort());
+      Optional<NodeConfig.Node> named = find(file, member.name());
+      if (named.isEmpty()) {
+        differences.add(member.name() + " at " + address + " is missing");
+      } else if (!Hosts.withPort(named.get().host(), named.get().akkaPort()).equals(address)) {
+        differences.add(member.name() + " is at " + address);
+      }
+    }
+    file.stream()
+        .filter(named -> node(named.name()).isEmpty())
+        .forEach(named -> differences.add(named.name() + " is no member"));
+    return differences;
   }
 
   /** As the cores see them. */

@@ -92,6 +92,14 @@ public final class Node {
               System::currentTimeMillis,
               new SecureRandom(),
               formatVersion);
+      List<String> outdated = node.members().differencesOf(config.nodes());
+      if (!outdated.isEmpty()) {
+        LOG.warn(
+            "synod.cluster.nodes differs from the members of epoch {}: {}. The node goes by the"
+                + " members; a client with this file needs one node of it that is still there",
+            node.members().epoch(),
+            String.join(", ", outdated));
+      }
       node.events().listen(EventLogger::write);
       node.events().listen(listener);
       loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));

@@ -62,6 +62,17 @@ class MembersTest {
   }
 
   @Test
+  void anOldFileIsToldNodeByNode() {
+    NodeConfig.Node beforeItMoved =
+        new NodeConfig.Node("n2", "attic", 25520, 8080, node("n2").etcdPort(), ALL);
+
+    assertThat(members.differencesOf(members.nodes())).isEmpty();
+    assertThat(members.differencesOf(List.of(node("n0"), node("n1"), beforeItMoved)))
+        .containsExactly(
+            "n2 is at n2.lab:25520", "n3 at n3.lab:25520 is missing", "n0 is no member");
+  }
+
+  @Test
   void theLogHoldsAllThatTheyAre() {
     NodeConfig config = RoleActorTest.config();
     NodeConfig.Node learner = node("n4", EnumSet.of(Role.LEARNER, Role.GATEWAY));

@@ -134,25 +134,33 @@ final class MembersHandler {
       case OTHER_EPOCH ->
           throw new Problem(Problem.Type.CONDITION_FAILED, done.detail())
               .with("epoch", epoch)
+              .with("members", shown(done.members(), Map.of()))
               .withHeader("ETag", Conditions.tag(epoch));
       case REFUSED -> throw new Problem(Problem.Type.CONFLICT, done.detail());
       case UNKNOWN -> throw new Problem(Problem.Type.OUTCOME_UNKNOWN, done.detail());
     };
   }
 
-  private HttpResponse response(Members members, Map<String, MembersMessage.Report> reports) {
+  private static List<MemberJson> shown(
+      Members members, Map<String, MembersMessage.Report> reports) {
     long highest =
         reports.values().stream().mapToLong(MembersMessage.Report::applied).max().orElse(0);
-    List<MemberJson> shown =
-        members.nodes().stream()
-            .map(node -> shown(node, members, reports.get(node.name()), highest))
-            .toList();
+    return members.nodes().stream()
+        .map(node -> shown(node, members, reports.get(node.name()), highest))
+        .toList();
+  }
+
+  private HttpResponse response(Members members, Map<String, MembersMessage.Report> reports) {
     StatusJson.QuorumsJson quorums =
         new StatusJson.QuorumsJson(members.quorums().phase1(), members.quorums().phase2());
     NodeConfig config = services.config();
     MembersJson all =
         new MembersJson(
-            config.clusterName(), config.fingerprint(), members.epoch(), quorums, shown);
+            config.clusterName(),
+            config.fingerprint(),
+            members.epoch(),
+            quorums,
+            shown(members, reports));
     return Json.response(200, all).addHeader("ETag", Conditions.tag(members.epoch()));
   }
 

@@ -113,7 +113,7 @@ final class ChaosCommand implements Runnable {
       put(body, "meanTimeBetweenFailures", schedule.every());
       put(body, "downtimeMin", schedule.downtimeMin());
       put(body, "downtimeMax", schedule.downtimeMax());
-      return tell(access().nodes().addresses(), "PUT", SCHEDULE, body);
+      return tell(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
     }
   }
 
@@ -137,7 +137,7 @@ final class ChaosCommand implements Runnable {
     int run() {
       ObjectNode body = Json.object();
       body.putArray("roles");
-      return tell(access().nodes().addresses(), "PUT", SCHEDULE, body);
+      return tell(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
     }
   }
 
@@ -154,7 +154,7 @@ final class ChaosCommand implements Runnable {
       List<NodeAnswer> answers =
           NodeAnswers.ask(
               http,
-              http.addresses(),
+              PresentMembers.addresses(access()),
               timeout(),
               node -> HttpRequest.newBuilder(node.uri(SCHEDULE)));
       streams().line(wantsJson() ? json(answers).toString() : table(answers));
@@ -204,7 +204,7 @@ final class ChaosCommand implements Runnable {
     @Override
     int run() {
       ChaosWords.Kill kill = ChaosWords.kill(words);
-      List<Address> all = access().nodes().addresses();
+      List<Address> all = PresentMembers.addresses(access());
       List<Address> node =
           all.stream().filter(address -> address.name().equals(kill.node())).toList();
       if (node.isEmpty()) {

@@ -50,7 +50,7 @@ final class LogLevelCommand extends StoreCommand {
     }
     List<NodeAnswer> answers =
         NodeAnswers.ask(
-            access().nodes(), access().nodes().addresses(), timeout(), node -> request(node));
+            access().nodes(), PresentMembers.addresses(access()), timeout(), node -> request(node));
     if (wantsJson()) {
       ObjectNode json = Json.object();
       answers.stream()

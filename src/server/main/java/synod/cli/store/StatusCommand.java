@@ -3,9 +3,7 @@ package synod.cli.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.http.HttpRequest;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,52 +30,13 @@ final class StatusCommand extends StoreCommand {
 
   @Override
   int run() {
-    List<NodeAnswer> answers = ask(access().nodes().addresses());
-    if (access().isWholeCluster()) {
-      answers = ofPresentMembers(answers);
-    }
+    List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
     streams().line(wantsJson() ? json(answers).toString() : table(answers));
     if (!wantsJson()) {
       tolerance(answers).ifPresent(streams()::line);
     }
     boolean serves = answers.stream().anyMatch(a -> a.isOk() && a.json().path("ready").asBoolean());
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
-  }
-
-  private List<NodeAnswer> ask(List<Address> nodes) {
-    return NodeAnswers.ask(
-        access().nodes(), nodes, timeout(), node -> HttpRequest.newBuilder(node.uri("/v1/status")));
-  }
-
-  /** A cluster file may be older than the latest change of members: asks those of that epoch. */
-  private List<NodeAnswer> ofPresentMembers(List<NodeAnswer> answers) {
-    Optional<JsonNode> latest =
-        answers.stream()
-            .filter(NodeAnswer::isOk)
-            .map(answer -> answer.json().path("config"))
-            .filter(config -> config.path("epoch").asLong() > 0)
-            .max(Comparator.comparingLong(config -> config.path("epoch").asLong()));
-    if (latest.isEmpty()) {
-      return answers;
-    }
-    boolean tls = answers.get(0).node().tls();
-    List<NodeAnswer> present = new ArrayList<>();
-    for (JsonNode member : latest.get().path("nodes")) {
-      Address at =
-          new Address(
-              member.path("name").asText(),
-              member.path("host").asText(),
-              member.path("httpPort").asInt(),
-              tls,
-              true);
-      present.add(
-          answers.stream()
-              .filter(answer -> answer.node().name().equals(at.name()))
-              .filter(answer -> answer.isOk() || answer.node().url().equals(at.url()))
-              .findFirst()
-              .orElseGet(() -> ask(List.of(at)).get(0)));
-    }
-    return present;
   }
 
   /** Tells how many acceptors may still fail; empty if not all nodes were asked. */

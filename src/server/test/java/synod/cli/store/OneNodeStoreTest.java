@@ -11,6 +11,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -370,7 +376,7 @@ class OneNodeStoreTest {
   // Members
 
   @Test
-  void membersComeAndGo() {
+  void membersComeAndGo() throws Exception {
     assertThat(run("member", "list").out())
         .containsPattern("n1 +127.0.0.1 +%d +%d +yes +up".formatted(ports.akka(), ports.http()))
         .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
@@ -406,5 +412,20 @@ class OneNodeStoreTest {
     assertThat(run("member", "remove", "n2").out()).endsWith(": n2 may be switched off\n");
     assertThat(run("member", "remove", "n2").out()).endsWith(": no member is named n2\n");
     assertThat(run("put", "after", "changes").exitCode()).isZero();
+    assertLateChangeIsToldTheMembers();
+  }
+
+  private static void assertLateChangeIsToldTheMembers() throws Exception {
+    HttpClient http = HttpClient.newHttpClient();
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.http() + "/v1/members"));
+    String members = http.send(request.build(), BodyHandlers.ofString()).body();
+    request.headers("If-Match", "\"0\"", "Content-Type", "application/json");
+
+    HttpResponse<String> late =
+        http.send(request.PUT(BodyPublishers.ofString(members)).build(), BodyHandlers.ofString());
+
+    assertThat(late.statusCode()).isEqualTo(412);
+    assertThat(late.body()).contains("\"members\":[{\"name\":\"n1\"");
   }
 }

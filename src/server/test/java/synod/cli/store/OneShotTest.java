@@ -491,7 +491,8 @@ class OneShotTest {
   }
 
   @Test
-  void statusShowsThePresentMembersThoughTheFileIsOld(@TempDir Path files) throws IOException {
+  void commandsForAllNodesReachThePresentMembersThoughTheFileIsOld(@TempDir Path files)
+      throws IOException {
     FakeNode successor = node(Reply.json(200, "{\"ready\":true}"));
     String members =
         """
@@ -512,6 +513,10 @@ class OneShotTest {
     assertThat(runAsIs("status", "--cluster", file.toString())).isZero();
     assertThat(printed()).containsPattern("n4 +ready").doesNotContain("n1");
     assertThat(runAsIs("status", "--cluster", file.toString(), "--node", "n1")).isEqualTo(1);
+
+    assertThat(runAsIs("chaos", "off", "--cluster", file.toString())).isZero();
+    assertThat(successor.received).extracting(Received::target).contains("/v1/chaos");
+    assertThat(former.received).extracting(Received::target).doesNotContain("/v1/chaos");
   }
 
   @Test
