@@ -198,6 +198,9 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
   }
 
   private void show(Seen seen) {
+    if (seen.isOutdated(node.config())) {
+      return; // a node that catches up would warn of members that are past
+    }
     MemberStates states = MemberStates.of(seen);
     if (node.status().memberStates().filter(states::equals).isEmpty()) {
       node.status().memberStates(states);
