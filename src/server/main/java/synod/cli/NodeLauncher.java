@@ -42,7 +42,11 @@ public record NodeLauncher(
               "-XX:Tier4InvocationThreshold=30000",
               "-XX:Tier4MinInvocationThreshold=6000",
               "-XX:Tier4CompileThreshold=100000",
-              "-XX:Tier4BackEdgeThreshold=200000"));
+              "-XX:Tier4BackEdgeThreshold=200000",
+              // Less inlining: a quicker first minute of load, for a quarter of the later speed.
+              "-XX:FreqInlineSize=60",
+              "-XX:InlineSmallCode=500",
+              "-XX:MaxInlineLevel=6"));
 
   private static final String FLAGS = "node.jvmopts";
   private static final Path SETSID = Path.of("/usr/bin/setsid");
