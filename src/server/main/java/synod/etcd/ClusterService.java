@@ -4,18 +4,20 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.typed.Cluster;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import synod.etcd.Method.Answer;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
+import synod.etcd.messages.MemberListRequest;
 import synod.etcd.messages.MemberListResponse;
 import synod.etcd.messages.MemberPromoteRequest;
 import synod.etcd.messages.MemberPromoteResponse;
@@ -24,6 +26,7 @@ import synod.etcd.messages.MemberRemoveResponse;
 import synod.etcd.messages.MemberUpdateRequest;
 import synod.etcd.messages.MemberUpdateResponse;
 import synod.etcd.messages.ResponseHeader;
+import synod.http.EventLoop;
 import synod.http.SharedResources;
 import synod.node.Hosts;
 import synod.node.Members;
@@ -37,9 +40,15 @@ final class ClusterService {
   /** Leaves room for the port and a number in a node's name. */
   private static final int MAX_HOST_IN_NAME = 48;
 
+  /** Time after a node's start within which Akka's gossip has told it of all that run. */
+  private static final Duration GOSSIP_WITHIN = Duration.ofSeconds(15);
+
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+
   private final NodeServices services;
   private final Identity identity;
-  private final Executor loop;
+  private final EventLoop loop;
+  private final long startedAt = System.nanoTime();
 
   ClusterService(SharedResources resources, Identity identity) {
     this.services = resources.services();
@@ -47,11 +56,34 @@ final class ClusterService {
     this.identity = identity;
   }
 
-  MemberListResponse list() {
-    return MemberListResponse.newBuilder()
-        .setHeader(identity.header(0))
-        .addAllMembers(members())
-        .build();
+  /**
+   * A node may serve before it has heard the others' names and URLs. A client that takes its
+   * endpoints from the list would miss them, so the call waits for up to half of its time.
+   */
+  CompletionStage<Answer<MemberListResponse>> list(MemberListRequest request, Answers<?> call) {
+    long now = System.nanoTime();
+    long patience =
+        Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    awaitVoters(now + patience, heard);
+    return heard.thenApply(
+        all ->
+            new Answer<>(
+                MemberListResponse.newBuilder()
+                    .setHeader(identity.header(0))
+                    .addAllMembers(members())
+                    .build()));
+  }
+
+  private void awaitVoters(long deadline, CompletableFuture<Void> heard) {
+    if (System.nanoTime() - deadline < 0
+        && services.members().get().nodes().stream()
+            .anyMatch(
+                node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty())) {
+      loop.after(LOOK_INTERVAL, () -> awaitVoters(deadline, heard));
+    } else {
+      heard.complete(null);
+    }
   }
 
   private List<synod.etcd.messages.Member> members() {

@@ -85,7 +85,7 @@ final class Methods {
     add(
         "etcdserverpb.Cluster/MemberList",
         "cluster/member/list",
-        local(MemberListRequest.getDefaultInstance(), READ, request -> cluster.list()));
+        Method.single(MemberListRequest.getDefaultInstance(), request -> READ, cluster::list));
     add(
         "etcdserverpb.Cluster/MemberAdd",
         "cluster/member/add",
