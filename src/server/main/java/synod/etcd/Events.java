@@ -68,9 +68,31 @@ final class Events {
   }
 
   void add(Change change, Watcher watcher) {
-    Event event = change.event(watcher.wantsPrevious());
+    add(change.event(watcher.wantsPrevious()));
+  }
+
+  private void add(Event event) {
     list.add(event);
     bytes += size(event);
+  }
+
+  /** The same events, those of each revision by themselves. */
+  List<Events> byRevision() {
+    List<Events> parts = new ArrayList<>(1);
+    Events part = null;
+    for (Event event : list) {
+      if (part == null || part.lastRevision() != event.getKv().getModRevision()) {
+        part = new Events();
+        parts.add(part);
+      }
+      part.add(event);
+    }
+    return parts;
+  }
+
+  /** There must be an event. */
+  long lastRevision() {
+    return list.get(list.size() - 1).getKv().getModRevision();
   }
 
   static long size(Event event) {

@@ -175,7 +175,8 @@ final class WatchCall implements Requests<WatchRequest> {
       return true;
     }
     if (waiting + events.bytes() <= SMALL) {
-      send(watcher, events, revision, null);
+      // Clients that keep up may count on an answer for each revision, as etcd gives it.
+      events.byRevision().forEach(one -> send(watcher, one, one.lastRevision(), null));
       return true;
     }
     MemoryBudget.Reservation reserved = memory.tryReserve(2 * events.bytes());

@@ -2,6 +2,7 @@ package synod.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -251,6 +252,54 @@ class WatchesTest {
               .containsExactly("3 b=2", "3 a deleted");
           assertThat(answer.getEvents(0).hasPrevKv()).isFalse();
           assertThat(answer.getEvents(1).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void revisionsThatAreReadTogetherGetAnAnswerEach() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "z"));
+          changes.answerAll();
+          client.received.clear();
+          List.of("a", "b", "c").forEach(key -> changes.put(key, "1"));
+          changes.answerAll();
+
+          assertThat(client.received)
+              .map(answer -> answer.getHeader().getRevision())
+              .containsExactly(2L, 3L, 4L);
+        });
+  }
+
+  @Test
+  void aLargeRevisionComesInFragmentsForThoseWhoAskForThem() {
+    onLoop(
+        () -> {
+          byte[] value = new byte[500_000];
+          Command both =
+              new Command.Transact(
+                  new Transaction(
+                      List.of(),
+                      List.of(
+                          new Transaction.Put(bytes("a"), value, false),
+                          new Transaction.Put(bytes("b"), value, false)),
+                      List.of()));
+          changes.apply(both);
+          Client client = new Client();
+          client.watch(of("a", "z").setPrevKv(true).setFragment(true));
+          client.watch(of("a", "z").setPrevKv(true));
+          changes.answerAll();
+          client.received.clear();
+          changes.apply(both);
+          changes.answerAll();
+
+          assertThat(client.received)
+              .extracting(
+                  WatchResponse::getWatchId,
+                  WatchResponse::getEventsCount,
+                  WatchResponse::getFragment)
+              .containsExactly(tuple(0L, 1, true), tuple(0L, 1, false), tuple(1L, 2, false));
         });
   }
 
