@@ -156,6 +156,7 @@ final class WatchHandler {
 
     private Position at;
     private final long from;
+    private long sentAt = System.nanoTime();
 
     Watcher(Scope scope, long from) {
       this.scope = scope;
@@ -171,7 +172,9 @@ final class WatchHandler {
             new Piece(concat(retry, progress(from - 1)), null));
       }
       before = at;
-      return WatchHandler.this.next(scope, at).thenApply(this::take);
+      return WatchHandler.this
+          .next(scope, at, sentAt + KEEP_ALIVE.toNanos() - System.nanoTime())
+          .thenApply(this::take);
     }
 
     /** Reads the changes again; only later ones can have been added since. */
@@ -194,6 +197,9 @@ final class WatchHandler {
         return null;
       }
       at = step.then;
+      if (step.text.length > 0) {
+        sentAt = System.nanoTime();
+      }
       return new Piece(step.text, step.reservation);
     }
 
@@ -203,17 +209,24 @@ final class WatchHandler {
     }
   }
 
-  /** The next bytes for the client; null at the end. */
-  private CompletionStage<Step> next(Scope scope, Position at) {
+  /**
+   * The next bytes for the client; null at the end.
+   *
+   * @param quietNanos time until a keep-alive is due
+   */
+  private CompletionStage<Step> next(Scope scope, Position at, long quietNanos) {
     if (at.isLast() || !status.view().live()) {
       return CompletableFuture.completedFuture(null);
+    }
+    if (quietNanos <= 0) {
+      return now(signOfLife(at));
     }
     if (at.isBehind()) {
       return read(scope, at);
     }
     return status
         .reached(at.next())
-        .completeOnTimeout(false, KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, quietNanos, TimeUnit.NANOSECONDS)
         .thenComposeAsync(
             isThere ->
                 isThere ? read(scope, at) : CompletableFuture.completedFuture(signOfLife(at)),
@@ -241,7 +254,7 @@ final class WatchHandler {
               }
               Optional<Query.ChangesAnswer> page = page(outcome);
               if (page.isPresent()) {
-                return step(scope, at, page.get(), reservation);
+                return step(at, page.get(), reservation);
               }
               reservation.release();
               return later(at);
@@ -251,7 +264,7 @@ final class WatchHandler {
   }
 
   private CompletionStage<Step> step(
-      Scope scope, Position at, Query.ChangesAnswer page, MemoryBudget.Reservation reservation) {
+      Position at, Query.ChangesAnswer page, MemoryBudget.Reservation reservation) {
     boolean isBehind = page.next() <= page.revision();
     Position then = new Position(page.next(), at.lastId(), false, isBehind);
     if (at.next() <= page.compacted()) {
@@ -261,7 +274,8 @@ final class WatchHandler {
     }
     if (page.changes().isEmpty()) {
       reservation.release();
-      return next(scope, then);
+      // An empty piece: the next one is only asked for if the client is still there.
+      return now(new Step(then, ""));
     }
     byte[] text = concat(page.changes().stream().map(WatchHandler::event).toArray(byte[][]::new));
     long last = page.changes().get(page.changes().size() - 1).revision();

@@ -13,6 +13,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,24 @@ class WatchHttpTest {
   @AfterAll
   static void stop() throws Exception {
     node.close();
+  }
+
+  @Test
+  void aQuietPrefixIsToldItsProgressWhileOtherKeysChange() throws Exception {
+    ScheduledExecutorService others = Executors.newSingleThreadScheduledExecutor();
+    try (BufferedReader events = watch("/v1/watch?prefix=quiet/")) {
+      next(events);
+      List<Future<Long>> puts = new ArrayList<>();
+      for (int second = 0; second < 20; second++) {
+        puts.add(
+            others.schedule(() -> put("busy", "x"), second * 1_000 + 500, TimeUnit.MILLISECONDS));
+      }
+
+      assertThat(next(events).type()).isEqualTo("progress");
+      assertThat(puts.get(puts.size() - 1)).isNotDone();
+    } finally {
+      others.shutdownNow();
+    }
   }
 
   @Test
