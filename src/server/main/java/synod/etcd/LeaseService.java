@@ -154,16 +154,23 @@ final class LeaseService {
     LeaseTimeToLiveResponse.Builder answer =
         LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
     return request.getKeys()
-        ? withMemory(() -> read(request, FIRST, answer, call))
+        ? withMemory(
+            new Query.GetLease(request.getID(), FIRST, 0),
+            call,
+            () -> read(request, FIRST, answer, call))
         : read(request, FIRST, answer, call).thenApply(Answer::new);
   }
 
-  /** Reserves memory for an answer with as many keys as a lease has, or with all leases. */
+  /**
+   * Reserves memory for an answer with as many keys as a lease has, or with all leases.
+   *
+   * @param small read first, so that no memory is reserved while there is no leader
+   */
   private <A extends Message> CompletionStage<Answer<A>> withMemory(
-      Supplier<CompletionStage<A>> answer) {
-    return resources
-        .answers()
-        .reserve(KvLimits.MAX_LEASE_SIZE)
+      Query small, Answers<?> call, Supplier<CompletionStage<A>> answer) {
+    return read(small, call)
+        .thenCompose(
+            heard -> RangeReader.reserve(resources, KvLimits.MAX_LEASE_SIZE, call.timeout()))
         .thenCompose(
             memory ->
                 answer
@@ -206,7 +213,8 @@ final class LeaseService {
   }
 
   CompletionStage<Answer<LeaseLeasesResponse>> list(LeaseLeasesRequest request, Answers<?> call) {
-    return withMemory(() -> listBehind(0, new ArrayList<>(), call));
+    return withMemory(
+        new Query.ListLeases(0, 1), call, () -> listBehind(0, new ArrayList<>(), call));
   }
 
   private CompletionStage<LeaseLeasesResponse> listBehind(

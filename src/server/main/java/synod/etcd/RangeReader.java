@@ -93,7 +93,7 @@ final class RangeReader {
       long minRevision,
       Duration timeout,
       long memory) {
-    return reserve(memory, timeout)
+    return reserve(resources, memory, timeout)
         .thenCompose(
             reserved -> {
               Reading reading =
@@ -167,7 +167,7 @@ final class RangeReader {
     }
 
     CompletionStage<Whole> next(Query.Range query) {
-      return reserve(PART_MEMORY, call.timeout())
+      return reserve(resources, PART_MEMORY, call.timeout())
           .thenCompose(
               memory ->
                   readPart(call.principal(), query, minRevision, call.timeout())
@@ -235,7 +235,9 @@ final class RangeReader {
     return selection.order() == Selection.Order.KEY && !selection.descending();
   }
 
-  private CompletionStage<MemoryBudget.Reservation> reserve(long bytes, Duration timeout) {
+  /** Waits for memory for an answer; refuses the call if there is none in time. */
+  static CompletionStage<MemoryBudget.Reservation> reserve(
+      SharedResources resources, long bytes, Duration timeout) {
     CompletableFuture<MemoryBudget.Reservation> reservation = resources.answers().reserve(bytes);
     if (!reservation.isDone()) {
       resources

@@ -57,7 +57,14 @@ final class Bodies {
     }
     return body.whole
         .thenCompose(use)
-        .whenComplete((response, failure) -> loop.execute(body::release));
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null && response.stream() != null) {
+                response.afterStream(body::release); // It may still hold what the body asked for.
+              } else {
+                loop.execute(body::release);
+              }
+            });
   }
 
   private void await(Incoming body) {

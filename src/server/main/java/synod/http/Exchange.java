@@ -45,6 +45,7 @@ final class Exchange implements HttpRequest.Body {
 
   private int sent;
   private ResponseStream stream;
+  private Runnable afterStream;
   private boolean ended;
 
   private final Consumer<Exchange> whenEnded;
@@ -162,6 +163,7 @@ final class Exchange implements HttpRequest.Body {
 
   private void begin(HttpResponse answer) {
     stream = answer.stream();
+    afterStream = answer.afterStream();
     keep(answer.reservation(), wire.connection()::close);
     if (ended) {
       closeStream();
@@ -190,7 +192,11 @@ final class Exchange implements HttpRequest.Body {
         isLast |= wire.version() == HttpVersion.HTTP_1_0;
         response.setChunked(true);
       }
-      nextPiece();
+      CompletionStage<ResponseStream.Piece> first = stream.next();
+      if (!first.toCompletableFuture().isDone()) {
+        release(); // The response holds nothing yet, and that piece may be waiting for memory.
+      }
+      take(first);
     } else {
       piece = request.method().equals("HEAD") ? new byte[0] : answer.body();
       if (reservation != null) {
@@ -325,6 +331,7 @@ final class Exchange implements HttpRequest.Body {
     if (stream != null) {
       stream.close();
       stream = null;
+      afterStream.run();
     }
   }
 }

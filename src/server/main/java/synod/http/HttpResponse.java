@@ -20,6 +20,7 @@ final class HttpResponse {
 
   private byte[] body = NOTHING;
   private ResponseStream stream;
+  private Runnable afterStream = () -> {};
   private MemoryBudget.Reservation reservation;
   private long length;
 
@@ -67,6 +68,15 @@ final class HttpResponse {
   HttpResponse withReservation(MemoryBudget.Reservation memory) {
     reservation = memory;
     return this;
+  }
+
+  /** Sets a task for the event loop, for when the stream is closed. */
+  void afterStream(Runnable task) {
+    afterStream = task;
+  }
+
+  Runnable afterStream() {
+    return afterStream;
   }
 
   int status() {

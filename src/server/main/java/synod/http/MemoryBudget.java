@@ -155,7 +155,9 @@ public final class MemoryBudget {
     }
     return reservation.thenCompose(
         reserved ->
-            make.get()
+            // As a stage of its own, so that the memory is released if it throws, too.
+            reservation
+                .thenCompose(same -> make.get())
                 .whenComplete(
                     (response, failure) -> {
                       if (failure == null) {

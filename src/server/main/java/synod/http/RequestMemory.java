@@ -21,6 +21,10 @@ public final class RequestMemory {
     return true;
   }
 
+  long held() {
+    return held;
+  }
+
   public void release(long bytes) {
     held -= bytes;
   }

@@ -3,7 +3,12 @@ package synod.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,6 +109,29 @@ class BatchHttpTest {
                 CompletableFuture.supplyAsync(
                     () -> budget.tryReserve(budget.size()), shared.loop())))
         .isNotNull();
+  }
+
+  @Test
+  void aBatchCountsAsHeldUntilItsLastAnswer() throws Exception {
+    Query key = new Query.Get(new byte[] {1});
+    Request now = new Request(1, new Operation.StaleRead(key, 0), null, 20_000);
+    Request waiting = new Request(2, new Operation.StaleRead(key, 1_000_000), null, 20_000);
+    HttpRequest batch =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port + "/v1/batch"))
+            .POST(BodyPublishers.ofByteArray(ClientCodec.encodeRequests(List.of(now, waiting))))
+            .build();
+
+    try (InputStream answers =
+        HttpClient.newHttpClient().send(batch, BodyHandlers.ofInputStream()).body()) {
+      assertThat(answers.read()).isNotNegative();
+      assertThat(heldBytes()).isPositive();
+    }
+    ServerFixture.await(() -> heldBytes() == 0);
+  }
+
+  private long heldBytes() {
+    SharedResources shared = server.binding.resources();
+    return CompletableFuture.supplyAsync(shared.requests()::held, shared.loop()).join();
   }
 
   @Test

@@ -2,9 +2,12 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,21 @@ class MemoryBudgetTest {
     CompletableFuture<MemoryBudget.Reservation> fourth = budget.reserve(50);
     onLoop();
     assertThat(fourth).isNotDone();
+  }
+
+  @Test
+  void aResponseThatIsRefusedAtOnceKeepsNoMemory() throws Exception {
+    Supplier<CompletionStage<HttpResponse>> refusing =
+        () -> {
+          throw Problem.invalid("too large");
+        };
+
+    LOOP.execute(() -> budget.answer(null, 60, Duration.ofSeconds(1), refusing));
+
+    assertThat(
+            CompletableFuture.supplyAsync(() -> budget.tryReserve(100), LOOP)
+                .get(10, TimeUnit.SECONDS))
+        .isNotNull();
   }
 
   @Test
