@@ -36,7 +36,7 @@ final class OpenCalls {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Ticks without a leader after which calls end whose clients would rather ask another node. */
-  private static final int LEADERLESS_TICKS = 3;
+  private static final int LEADERLESS_TICKS = 2;
 
   private final SharedResources resources;
   private final Clients clients;
