@@ -47,7 +47,7 @@ final class CampaignsAreGranted implements Watcher {
       Question question = questions.get(node);
       if (question != null && reply.nonce() == question.nonce() && reply.missesLeader()) {
         question.missing().add(from);
-        count(node, question);
+        count(node, question, node.proposer().orElseThrow().configuration().quorums());
       }
     } else if (message instanceof Message.Handover) {
       granted.merge(node, 1, Integer::sum);
@@ -56,7 +56,8 @@ final class CampaignsAreGranted implements Watcher {
         granted.merge(node, 1, Integer::sum);
       }
       if (questions.containsKey(node)) {
-        count(node, questions.get(node)); // the new epoch may need fewer
+        // The new epoch may need fewer.
+        count(node, questions.get(node), progress.configuration().quorums());
       }
     } else if (message instanceof Message.Heartbeat beat && role == Role.ACCEPTOR) {
       AcceptorLife life = node.acceptor().orElseThrow();
@@ -66,8 +67,7 @@ final class CampaignsAreGranted implements Watcher {
     }
   }
 
-  private void count(SimNode node, Question question) {
-    Quorums quorums = node.configuration().quorums();
+  private void count(SimNode node, Question question, Quorums quorums) {
     if (quorums.isPhase1(question.missing()) && counted.add(question.nonce())) {
       granted.merge(node, 1, Integer::sum);
     }

@@ -12,9 +12,11 @@ import synod.paxos.Role;
 /** One life of a proposer. */
 final class ProposerLife extends RoleLife {
   private final Proposer proposer;
+  private Configuration known;
 
   ProposerLife(SimNode node, int number) {
     super(node, Role.PROPOSER, number);
+    known = node.configuration();
     proposer =
         new Proposer(
             node.name(),
@@ -37,6 +39,11 @@ final class ProposerLife extends RoleLife {
     return leads() && ballot().epoch() < next.epoch();
   }
 
+  /** The latest that it was told; its node may have come to a later one. */
+  Configuration configuration() {
+    return known;
+  }
+
   Ballot ballot() {
     return proposer.ballot();
   }
@@ -48,6 +55,11 @@ final class ProposerLife extends RoleLife {
 
   @Override
   List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Progress progress
+        && progress.configuration() != null
+        && progress.configuration().epoch() > known.epoch()) {
+      known = progress.configuration();
+    }
     return proposer.receive(from, message, now);
   }
 
