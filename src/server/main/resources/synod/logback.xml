@@ -24,7 +24,7 @@
   <!-- It would have a name of the network card for each connection, and does without where there is none. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="io.netty.synod.util.internal.MacAddressUtil" level="ERROR"/>
-  <!-- Tells of garbage in place of HTTP/2's first frame, which anybody can send. ConnectionFailures logs all that comes later. -->
+  <!-- Tells of garbage in place of HTTP/2's first frame, which anybody can send. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
   <logger name="akka.cluster.Cluster" level="${synod.log.level:-INFO}"/>
 

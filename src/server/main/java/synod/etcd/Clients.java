@@ -8,7 +8,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import synod.http.ConnectionFailures;
 
 /**
  * The connections of all clients. At the limit a new one replaces that which has been idle longest;
@@ -30,7 +29,6 @@ final class Clients {
 
   /** Called once the client has begun to speak. */
   void opened(HttpConnection connection) {
-    ConnectionFailures.log(connection);
     ChannelHandlerContext channel = ((HttpServerConnection) connection).channelHandlerContext();
     if (channel.handler() instanceof Http2ConnectionHandler http2) {
       UrlsAsAuthority.allow(http2.decoder());

@@ -72,7 +72,6 @@ final class Connections {
   }
 
   void opened(HttpConnection connection) {
-    ConnectionFailures.log(connection);
     ChannelHandlerContext channel = ((HttpServerConnection) connection).channelHandlerContext();
     channel.pipeline().addBefore("handler", "wire", new NettyAdapter(() -> inputEnded(connection)));
     ChannelConfig config = channel.channel().config();
