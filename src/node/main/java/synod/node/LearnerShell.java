@@ -220,7 +220,12 @@ final class LearnerShell implements RoleShell {
   }
 
   private List<Effect> apply(Effect.Apply values) {
+    int version = machine.version();
     List<AppliedCommand> results = applied(values);
+    if (machine.version() > version) {
+      // Else after a crash the gateway would refuse as invalid what it has taken before.
+      work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
+    }
     node.logTime(LogTime.of(machine, node.now()));
     node.status().access(machine.access());
     Optional<String> verdict = machine.agreement().verdict(node.members().nodesWith(Role.LEARNER));
