@@ -44,7 +44,7 @@ final class MembershipActor {
 
   /**
    * As long as a former member is out of reach, others can't join in full. Only a node that hears
-   * the present leader knows who that is: Akka ends the node that this names, if it still runs.
+   * the present leader knows who that is: Akka shuts out the process that this names for good.
    */
   private static void forgetFormerMembers(NodeContext node, Cluster cluster) {
     Members members = node.members();

@@ -1,5 +1,6 @@
 package synod.http;
 
+import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -91,6 +92,10 @@ final class OneNode {
     } catch (IOException e) {
       throw new AssertionError(response.body(), e);
     }
+  }
+
+  ActorSystem<?> system() {
+    return node.services().system();
   }
 
   URI uri(String target) {

@@ -1,0 +1,32 @@
+package synod.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.CoordinatedShutdown;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that is taken out of Akka's cluster, as a former member is while it is out of reach. */
+class DownedNodeTest {
+  @Test
+  void itGoesOnTellingItsStatus(@TempDir Path directory) throws Exception {
+    OneNode node = new OneNode(directory);
+    try {
+      Cluster cluster = Cluster.get(node.system());
+      CoordinatedShutdown shutdown = CoordinatedShutdown.get(node.system());
+      ServerFixture.await(() -> cluster.selfMember().status() == MemberStatus.up());
+
+      cluster.manager().tell(new Down(cluster.selfMember().address()));
+      ServerFixture.await(cluster::isTerminated);
+
+      assertThat(node.send("GET", "/v1/status", "").statusCode()).isEqualTo(200);
+      assertThat(shutdown.getShutdownReason()).isEmpty();
+    } finally {
+      node.close();
+    }
+  }
+}
