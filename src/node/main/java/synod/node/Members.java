@@ -146,7 +146,7 @@ public record Members(
     return new NodeConfig.Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(held));
   }
 
-  /** In what the nodes of a cluster file differ from these members: one phrase for each node. */
+  /** The differences between a cluster file and these members: one phrase for each node. */
   List<String> differencesOf(List<NodeConfig.Node> file) {
     List<String> differences = new ArrayList<>();
     for (NodeConfig.Node member : nodes) {

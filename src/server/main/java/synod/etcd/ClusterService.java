@@ -65,7 +65,7 @@ final class ClusterService {
     long patience =
         Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
     CompletableFuture<Void> heard = new CompletableFuture<>();
-    awaitVoters(now + patience, heard);
+    awaitVoters(call, now + patience, heard);
     return heard.thenApply(
         all ->
             new Answer<>(
@@ -75,12 +75,13 @@ final class ClusterService {
                     .build()));
   }
 
-  private void awaitVoters(long deadline, CompletableFuture<Void> heard) {
-    if (System.nanoTime() - deadline < 0
+  private void awaitVoters(Answers<?> call, long deadline, CompletableFuture<Void> heard) {
+    if (!call.isOver()
+        && System.nanoTime() - deadline < 0
         && services.members().get().nodes().stream()
             .anyMatch(
                 node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty())) {
-      loop.after(LOOK_INTERVAL, () -> awaitVoters(deadline, heard));
+      loop.after(LOOK_INTERVAL, () -> awaitVoters(call, deadline, heard));
     } else {
       heard.complete(null);
     }

@@ -247,6 +247,7 @@ final class BatchHandler {
   private final class Rest implements ResponseStream {
     private final HttpRequest request;
     private final Queue<Request> later;
+    private final long begunAt = System.nanoTime();
 
     /** Empty once sent. */
     private List<Reply> first;
@@ -273,7 +274,10 @@ final class BatchHandler {
     }
 
     private CompletionStage<HttpResponse> answer(Request each) {
-      Duration timeout = timeout(each);
+      // All count from the same start: one after the other, they could hold the body's memory for
+      // hours.
+      long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
+      Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();
       if (operation instanceof Operation.Write) {
         return budgets

@@ -129,6 +129,20 @@ class BatchHttpTest {
     ServerFixture.await(() -> heldBytes() == 0);
   }
 
+  @Test
+  void theTimeoutsOfABatchDoNotAddUp() throws Exception {
+    Operation never = new Operation.StaleRead(new Query.Get(new byte[] {1}), 1_000_000);
+    List<Request> reads = new ArrayList<>();
+    for (int id = 1; id <= 100; id++) {
+      reads.add(new Request(id, never, null, 500));
+    }
+
+    assertThat(
+            get(CompletableFuture.supplyAsync(() -> post(ClientCodec.encodeRequests(reads))))
+                .status())
+        .isEqualTo(200);
+  }
+
   private long heldBytes() {
     SharedResources shared = server.binding.resources();
     return CompletableFuture.supplyAsync(shared.requests()::held, shared.loop()).join();

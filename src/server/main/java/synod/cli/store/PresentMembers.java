@@ -26,7 +26,7 @@ final class PresentMembers {
         : access.nodes().addresses();
   }
 
-  /** What each of these nodes answers at {@code /v1/status}. */
+  /** The statuses of the nodes of {@link #addresses}. */
   static List<NodeAnswer> statuses(Access access, Duration timeout) {
     List<NodeAnswer> answers = ask(access, access.nodes().addresses(), timeout);
     Optional<JsonNode> latest =
