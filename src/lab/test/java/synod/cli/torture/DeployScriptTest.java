@@ -104,6 +104,8 @@ class DeployScriptTest {
         UserKnownHostsFile %s
         StrictHostKeyChecking accept-new
         LogLevel ERROR
+        # The default exchange of keys takes far longer, at each of many logins.
+        KexAlgorithms curve25519-sha256
         """
             .formatted(path("user.key"), path("known_hosts")));
     // What sshd wants to be there, and a service manager would make.
