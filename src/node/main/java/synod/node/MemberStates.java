@@ -22,6 +22,8 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     /** Answers, and is no acceptor. */
     LEARNING(""),
     SILENT("doesn't answer"),
+    /** An acceptor whose node hasn't applied the change that gives it its vote. */
+    JOINING("hasn't learned of its vote yet"),
     /** An acceptor that runs with another disk than the one that has its vote. */
     WITHOUT_DISK("lacks the disk that has its vote"),
     /** An acceptor on a node whose acceptor or learner has stopped for good. */
@@ -43,13 +45,13 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
      *
      * @param report null if the member didn't answer
      */
-    public static State of(NodeConfig.Node member, MembersMessage.Report report) {
+    public static State of(NodeConfig.Node member, Members members, MembersMessage.Report report) {
       if (report == null) {
         return SILENT;
       } else if (!member.roles().contains(Role.ACCEPTOR)) {
         return LEARNING;
       } else if (!report.hasVote()) {
-        return WITHOUT_DISK;
+        return report.disk().equals(members.disks().get(member.name())) ? JOINING : WITHOUT_DISK;
       }
       // An acceptor without a learner never reports itself as sound.
       return report.isSound() || !member.roles().contains(Role.LEARNER) ? VOTING : FAILED;
@@ -59,7 +61,8 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
   static MemberStates of(MembersMessage.Seen seen) {
     SortedMap<String, State> byName = new TreeMap<>();
     for (NodeConfig.Node member : seen.members().nodes()) {
-      byName.put(member.name(), State.of(member, seen.reports().get(member.name())));
+      String name = member.name();
+      byName.put(name, State.of(member, seen.members(), seen.reports().get(name)));
     }
     return new MemberStates(Collections.unmodifiableSortedMap(byName), seen.members().quorums());
   }

@@ -1,5 +1,7 @@
 package synod.node;
 
+import java.util.Map;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SortedMap;
@@ -29,6 +31,17 @@ class MemberStatesTest {
 
     reports.put("n3", new Report("d", 0, 1, false, true, 0));
     assertThat(states().summary()).contains("2 of 5", "3 are needed", "n3 has a role that stopped");
+  }
+
+  @Test
+  void aNewAcceptorThatIsBehindHasNotLostItsDisk() {
+    SortedMap<String, String> disks = new TreeMap<>(Map.of("n1", "d", "n2", "d"));
+    Members changed = new Members(1, 9, FIVE.nodes(), List.of(), List.of(), FIVE.quorums(), disks);
+    reports.put("n1", new Report("d", 0, 7, true, false, 0));
+    reports.put("n2", new Report("other", 0, 7, true, false, 0));
+
+    assertThat(MemberStates.of(new MembersMessage.Seen(changed, reports)).summary())
+        .contains("n1 hasn't learned of its vote yet", "n2 lacks the disk");
   }
 
   private MemberStates states() {

@@ -179,7 +179,7 @@ final class MembersHandler {
             : new StateJson(
                 report.disk(),
                 report.hasVote(),
-                MemberStates.State.of(node, report) == MemberStates.State.FAILED,
+                MemberStates.State.of(node, members, report) == MemberStates.State.FAILED,
                 report.epoch(),
                 highest - report.applied()));
   }

@@ -281,7 +281,9 @@ final class MemberCommand implements Runnable {
       if (!state.isObject()) {
         return "no answer";
       } else if (votes(member) && !state.path("votes").asBoolean()) {
-        return "without its vote: its disk isn't the one that has it, see member replace";
+        return state.path("disk").equals(member.path("disk"))
+            ? "up, but hasn't learned of its vote yet"
+            : "without its vote: its disk isn't the one that has it, see member replace";
       } else if (state.path("failed").asBoolean()) {
         return "a role has stopped for good, its /health/live says why";
       }
