@@ -3,14 +3,14 @@
 #   mvn package
 #   scripts/certs n1=n1,127.0.0.1 n2=n2,127.0.0.1 n3=n3,127.0.0.1      # and secrets/tokens, as docs/security.md tells
 #   mkdir -p data/n1 data/n2 data/n3
-#   export SYNOD_USER=$(id -u):$(id -g)                                  # whose keys and tokens they are
-#   docker compose up --build --detach
+#   export SYNOD_OWNER=$(id -u):$(id -g)                                 # whose keys and tokens they are
+#   docker compose up --build --detach                                   # the nodes serve some seconds later
 #   scripts/client status --http 127.0.0.1:8081,127.0.0.1:8082 --ca certs/ca.crt --token-file secrets/read.token
 
 x-node: &node
   build: .
   image: synod
-  user: ${SYNOD_USER:-1000:1000}
+  user: ${SYNOD_OWNER:-1000:1000}
   restart: unless-stopped
   # Longer than a node takes to stop.
   stop_grace_period: 25s
