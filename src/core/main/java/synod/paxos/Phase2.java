@@ -252,7 +252,8 @@ final class Phase2 {
       lastOfEpoch = slot;
     }
     bytesInFlight += value.length;
-    inFlight.put(slot, new InFlight(value, keys, now, settings.retransmitInterval().toNanos()));
+    long interval = settings.retransmitInterval().toNanos() * Patience.factor(value);
+    inFlight.put(slot, new InFlight(value, keys, now, interval));
     for (String acceptor : quorums.acceptors()) {
       effects.add(accept(acceptor, slot, value));
     }
@@ -286,7 +287,8 @@ final class Phase2 {
     inFlight.forEach(
         (slot, proposal) -> {
           if (now >= proposal.repeatAt) {
-            proposal.interval = Math.min(2 * proposal.interval, longest);
+            proposal.interval =
+                Math.min(2 * proposal.interval, longest * Patience.factor(proposal.value));
             proposal.repeatAt = now + proposal.interval;
             for (String acceptor : quorums.acceptors()) {
               if (!proposal.votes.contains(acceptor)) {

@@ -46,6 +46,7 @@ public final class Proposer {
   private final Values values;
   private final Supplier<Function<List<byte[]>, byte[]>> assemble;
   private final LongUnaryOperator random;
+  private final Patience patience = new Patience();
 
   private Phase phase = Phase.FOLLOWING;
 
@@ -318,7 +319,7 @@ public final class Proposer {
         if (now >= deadline) {
           stepDown("no quorum of promises in time", now, effects);
         } else if (now >= repeatAt) {
-          repeatAt = now + settings.retransmitInterval().toNanos();
+          repeatAt = now + prepareInterval();
           if (roundDurable) {
             addRepeated(phase1.prepares(), effects);
           }
@@ -341,9 +342,9 @@ public final class Proposer {
   private void excusePause(long now) {
     long late = now - wakeUpAt();
     if (late > TIMER_LATENESS) {
-      long patience = settings.electionTimeoutMin().toNanos();
+      long silence = longestSilence();
       deadline = excused(deadline, late, now);
-      heardAt.replaceAll((acceptor, at) -> excused(at + patience, late, now) - patience);
+      heardAt.replaceAll((acceptor, at) -> excused(at + silence, late, now) - silence);
     }
   }
 
@@ -534,8 +535,14 @@ public final class Proposer {
 
   private void answered(
       String acceptor, Message.PreCampaignReply reply, long now, List<Effect> effects) {
+    boolean isNewCampaign =
+        reply.promised().isAbove(highestSeen) && !reply.promised().proposer().equals(node);
     highestSeen = max(highestSeen, reply.promised());
     if (phase != Phase.ASKING || reply.nonce() != nonce) {
+      return;
+    }
+    if (isNewCampaign && patience.factor() > 1) {
+      follow(now); // Its promises may still be on their way: it gets a whole timeout.
       return;
     }
     answered.add(acceptor);
@@ -548,6 +555,7 @@ public final class Proposer {
   private void reported(String learner, Message.Progress progress, long now, List<Effect> effects) {
     if (learner.equals(node)) {
       firstUnchosen = Math.max(firstUnchosen, progress.firstUnchosenSlot());
+      patience.chosen(firstUnchosen - 1);
       if (progress.configuration().epoch() > configuration.epoch()) {
         enter(progress.configuration(), now, effects);
       }
@@ -624,7 +632,7 @@ public final class Proposer {
     phase = Phase.PREPARING;
     phase1 = new Phase1(ballot, firstUnchosen, configuration.quorums(), values);
     deadline = now + electionTimeout();
-    repeatAt = now + settings.retransmitInterval().toNanos();
+    repeatAt = now + prepareInterval();
     roundDurable = false;
     List<Effect.Released> release = new ArrayList<>(phase1.prepares());
     release.add(new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, firstUnchosen)));
@@ -632,6 +640,7 @@ public final class Proposer {
   }
 
   private void promised(String acceptor, Message.Promise promise, long now, List<Effect> effects) {
+    allowTimeFor(promise, now);
     if (phase1 != null) {
       if (phase1.promise(acceptor, promise)) {
         effects.addAll(phase1.prepares());
@@ -639,6 +648,16 @@ public final class Proposer {
       if (phase == Phase.PREPARING && phase1.isComplete()) {
         becomeLeader(now, effects);
       } // else a leader recovers the piece at its next flush
+    }
+  }
+
+  /** Even a promise that is too late for its campaign tells what the next one has to wait for. */
+  private void allowTimeFor(Message.Promise promise, long now) {
+    int before = patience.factor();
+    promise.entries().forEach(entry -> patience.proposed(entry.slot(), entry.value()));
+    if (patience.factor() > before) {
+      deadline = now + electionTimeout();
+      repeatAt = now + prepareInterval();
     }
   }
 
@@ -692,7 +711,7 @@ public final class Proposer {
               new ProtocolEvent.LeaderElected(
                   leader, phase2.from(), phase2.recoverUpTo(), promisedBy)));
     } else {
-      repeatAt = now + settings.retransmitInterval().toNanos();
+      repeatAt = now + prepareInterval();
       effects.addAll(phase1.prepares());
     }
   }
@@ -700,7 +719,7 @@ public final class Proposer {
   // Leading
 
   private void lead(long now, List<Effect> effects) {
-    if (!phase2.quorums().isPhase2(heardSince(now - settings.electionTimeoutMin().toNanos()))) {
+    if (!phase2.quorums().isPhase2(heardSince(now - longestSilence()))) {
       stepDown("no quorum heard", now, effects);
       return;
     }
@@ -713,7 +732,7 @@ public final class Proposer {
       effects.addAll(handOver(now));
     }
     if (awaitsPromises() && now >= repeatAt) {
-      repeatAt = now + settings.retransmitInterval().toNanos();
+      repeatAt = now + prepareInterval();
       addRepeated(phase1.prepares(), effects);
     }
     addRepeated(phase2.repeat(now), effects);
@@ -759,6 +778,9 @@ public final class Proposer {
       }
     }
     for (Effect.Send accept : phase2.propose(now)) {
+      if (accept.message() instanceof Message.Accept proposal) {
+        patience.proposed(proposal.slot(), proposal.value());
+      }
       if (!isSilent(accept.node(), now)) {
         effects.add(accept);
         notices.tell(accept.node(), effects);
@@ -843,7 +865,17 @@ public final class Proposer {
 
   private long electionTimeout() {
     long min = settings.electionTimeoutMin().toNanos();
-    return min + random.applyAsLong(settings.electionTimeoutMax().toNanos() - min);
+    long drawn = min + random.applyAsLong(settings.electionTimeoutMax().toNanos() - min);
+    return drawn * patience.factor();
+  }
+
+  /** For how long a leader may hear no quorum. */
+  private long longestSilence() {
+    return settings.electionTimeoutMin().toNanos() * patience.factor();
+  }
+
+  private long prepareInterval() {
+    return settings.retransmitInterval().toNanos() * patience.factor();
   }
 
   private static Ballot max(Ballot a, Ballot b) {

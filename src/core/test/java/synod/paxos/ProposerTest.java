@@ -142,6 +142,73 @@ class ProposerTest {
     assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
   }
 
+  // Large values: four times the timeouts
+
+  private static final byte[] LARGE = new byte[3 * Patience.BYTES_PER_TIMEOUT];
+
+  private void promiseLarge(String acceptor, Ballot ballot) {
+    List<Entry> entries = List.of(new Entry(5, ballot(1, "A"), LARGE));
+    receive(acceptor, new Message.Promise(ballot, 5, entries, 0, 1));
+  }
+
+  @Test
+  void aCampaignWaitsLongerForPromisesWithALargeValueAndAsksLessOften() {
+    Ballot mine = prepared(5);
+    promiseLarge("a", mine);
+
+    assertThat(pass(39)).isEmpty();
+    pass(350);
+    promiseLarge("b", mine);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aLeaderWaitsLongerForVotesOnALargeValueButNotForEver() {
+    elected(5);
+    receive("g", new Message.Submit(1, 1, LARGE));
+    proposer.flush(now);
+
+    assertThat(messages(pass(39), Message.Accept.class)).isEmpty();
+    pass(350);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+    pass(100);
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void anotherCampaignForALargeValueIsOutbidOnlyAfterAWholeTimeout() {
+    Ballot mine = prepared(5);
+    pass(100);
+    promiseLarge("b", mine);
+
+    for (Phase expected : List.of(Phase.FOLLOWING, Phase.PREPARING)) {
+      long before = now;
+      missTheLeader();
+      progress(5);
+      progress("c", 5);
+      receive("a", new Message.PreCampaignReply(question, true, OTHER));
+      receive("c", new Message.PreCampaignReply(question, true, OTHER));
+
+      assertThat(now - before).isEqualTo(millis(400));
+      assertThat(proposer.phase()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void timeoutsAreAsConfiguredOnceTheLargeValueIsChosen() {
+    Ballot mine = prepared(5);
+    promiseLarge("a", mine);
+    progress(6);
+    promiseLarge("b", ballot(0, "a"));
+    heartbeat(OTHER);
+
+    long before = now;
+    missTheLeader();
+
+    assertThat(now - before).isEqualTo(millis(100));
+  }
+
   // Preparing
 
   @Test

@@ -50,6 +50,7 @@ final class Encoder {
           "Acceptor.questions",
           // Times. Nothing is ever due but what the explorer lets happen.
           "Acceptor.leaderHeardAt",
+          "Proposer.patience",
           "Proposer.deadline",
           "Proposer.checkAt",
           "Proposer.repeatAt",

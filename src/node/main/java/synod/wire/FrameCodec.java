@@ -11,6 +11,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private static final int LENGTH_BYTES = 4;
 
   private int maxBytes;
+  private boolean isIncomplete;
 
   /**
    * @param maxBytes limit on a received frame's length; a longer one ends the connection before
@@ -23,6 +24,11 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
 
   void maxBytes(int limit) {
     maxBytes = limit;
+  }
+
+  /** Whether a frame has begun to arrive, and its end is missing. */
+  boolean isIncomplete() {
+    return isIncomplete;
   }
 
   @Override
@@ -40,7 +46,8 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
     if (length < 1 || length > maxBytes) {
       throw new CorruptedFrameException("a frame of " + length + " bytes, not 1 to " + maxBytes);
     }
-    if (from.readableBytes() >= LENGTH_BYTES + length) {
+    isIncomplete = from.readableBytes() < LENGTH_BYTES + length;
+    if (!isIncomplete) {
       byte[] frame = new byte[length];
       from.skipBytes(LENGTH_BYTES).readBytes(frame);
       frames.add(frame);

@@ -10,6 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kv.ByteReader;
 import synod.kv.CodecException;
+import synod.paxos.Message;
+import synod.paxos.Role;
 
 /**
  * A connection that another node opened. Until its hello has arrived, it may send little and only
@@ -26,6 +28,11 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private final PeerChannels channels;
   private final FrameCodec frames;
   private String from;
+
+  /** The latest for this node's proposer; null if there was none. */
+  private Message.Heartbeat heartbeat;
+
+  private long heartbeatAt;
 
   private InboundConnection(PeerChannels channels, FrameCodec frames) {
     this.channels = channels;
@@ -63,6 +70,21 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     }
   }
 
+  /**
+   * A leader's heartbeats wait behind a large value. While that arrives, the last one is delivered
+   * again, as the network may do with any message, so that the leader isn't deposed for sending it.
+   * Not for long: its sender may have stepped down since.
+   */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    if (frames.isIncomplete()
+        && heartbeat != null
+        && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
+      channels.local().receive(from, Role.PROPOSER, heartbeat);
+    }
+    context.fireChannelReadComplete();
+  }
+
   private void onHello(ChannelHandlerContext context, int kind, ByteReader reader) {
     if (kind != Frame.HELLO) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
@@ -83,6 +105,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private void onMessage(ByteReader reader) {
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
+      if (message.role() == Role.PROPOSER && message.message() instanceof Message.Heartbeat beat) {
+        heartbeat = beat;
+        heartbeatAt = System.nanoTime();
+      }
       channels.local().receive(from, message.role(), message.message());
     } catch (CodecException e) {
       LOG.warn(

@@ -233,6 +233,25 @@ class PeerChannelsTest {
     assertThat(whole).isEqualTo(2);
   }
 
+  @Test
+  void aLeaderIsHeardWhileItsLargeValueArrives() throws IOException {
+    Peer a = new Peer("a", "cluster");
+    Peer b = new Peer("b", "cluster");
+    a.channels.listens("b", b.channels.port());
+    await(() -> a.reaches("b"));
+    Message heartbeat = new Message.Heartbeat(new Ballot(1, "a", 1), 7);
+
+    a.channels.send("b", Role.PROPOSER, heartbeat);
+    a.channels.send("b", Role.ACCEPTOR, accept(1, 10));
+    await(() -> b.slots().contains(1L));
+    assertThat(b.received).containsOnlyOnce(heartbeat);
+
+    // More than Netty reads in one go.
+    a.channels.send("b", Role.ACCEPTOR, accept(2, 1_500_000));
+    await(() -> b.slots().contains(2L));
+    assertThat(b.received).filteredOn(heartbeat::equals).hasSizeGreaterThan(1);
+  }
+
   /** The bytes of a hello and two messages, recorded from a node. */
   private static byte[] recorded() throws IOException {
     var bytes = new java.io.ByteArrayOutputStream();
