@@ -84,7 +84,8 @@ find_build_tools() {
 
 # True if a build would change nothing. Directories count too: deleting a file changes its directory's date.
 is_built() {
-  [[ -f "$SYNOD_JAR" && -f "$SYNOD_STAMP" ]] || return 1
+  # A build of only some modules, as by mvn -pl, leaves the jar without the laboratory.
+  [[ -f "$SYNOD_JAR" && -f "$SYNOD_BUILT/lib/synod-lab.jar" && -f "$SYNOD_STAMP" ]] || return 1
   [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,application.conf,cluster.conf,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
     -newer "$SYNOD_STAMP" -print -quit)" ]]
 }
