@@ -817,6 +817,7 @@ public final class Proposer {
     if (chosen == null) {
       return;
     }
+    patience.chosen(phase2.chosenUpTo()); // This node's learner may be down.
     effects.add(
         new Effect.Send(node, Role.LEARNER, new Message.ChosenHere(chosen.slot(), chosen.value())));
     effects.add(

@@ -209,6 +209,19 @@ class ProposerTest {
     assertThat(now - before).isEqualTo(millis(100));
   }
 
+  @Test
+  void aLeaderForgetsAChosenLargeValueWithoutItsLearner() {
+    Ballot mine = elected(5);
+    receive("g", new Message.Submit(1, 1, LARGE));
+    proposer.flush(now);
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+
+    pass(150);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
   // Preparing
 
   @Test
