@@ -227,10 +227,12 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
         Stream.of(Role.ACCEPTOR, Role.LEARNER)
             .map(view.roles()::get)
             .allMatch(role -> role != null && role.state() != NodeStatus.RoleState.FAILED);
+    Members members = node.members();
     return new Report(
         node.storage().disk(),
-        node.members().epoch(),
-        view.appliedSlot(),
+        members.epoch(),
+        // The learner enters an epoch at once, and updates the status only after a piece of work.
+        Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
         node.isVoter(),
         view.leader().epoch());

@@ -48,8 +48,9 @@ class MembersClusterTest {
       writer.get(10, TimeUnit.SECONDS);
       // Until then machines that a change leaves out would still be needed.
       assertThat(cluster.status("n1").leader().epoch()).as("a leader of epoch 1").isEqualTo(1);
+      long written = cluster.status("n2").appliedSlot();
       cluster.join(n4, cluster.members("n1"));
-      TestCluster.await(() -> cluster.members("n4").epoch() == 1, "n4 has caught up");
+      TestCluster.await(() -> cluster.status("n4").appliedSlot() >= written, "n4 has caught up");
 
       nodes = nodes.stream().filter(node -> !node.name().equals("n3")).toList();
       nodes = nodes.stream().map(node -> node.name().equals("n4") ? n4 : node).toList();
@@ -105,6 +106,30 @@ class MembersClusterTest {
       cluster.stop("n3");
       cluster.start("n3");
       put(cluster, "n2", "at last");
+    }
+  }
+
+  @Test
+  void aNodeThatHasJustEnteredAnEpochReportsTheSlotsBeforeItAsApplied() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      awaitVersion(cluster);
+      NodeServices services = cluster.node("n1").services();
+      CompletableFuture<MembersMessage.Seen> atEntry = new CompletableFuture<>();
+      // Holds the learner between its entry into the epoch and the update of the node's status.
+      services
+          .events()
+          .listen(
+              event -> {
+                if (event instanceof NodeEvent.EpochBegan) {
+                  atEntry.complete(look(services).join());
+                }
+              });
+
+      assertDone(cluster.change("n1", cluster.members("n1").nodes()));
+
+      MembersMessage.Report report = atEntry.join().reports().get("n1");
+      assertThat(report.epoch()).isEqualTo(1);
+      assertThat(report.applied()).isEqualTo(cluster.members("n1").from() - 1);
     }
   }
 
