@@ -40,6 +40,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   private final OpenCalls calls;
   private final HttpServerRequest wire;
   private final HttpServerResponse response;
+  private final String client;
   private final Format format;
   private final Method<Q, A> method;
   private final Duration timeout;
@@ -113,6 +114,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     this.method = method;
     this.timeout = timeout;
     response = wire.response();
+    client = wire.remoteAddress().hostAddress();
     requests = method.service().apply(this);
     response.exceptionHandler(failure -> over());
     response.closeHandler(closed -> over());
@@ -133,7 +135,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
       if (discarded > MAX_DISCARDED_BYTES) {
         wire.connection().close();
       }
-    } else if (calls.resources().requests().hold(bytes.length())) {
+    } else if (calls.resources().requests().hold(client, bytes.length())) {
       held += bytes.length();
       progressAt = System.nanoTime();
       arrived.appendBuffer(bytes);
@@ -205,7 +207,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     if (isOver) {
       return;
     }
-    calls.resources().requests().release(length);
+    calls.resources().requests().release(client, length);
     held -= length;
     if (failure != null) {
       fail(failure);
@@ -226,7 +228,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
 
   @Override
   public String client() {
-    return wire.remoteAddress().hostAddress();
+    return client;
   }
 
   @Override
@@ -509,7 +511,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
       return;
     }
     isOver = true;
-    calls.resources().requests().release(held);
+    calls.resources().requests().release(client, held);
     held = 0;
     arrived = Buffer.buffer();
     answers.forEach(Outgoing::release);

@@ -50,7 +50,7 @@ final class Bodies {
     if (request.body().announced() > MAX_DISCARDED_BYTES) {
       throw farTooLarge(limit);
     }
-    Incoming body = new Incoming(limit, what);
+    Incoming body = new Incoming(request.client(), limit, what);
     request.body().read(body);
     if (!body.whole.isDone()) {
       await(body);
@@ -95,6 +95,7 @@ final class Bodies {
 
   /** A body that is arriving. */
   private final class Incoming implements HttpRequest.Reader {
+    private final String client;
     private final int limit;
     private final String what;
     private final long deadline = System.nanoTime() + readWithin.toNanos();
@@ -104,7 +105,8 @@ final class Bodies {
     private long holds;
     private boolean dropped;
 
-    Incoming(int limit, String what) {
+    Incoming(String client, int limit, String what) {
+      this.client = client;
       this.limit = limit;
       this.what = what;
     }
@@ -117,7 +119,7 @@ final class Bodies {
       size += bytes.length;
       if (size > MAX_DISCARDED_BYTES) {
         fail(farTooLarge(limit));
-      } else if (!dropped && size <= limit && memory.hold(bytes.length)) {
+      } else if (!dropped && size <= limit && memory.hold(client, bytes.length)) {
         holds += bytes.length;
         parts.add(bytes);
       } else {
@@ -137,7 +139,8 @@ final class Bodies {
       } else if (dropped) {
         fail(
             new Problem(
-                Problem.Type.OVERLOADED, "this node holds as many requests as it has room for"));
+                Problem.Type.OVERLOADED,
+                "this node has no room for more requests of this client now"));
       } else {
         List<byte[]> all = parts;
         parts = List.of();
@@ -165,7 +168,7 @@ final class Bodies {
     }
 
     private void release() {
-      memory.release(holds);
+      memory.release(client, holds);
       holds = 0;
       parts = List.of();
     }

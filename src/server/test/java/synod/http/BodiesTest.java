@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 /** Request bodies are limited in size, in total, and in time. */
 class BodiesTest {
   private static final EventLoop LOOP = new EventLoop();
+  private static final String CLIENT = "::1";
 
-  private final Bodies bodies = new Bodies(LOOP, new RequestMemory(1000), Duration.ofMillis(200));
+  /** Has room for 1,000 bytes of one client. */
+  private final Bodies bodies = new Bodies(LOOP, new RequestMemory(1334), Duration.ofMillis(200));
 
   @AfterAll
   static void stop() {
@@ -22,7 +24,7 @@ class BodiesTest {
   }
 
   @Test
-  void allBodiesTogetherAreLimited() throws Exception {
+  void allBodiesOfAClientTogetherAreLimited() throws Exception {
     CompletableFuture<HttpResponse> never = new CompletableFuture<>();
     CompletableFuture<HttpResponse> first = read(inChunks(600, 1), never);
 
@@ -37,6 +39,20 @@ class BodiesTest {
   }
 
   @Test
+  void aClientThatHoldsAllItMayLeavesRoomForOthers() throws Exception {
+    CompletableFuture<HttpResponse> never = new CompletableFuture<>();
+    for (int i = 0; i < 2000; i++) {
+      read(inChunks(1, 1), never);
+    }
+
+    assertThat(problem(read(inChunks(1, 1), done()))).isEqualTo(Problem.Type.OVERLOADED);
+    assertThat(read(bodies, "::2", inChunks(250, 1), bytes -> done()).get().status())
+        .isEqualTo(200);
+    assertThat(problem(read(bodies, "::2", inChunks(251, 1), bytes -> done())))
+        .isEqualTo(Problem.Type.OVERLOADED);
+  }
+
+  @Test
   void aBodyIsPassedOnUnchanged() throws Exception {
     CompletableFuture<byte[]> seen = new CompletableFuture<>();
     HttpRequest.Body body =
@@ -48,6 +64,7 @@ class BodiesTest {
             });
     read(
         bodies,
+        CLIENT,
         body,
         bytes -> {
           seen.complete(bytes);
@@ -61,7 +78,7 @@ class BodiesTest {
   void aBodyThatIsTooLargeIsNotHeld() throws Exception {
     Bodies small = new Bodies(LOOP, new RequestMemory(10_000_000), Duration.ofSeconds(10));
 
-    assertThat(problem(read(small, inChunks(1000, 5000), body -> done())))
+    assertThat(problem(read(small, CLIENT, inChunks(1000, 5000), body -> done())))
         .isEqualTo(Problem.Type.TOO_LARGE);
   }
 
@@ -75,15 +92,16 @@ class BodiesTest {
 
   private CompletableFuture<HttpResponse> read(
       HttpRequest.Body body, CompletableFuture<HttpResponse> answer) {
-    return read(bodies, body, bytes -> answer);
+    return read(bodies, CLIENT, body, bytes -> answer);
   }
 
   private static CompletableFuture<HttpResponse> read(
       Bodies bodies,
+      String client,
       HttpRequest.Body body,
       java.util.function.Function<byte[], java.util.concurrent.CompletionStage<HttpResponse>> use) {
     HttpRequest request =
-        new HttpRequest("PUT", "/", MultiMap.caseInsensitiveMultiMap(), body, "::1");
+        new HttpRequest("PUT", "/", MultiMap.caseInsensitiveMultiMap(), body, client);
     CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
     LOOP.execute(
         () ->
