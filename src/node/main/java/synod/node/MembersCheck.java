@@ -59,11 +59,16 @@ final class MembersCheck {
    * @param highest slot known to be chosen
    */
   static String objection(Members next, MembersMessage.Seen seen, long highest) {
+    int needed = Math.max(next.quorums().phase1(), next.quorums().phase2());
     List<String> fit = new ArrayList<>();
     List<String> unfit = new ArrayList<>();
     for (String acceptor : next.quorums().acceptors()) {
       MembersMessage.Report report = seen.reports().get(acceptor);
       String why = whyUnfit(report, next.disks().get(acceptor), highest);
+      // It has answered at its old address. A sole acceptor needs none to take the change back.
+      if (why.isEmpty() && needed > 1 && moves(acceptor, seen.members(), next)) {
+        why = "isn't known to be at its new address";
+      }
       if (why.isEmpty()) {
         fit.add(acceptor);
       } else if (hasVote(acceptor, report, next, seen.members())) {
@@ -72,7 +77,6 @@ final class MembersCheck {
         return acceptor + " " + why + ": it gets a vote only once it runs and has caught up";
       }
     }
-    int needed = Math.max(next.quorums().phase1(), next.quorums().phase2());
     return fit.size() >= needed
         ? ""
         : needed
@@ -93,6 +97,15 @@ final class MembersCheck {
     }
     long behind = highest - report.applied();
     return behind > PaxosSettings.CAUGHT_UP_SLOTS ? "is " + behind + " slots behind" : "";
+  }
+
+  /** Whether other nodes will look for a node at another address. */
+  private static boolean moves(String name, Members present, Members next) {
+    NodeConfig.Node after = next.node(name).orElseThrow();
+    return present
+        .known(name)
+        .filter(now -> !now.host().equals(after.host()) || now.akkaPort() != after.akkaPort())
+        .isPresent();
   }
 
   /** Whether an acceptor has its vote already, with the same disk. */

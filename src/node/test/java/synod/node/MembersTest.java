@@ -189,6 +189,22 @@ class MembersTest {
         .contains("none is (n1 doesn't answer; n2 doesn't answer)");
   }
 
+  /** With a mistyped address nobody could take the change back. */
+  @Test
+  void theOthersMustBeFitToGoOnWithoutAnAcceptorThatMoves() {
+    NodeConfig.Node moved =
+        new NodeConfig.Node("n1", "new.lab", 25520, 8080, new NodeConfig.EtcdPort(2379, true), ALL);
+    Members next = members(members.disks(), moved, node("n2"), node("n3"));
+    Report n1 = new Report("d1", 4, 5_000, true, true, 4);
+    Report n2 = new Report("d2", 4, 5_000, true, true, 4);
+    Report n3 = new Report("d3", 4, 5_000, true, true, 4);
+
+    assertThat(objection(next, Map.of("n1", n1, "n2", n2, "n3", n3))).isEmpty();
+    assertThat(objection(next, Map.of("n1", n1, "n2", n2)))
+        .endsWith("only n2 (n1 isn't known to be at its new address; n3 doesn't answer)");
+    assertThat(objection(members(Map.of("n1", "d1"), moved), Map.of("n1", n1))).isEmpty();
+  }
+
   private String objection(Members next, Map<String, Report> reports) {
     return MembersCheck.objection(next, new Seen(members, new TreeMap<>(reports)), 5_000);
   }
