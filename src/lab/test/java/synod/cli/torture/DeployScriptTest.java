@@ -252,10 +252,12 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
     kill("n2");
+    Files.writeString(directory.resolve("m-n3/node.log"), ""); // as just after its start
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
     assertThat(line(status, "n2")).contains("isn't running");
+    assertThat(line(status, "n3")).contains("not serving yet, pid ");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("started, serves at ");
 
     Ended stopped = deploy(hosts, "stop");
