@@ -86,7 +86,8 @@ export class Health {
     const chosen = Math.max(0, ...this.rows.map(({ name }) => this.model.node(name).status?.slots.chosen ?? 0));
     for (const { name, row, state, behind, used, free, version } of this.rows) {
       const { text, isWell } = stateOf(this.model, name);
-      const { status } = this.model.node(name);
+      // An unreachable node's last figures would pass for its present ones.
+      const status = this.model.contact(name) === 'unreachable' ? null : this.model.node(name).status;
       const lag = status ? Math.max(0, chosen - status.slots.applied) : null;
       setText(state, text);
       setAttribute(state, 'data-well', String(isWell));

@@ -331,6 +331,7 @@ class LivePageTest {
     try {
       browser.await("connection", "live, from n[23]", PATIENCE);
       browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n1.", PATIENCE);
+      browser.await("health", "n1unreachable––––127", PATIENCE);
       browser.id("follow").click();
       browser.await("steps", "is chosen", PATIENCE);
     } finally {
