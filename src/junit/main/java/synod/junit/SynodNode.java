@@ -133,4 +133,9 @@ public final class SynodNode {
           .execute(transmission);
     }
   }
+
+  @Override
+  public String toString() {
+    return name;
+  }
 }
