@@ -6,6 +6,7 @@ import java.util.Arrays;
 final class Availability {
   private long[] times = new long[1 << 16];
   private int count;
+  private long latest = System.nanoTime();
 
   /**
    * Records an acknowledged write.
@@ -17,6 +18,12 @@ final class Availability {
       times = Arrays.copyOf(times, 2 * count);
     }
     times[count++] = nanos;
+    latest = nanos - latest > 0 ? nanos : latest;
+  }
+
+  /** The time of the latest acknowledged write; before the first, that of this record's start. */
+  synchronized long latest() {
+    return latest;
   }
 
   /** The longest time between these two moments in which no write was acknowledged. */

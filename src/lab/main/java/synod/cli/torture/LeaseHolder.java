@@ -44,6 +44,7 @@ final class LeaseHolder implements Runnable {
   private final NodeHttp http;
   private final Supplier<List<LocalNode>> nodes;
   private final Acknowledged acknowledged;
+  private final Availability availability;
   private final LeaseTally tally;
   private final Random random;
   private final BooleanSupplier working;
@@ -58,6 +59,7 @@ final class LeaseHolder implements Runnable {
       NodeHttp http,
       Supplier<List<LocalNode>> nodes,
       Acknowledged acknowledged,
+      Availability availability,
       LeaseTally tally,
       Random random,
       BooleanSupplier working) {
@@ -65,6 +67,7 @@ final class LeaseHolder implements Runnable {
     this.http = http;
     this.nodes = nodes;
     this.acknowledged = acknowledged;
+    this.availability = availability;
     this.tally = tally;
     this.random = random;
     this.working = working;
@@ -239,11 +242,12 @@ final class LeaseHolder implements Runnable {
     private void leave() {
       String key = keys.get(0);
       while (true) {
+        long written = availability.latest();
         Reply seen = get(key);
         if (!seen.isDefinite()) {
           return;
         }
-        long late = lease.lateNanos(seen.sentNanos());
+        long late = lease.lateNanos(seen.sentNanos(), written);
         if (seen.status() == 404) {
           long early = lease.earlyNanos(seen.answeredNanos());
           if (early > 0) {

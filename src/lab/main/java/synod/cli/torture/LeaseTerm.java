@@ -4,11 +4,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The time for which a lease must live, and by which it must have ended. The log's time, by which
- * leases end, is never faster than the holder's clock, and stands still only while nobody leads.
- * All times are by {@link System#nanoTime()}. Used by one thread.
+ * leases end, is never faster than the holder's clock, and stands still only while nothing is
+ * chosen: without a leader, or with too many full disks, when reads are still answered. All times
+ * are by {@link System#nanoTime()}. Used by one thread.
  */
 final class LeaseTerm {
-  /** Time between two answers in which the store may not have served. */
+  /** Time between two answers, or since the last write, in which the store may not have served. */
   private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long ttlNanos;
@@ -60,11 +61,12 @@ final class LeaseTerm {
    * renewal.
    *
    * @param sent the time when the answered request was sent
+   * @param written the time of the latest write of any client that was acknowledged by then
    */
-  long lateNanos(long sent) {
+  long lateNanos(long sent, long written) {
     long passed = sent - lastAnswer;
     if (passed > 0) {
-      servedNanos += passed > GAP_NANOS ? 0 : passed;
+      servedNanos += passed > GAP_NANOS || sent - written > GAP_NANOS ? 0 : passed;
       lastAnswer = sent;
     }
     return servedNanos - ttlNanos;

@@ -196,6 +196,7 @@ final class TortureRun {
         lab.http(MARGIN),
         lab::nodes,
         acknowledged,
+        availability,
         leases,
         new Random(seed - number),
         working::get);

@@ -27,16 +27,31 @@ class LeaseTermTest {
 
   @Test
   void itIsLateOnceTheStoreHasServedForLonger() {
-    assertThat(lease.lateNanos(860 * MILLIS)).isEqualTo(-1_200 * MILLIS);
-    assertThat(lease.lateNanos(1_660 * MILLIS)).isEqualTo(-400 * MILLIS);
-    assertThat(lease.lateNanos(2_460 * MILLIS)).isEqualTo(400 * MILLIS);
+    assertThat(lateWhileWritten(860)).isEqualTo(-1_200 * MILLIS);
+    assertThat(lateWhileWritten(1_660)).isEqualTo(-400 * MILLIS);
+    assertThat(lateWhileWritten(2_460)).isEqualTo(400 * MILLIS);
   }
 
   @Test
   void timeWithoutAnswersDoesNotMakeItLate() {
-    lease.lateNanos(560 * MILLIS);
+    lateWhileWritten(560);
 
-    assertThat(lease.lateNanos(9_000 * MILLIS)).isEqualTo(-1_500 * MILLIS);
-    assertThat(lease.lateNanos(9_100 * MILLIS)).isEqualTo(-1_400 * MILLIS);
+    assertThat(lateWhileWritten(9_000)).isEqualTo(-1_500 * MILLIS);
+    assertThat(lateWhileWritten(9_100)).isEqualTo(-1_400 * MILLIS);
+  }
+
+  @Test
+  void timeInWhichOnlyReadsAreAnsweredDoesNotMakeItLate() {
+    lateWhileWritten(560);
+    for (long sent = 1_060; sent < 9_000; sent += 500) {
+      lease.lateNanos(sent * MILLIS, 560 * MILLIS);
+    }
+
+    // Only the first second after the last write has counted, and the time since writes are back.
+    assertThat(lateWhileWritten(8_660)).isEqualTo(-400 * MILLIS);
+  }
+
+  private long lateWhileWritten(long sentMillis) {
+    return lease.lateNanos(sentMillis * MILLIS, sentMillis * MILLIS);
   }
 }
