@@ -1,6 +1,8 @@
 package synod.etcd;
 
+import com.google.protobuf.Message;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import synod.http.MemoryBudget;
 import synod.kv.Principal;
@@ -10,7 +12,7 @@ import synod.kv.Principal;
  *
  * @param <A> the answers' message
  */
-interface Answers<A> {
+interface Answers<A extends Message> {
   /**
    * Sends an answer, behind those before it.
    *
@@ -18,6 +20,22 @@ interface Answers<A> {
    * @return completes when the connection has taken it, or never will
    */
   CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory);
+
+  /**
+   * Sends small answers that differ in little.
+   *
+   * @param common the fields that all have
+   * @param own for each answer, its other fields
+   * @return as for {@link #send}, of the last one
+   */
+  @SuppressWarnings("unchecked") // a message's builder makes messages of its own class
+  default CompletionStage<Void> sendEach(A common, List<A> own) {
+    CompletionStage<Void> last = Requests.DONE;
+    for (A each : own) {
+      last = send((A) common.toBuilder().mergeFrom(each).build(), null);
+    }
+    return last;
+  }
 
   /**
    * Sends the last answer and ends the call.

@@ -6,7 +6,10 @@ import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
 import synod.kv.KeyChange;
 
-/** Changes for one watch, in their order. The changes of a revision are all there, or none. */
+/**
+ * Changes for watches of one interest, in their order. The changes of a revision are all there, or
+ * none.
+ */
 final class Events {
   /** The least that an event takes in memory. */
   private static final int OVERHEAD_BYTES = 100;
@@ -67,8 +70,8 @@ final class Events {
     }
   }
 
-  void add(Change change, Watcher watcher) {
-    add(change.event(watcher.wantsPrevious()));
+  void add(Change change, Interest interest) {
+    add(change.event(interest.previous()));
   }
 
   private void add(Event event) {
@@ -78,7 +81,10 @@ final class Events {
 
   /** The same events, those of each revision by themselves. */
   List<Events> byRevision() {
-    List<Events> parts = new ArrayList<>(1);
+    if (firstRevision() == lastRevision()) {
+      return List.of(this);
+    }
+    List<Events> parts = new ArrayList<>();
     Events part = null;
     for (Event event : list) {
       if (part == null || part.lastRevision() != event.getKv().getModRevision()) {
@@ -88,6 +94,21 @@ final class Events {
       part.add(event);
     }
     return parts;
+  }
+
+  /** Those from this revision on. There must be an event. */
+  Events from(long revision) {
+    if (revision <= firstRevision()) {
+      return this;
+    }
+    Events later = new Events();
+    list.stream().filter(event -> event.getKv().getModRevision() >= revision).forEach(later::add);
+    return later;
+  }
+
+  /** There must be an event. */
+  long firstRevision() {
+    return list.get(0).getKv().getModRevision();
   }
 
   /** There must be an event. */

@@ -259,13 +259,16 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
           .whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
     } else {
       next.bytes = format.write(answer, method.isStream());
-      if (method.isStream()) {
-        pushTogether();
-      } else {
-        push();
-      }
+      pushSoon();
     }
     return next.taken;
+  }
+
+  @Override
+  public CompletionStage<Void> sendEach(A common, List<A> own) {
+    return takesParts()
+        ? sendPart(GrpcFormat.writeEach(common, own), null)
+        : Answers.super.sendEach(common, own);
   }
 
   @Override
@@ -291,7 +294,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     }
     next.bytes = part;
     add(next);
-    push();
+    pushSoon();
     return next.taken;
   }
 
@@ -323,9 +326,11 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     push();
   }
 
-  /** Passes the answers that are made in one go, such as those of many watches, together. */
-  private void pushTogether() {
-    if (!isPushing) {
+  /** A stream's answers that are made in one go, such as those of many watches, pass together. */
+  private void pushSoon() {
+    if (!method.isStream()) {
+      push();
+    } else if (!isPushing) {
       isPushing = true;
       calls
           .resources()

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * gRPC over HTTP/2: each message has a byte that tells whether it is compressed, and its length in
@@ -58,6 +59,30 @@ final class GrpcFormat implements Format {
     byte[] bytes = Arrays.copyOf(prefix(length), PREFIX_BYTES + length);
     try {
       answer.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, length));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes;
+  }
+
+  /**
+   * Messages that have some fields in common, one behind the other. These are encoded only once: in
+   * protobuf, fields may come in any order.
+   */
+  static byte[] writeEach(Message common, List<? extends Message> own) {
+    byte[] shared = common.toByteArray();
+    int length = 0;
+    for (Message each : own) {
+      length += PREFIX_BYTES + each.getSerializedSize() + shared.length;
+    }
+    byte[] bytes = new byte[length];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    try {
+      for (Message each : own) {
+        out.writeRawBytes(prefix(each.getSerializedSize() + shared.length));
+        each.writeTo(out);
+        out.writeRawBytes(shared);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

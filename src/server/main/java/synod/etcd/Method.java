@@ -38,7 +38,7 @@ record Method<Q extends Message, A extends Message>(
   }
 
   /** Answers one request. */
-  interface Single<Q, A> {
+  interface Single<Q, A extends Message> {
     /**
      * @param call for the time limit
      * @return fails with a {@link Refusal}
@@ -53,7 +53,7 @@ record Method<Q extends Message, A extends Message>(
   }
 
   /** Answers the first request and ends the call. */
-  private record SingleRequest<Q, A>(Single<Q, A> service, Answers<A> answers)
+  private record SingleRequest<Q, A extends Message>(Single<Q, A> service, Answers<A> answers)
       implements Requests<Q> {
     @Override
     public CompletionStage<Void> take(Q request) {

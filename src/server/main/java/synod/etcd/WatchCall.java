@@ -120,9 +120,8 @@ final class WatchCall implements Requests<WatchRequest> {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    return Watcher.range(request).isEmpty()
-        ? "mvcc: watcher range is empty"
-        : whyForbidden(Watcher.range(request));
+    KeyRange range = Interest.of(request).range();
+    return range.isEmpty() ? "mvcc: watcher range is empty" : whyForbidden(range);
   }
 
   /** Why the client may not read a range now; null if it may. */
@@ -135,14 +134,11 @@ final class WatchCall implements Requests<WatchRequest> {
    * Ends a watch whose client may not read its keys any more. Invariant: no event is sent that the
    * client may not read by the users and roles as of the event's revision, or a later one.
    */
-  private boolean endIfForbidden(Watcher watcher) {
-    String reason = whyForbidden(watcher.range());
-    if (reason != null) {
-      watchers.remove(watcher.id());
+  private void endForbidden(Watcher watcher, String reason) {
+    if (watchers.remove(watcher.id()) != null) {
       watches.remove(watcher);
       send(answer(watcher.id(), watches.revision()).setCanceled(true).setCancelReason(reason));
     }
-    return reason != null;
   }
 
   private long freeId() {
@@ -167,16 +163,37 @@ final class WatchCall implements Requests<WatchRequest> {
   /**
    * Sends events if the client takes them as they come.
    *
+   * @param alike watches of this call with the same interest
    * @param revision as for {@link #send}
-   * @return false if it doesn't; then nothing is sent
+   * @return those for which it doesn't; they are sent nothing
    */
-  boolean offer(Watcher watcher, Events events, long revision) {
-    if (endIfForbidden(watcher)) {
+  List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
+    String reason = whyForbidden(alike.get(0).range());
+    if (reason != null) {
+      alike.forEach(watcher -> endForbidden(watcher, reason));
+      return List.of();
+    }
+    List<Watcher> together = new ArrayList<>(alike.size());
+    List<Watcher> slow = new ArrayList<>();
+    for (Watcher watcher : alike) {
+      if (watcher.next() <= events.firstRevision() && hasRoom(events.bytes())) {
+        waiting += events.bytes();
+        together.add(watcher);
+      } else if (!offer(watcher, events.from(watcher.next()), revision)) {
+        slow.add(watcher);
+      }
+    }
+    sendSmall(together, events);
+    return slow;
+  }
+
+  private boolean offer(Watcher watcher, Events events, long revision) {
+    if (events.isEmpty()) {
       return true;
     }
-    if (waiting + events.bytes() <= SMALL) {
-      // Clients that keep up may count on an answer for each revision, as etcd gives it.
-      events.byRevision().forEach(one -> send(watcher, one, one.lastRevision(), null));
+    if (hasRoom(events.bytes())) {
+      waiting += events.bytes();
+      sendSmall(List.of(watcher), events);
       return true;
     }
     MemoryBudget.Reservation reserved = memory.tryReserve(2 * events.bytes());
@@ -187,6 +204,28 @@ final class WatchCall implements Requests<WatchRequest> {
     return true;
   }
 
+  private boolean hasRoom(long bytes) {
+    return waiting + bytes <= SMALL;
+  }
+
+  /** Sends events that count as waiting already, once for each of these watches. */
+  private void sendSmall(List<Watcher> alike, Events events) {
+    if (alike.isEmpty()) {
+      return;
+    }
+    List<WatchResponse> ids = new ArrayList<>(alike.size());
+    for (Watcher watcher : alike) {
+      watcher.setActive(true);
+      ids.add(watcher.idAlone());
+    }
+    // Clients that keep up may count on an answer for each revision, as etcd gives it.
+    for (Events one : events.byRevision()) {
+      long bytes = one.bytes() * alike.size();
+      WatchResponse common = answer(0, one.lastRevision()).addAllEvents(one.list()).build();
+      answers.sendEach(common, ids).thenRun(() -> waiting -= bytes);
+    }
+  }
+
   /**
    * Sends events to a client that was behind.
    *
@@ -194,7 +233,9 @@ final class WatchCall implements Requests<WatchRequest> {
    */
   CompletionStage<Void> catchUp(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
-    if (endIfForbidden(watcher)) {
+    String reason = whyForbidden(watcher.range());
+    if (reason != null) {
+      endForbidden(watcher, reason);
       reserved.release();
       return DONE;
     }
@@ -222,11 +263,7 @@ final class WatchCall implements Requests<WatchRequest> {
         bytes += Events.size(event);
       }
     }
-    long unreserved = reserved == null ? events.bytes() : 0;
-    waiting += unreserved;
-    return answers
-        .send(answer(watcher.id(), revision).addAllEvents(part).build(), reserved)
-        .thenRun(() -> waiting -= unreserved);
+    return answers.send(answer(watcher.id(), revision).addAllEvents(part).build(), reserved);
   }
 
   /**

@@ -45,9 +45,9 @@ final class Watches {
   private final Duration progressInterval;
 
   /** Watches that are up to date, by what they watch. */
-  private final Map<ByteString, Set<Watcher>> ofKeys = new HashMap<>();
+  private final Map<ByteString, Map<Interest, Audience>> ofKeys = new HashMap<>();
 
-  private final Set<Watcher> ofRanges = new LinkedHashSet<>();
+  private final Map<Interest, Audience> ofRanges = new LinkedHashMap<>();
   private final Set<Watcher> current = new LinkedHashSet<>();
 
   /** The number of them that want the versions before. */
@@ -133,12 +133,10 @@ final class Watches {
 
   private void join(Watcher watcher) {
     current.add(watcher);
-    wantPrevious += watcher.wantsPrevious() ? 1 : 0;
-    if (watcher.range().isOneKey()) {
-      ofKeys.computeIfAbsent(keyOf(watcher), key -> new LinkedHashSet<>()).add(watcher);
-    } else {
-      ofRanges.add(watcher);
-    }
+    wantPrevious += watcher.interest().previous() ? 1 : 0;
+    audiences(watcher)
+        .computeIfAbsent(watcher.interest(), first -> new Audience(watcher))
+        .add(watcher);
     read();
   }
 
@@ -147,18 +145,24 @@ final class Watches {
       return;
     }
     asked.remove(watcher.call());
-    wantPrevious -= watcher.wantsPrevious() ? 1 : 0;
-    ofRanges.remove(watcher);
-    ofKeys.computeIfPresent(
-        keyOf(watcher),
-        (key, others) -> {
-          others.remove(watcher);
-          return others.isEmpty() ? null : others;
-        });
+    Interest interest = watcher.interest();
+    wantPrevious -= interest.previous() ? 1 : 0;
+    Map<Interest, Audience> audiences = audiences(watcher);
+    Audience audience = audiences.get(interest);
+    audience.remove(watcher);
+    if (audience.isEmpty()) {
+      audiences.remove(interest);
+    }
+    if (audiences.isEmpty() && audiences != ofRanges) {
+      ofKeys.remove(interest.key());
+    }
   }
 
-  private static ByteString keyOf(Watcher watcher) {
-    return Conversion.shared(watcher.range().key());
+  /** Those among which the audience of a watch belongs. */
+  private Map<Interest, Audience> audiences(Watcher watcher) {
+    return watcher.range().isOneKey()
+        ? ofKeys.computeIfAbsent(watcher.interest().key(), key -> new LinkedHashMap<>(2))
+        : ofRanges;
   }
 
   private void read() {
@@ -194,23 +198,23 @@ final class Watches {
       fallBehind(List.copyOf(current), from);
       return;
     }
-    Map<Watcher, Events> events = new LinkedHashMap<>();
+    Map<Audience, Events> events = new LinkedHashMap<>();
     for (int i = 0; i < page.changes().size(); i++) {
       Events.Change change = change(page, i);
-      for (Watcher watcher : watching(change.key())) {
-        if (watcher.wants(change.revision(), change.type())) {
-          events.computeIfAbsent(watcher, first -> new Events()).add(change, watcher);
+      for (Audience audience : watching(change.key())) {
+        if (audience.interest().wants(change.type())) {
+          events.computeIfAbsent(audience, first -> new Events()).add(change, audience.interest());
         }
       }
     }
     List<Watcher> slow = new ArrayList<>();
     events.forEach(
-        (watcher, each) -> {
-          // It may have come while the page was being read for others.
-          boolean lacksPrevious = watcher.wantsPrevious() && page.previous().isEmpty();
-          if (lacksPrevious || !watcher.call().offer(watcher, each, page.next() - 1)) {
-            slow.add(watcher);
-          }
+        (audience, each) -> {
+          // Its watches may have come while the page was being read for others.
+          boolean lacksPrevious = audience.interest().previous() && page.previous().isEmpty();
+          audience.forEachCall(
+              (call, alike) ->
+                  slow.addAll(lacksPrevious ? alike : call.offer(alike, each, page.next() - 1)));
         });
     fallBehind(slow, from);
     answerAsked();
@@ -232,11 +236,12 @@ final class Watches {
     return new Events.Change(change, page.previous().isEmpty() ? null : page.previous().get(place));
   }
 
-  private List<Watcher> watching(byte[] key) {
-    List<Watcher> found = new ArrayList<>(ofKeys.getOrDefault(Conversion.shared(key), Set.of()));
-    for (Watcher watcher : ofRanges) {
-      if (watcher.range().contains(key)) {
-        found.add(watcher);
+  private List<Audience> watching(byte[] key) {
+    List<Audience> found =
+        new ArrayList<>(ofKeys.getOrDefault(Conversion.shared(key), Map.of()).values());
+    for (Audience audience : ofRanges.values()) {
+      if (audience.range().contains(key)) {
+        found.add(audience);
       }
     }
     return found;
@@ -266,7 +271,7 @@ final class Watches {
                 commonPrefix(watcher.range()),
                 watcher.next(),
                 KvLimits.MAX_LIST_LIMIT,
-                watcher.wantsPrevious()))
+                watcher.interest().previous()))
         .whenComplete(
             (page, failure) -> {
               catchingUp--;
@@ -293,8 +298,9 @@ final class Watches {
     for (int i = 0; i < page.changes().size(); i++) {
       Events.Change change = change(page, i);
       if (watcher.range().contains(change.key())
-          && watcher.wants(change.revision(), change.type())) {
-        events.add(change, watcher);
+          && change.revision() >= watcher.next()
+          && watcher.interest().wants(change.type())) {
+        events.add(change, watcher.interest());
       }
     }
     watcher.advance(page.next());

@@ -190,6 +190,29 @@ class WatchesTest {
         });
   }
 
+  @Test
+  void watchesOfTheSameKeysKeepTheirOwnFiltersAndFirstRevisions() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "c"));
+          client.watch(of("a", "c").setStartRevision(3));
+          client.watch(of("a", "c").setStartRevision(9));
+          client.watch(of("a", "c").addFilters(WatchCreateRequest.FilterType.NOPUT));
+          client.watch(of("a", "c"));
+          changes.answerAll();
+          changes.put("a", "1");
+          changes.put("b", "2");
+          changes.answerAll();
+
+          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1", "3 b=2");
+          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("3 b=2");
+          assertThat(client.events(2)).isEmpty();
+          assertThat(client.events(3)).isEmpty();
+          assertThat(client.events(4)).isEqualTo(client.events(0));
+        });
+  }
+
   private static AccessControl access(KeyRange... readable) {
     TreeMap<String, AccessControl.User> users = new TreeMap<>();
     users.put("root", new AccessControl.User("", 1, new TreeSet<>(List.of("root"))));
