@@ -3,7 +3,6 @@ package synod.cli.bench;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +38,9 @@ final class WatchCommand implements Callable<Integer> {
 
   /** Puts a second. */
   private static final int WARM_UP_RATE = 500;
+
+  /** Events a second, for all watches together. */
+  private static final int WARM_UP_EVENTS = 50_000;
 
   @Option(
       names = "--targets",
@@ -182,30 +184,7 @@ final class WatchCommand implements Callable<Integer> {
 
   private void play(List<Watched> stores, WatchReport report, ProgressBar progress)
       throws InterruptedException {
-    List<Watched> left = new ArrayList<>(stores);
-    for (int round = warmUp > 0 ? 0 : 1; round <= rounds; round++) {
-      String when = round == 0 ? "warm-up" : "round " + round + " of " + rounds;
-      Duration window = Duration.ofSeconds(seconds);
-      for (Iterator<Watched> each = left.iterator(); each.hasNext(); ) {
-        Watched store = each.next();
-        progress.begin(when + ": " + store.name());
-        try (Watchers watchers =
-            new Watchers(store.leader().address(), "watched/", watches, clients)) {
-          watchers.awaitBegun();
-          if (round == 0) {
-            warmUp(store);
-          }
-          long before = cpuNanos(store);
-          Histogram delays = watchers.measure(store.writer(), rate, window);
-          if (round > 0) {
-            report.add(store.name(), WatchReport.Delays.of(delays, cpuNanos(store) - before));
-          }
-        } catch (LostException e) {
-          each.remove();
-          report.markIncomplete(store.name() + ", " + when + ": " + e.getMessage());
-        }
-      }
-    }
+    List<Watched> left = measureDelays(stores, report, progress);
     for (Watched store : left) {
       progress.begin("memory of " + idle + " idle watches: " + store.name());
       WatchReport.Memory without = memory(store);
@@ -219,6 +198,45 @@ final class WatchCommand implements Callable<Integer> {
     stores.forEach(store -> store.writer().close());
   }
 
+  /**
+   * The same watches stay through all rounds, as those of applications do.
+   *
+   * @return the stores that took part to the end
+   */
+  private List<Watched> measureDelays(
+      List<Watched> stores, WatchReport report, ProgressBar progress) throws InterruptedException {
+    Map<Watched, Watchers> left = new LinkedHashMap<>();
+    try {
+      for (Watched store : stores) {
+        left.put(store, new Watchers(store.leader().address(), "watched/", watches, clients));
+      }
+      for (int round = warmUp > 0 ? 0 : 1; round <= rounds; round++) {
+        String when = round == 0 ? "warm-up" : "round " + round + " of " + rounds;
+        for (Watched store : List.copyOf(left.keySet())) {
+          progress.begin(when + ": " + store.name());
+          try {
+            Watchers watchers = left.get(store);
+            watchers.awaitBegun();
+            if (round == 0) {
+              warmUp(store, watchers);
+            } else {
+              long before = cpuNanos(store);
+              Histogram delays =
+                  watchers.measure(store.writer(), rate, Duration.ofSeconds(seconds));
+              report.add(store.name(), WatchReport.Delays.of(delays, cpuNanos(store) - before));
+            }
+          } catch (LostException e) {
+            left.remove(store).close();
+            report.markIncomplete(store.name() + ", " + when + ": " + e.getMessage());
+          }
+        }
+      }
+      return List.copyOf(left.keySet());
+    } finally {
+      left.values().forEach(Watchers::close);
+    }
+  }
+
   private static long cpuNanos(Watched store) {
     return Processes.cpuNanos(store.servers().pids()).orElse(0);
   }
@@ -229,13 +247,19 @@ final class WatchCommand implements Callable<Integer> {
         live, Processes.residentBytes(List.of(store.leader().pid().orElseThrow())).orElse(0));
   }
 
-  /** The few puts of a round would take ten minutes to get a JVM's code for writes compiled. */
-  private void warmUp(Watched store) throws LostException, InterruptedException {
+  /**
+   * The few puts of a round would take ten minutes to get a JVM's code compiled. So there are many
+   * puts for few watches first, and then more than usual for all of them.
+   */
+  private void warmUp(Watched store, Watchers all) throws LostException, InterruptedException {
+    Duration half = Duration.ofSeconds(warmUp).dividedBy(2);
     try (Watchers few =
         new Watchers(store.leader().address(), "warm/", WARM_UP_WATCHES, WARM_UP_WATCHES)) {
       few.awaitBegun();
-      few.measure(store.writer(), WARM_UP_RATE, Duration.ofSeconds(warmUp));
+      few.measure(store.writer(), WARM_UP_RATE, half);
     }
+    all.measure(
+        store.writer(), Math.max(rate, Math.min(WARM_UP_RATE, WARM_UP_EVENTS / watches)), half);
   }
 
   /** All options, for people. */
