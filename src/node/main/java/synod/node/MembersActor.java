@@ -52,6 +52,9 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
   /** How long to wait for nodes that may be down. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /** The same for those that Akka's failure detector has given up; they may just be back. */
+  private static final Duration PATIENCE_WITH_UNREACHABLE = Duration.ofMillis(100);
+
   /** Former members that are remembered, so that they hear that they are out. */
   private static final int FORMER = 8;
 
@@ -90,7 +93,7 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
   /** A question to all nodes. */
   private final class Round implements Waiting {
     private final long nonce = node.randomPositive();
-    private final long deadline = node.now() + PATIENCE.toNanos();
+    private final long began = node.now();
     private final Members members = node.members();
     private final List<String> asked;
     private final SortedMap<String, Report> reports = new TreeMap<>();
@@ -110,11 +113,17 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
 
     @Override
     public boolean isOver(long now) {
-      if (reports.size() < asked.size() && now - deadline < 0) {
+      if (asked.stream().anyMatch(name -> isAwaited(name, now))) {
         return false;
       }
       then.accept(new Seen(members, Collections.unmodifiableSortedMap(reports)));
       return true;
+    }
+
+    private boolean isAwaited(String name, long now) {
+      boolean isUnreachable = node.status().view().unreachable().contains(name);
+      Duration patience = isUnreachable ? PATIENCE_WITH_UNREACHABLE : PATIENCE;
+      return !reports.containsKey(name) && now - began < patience.toNanos();
     }
   }
 
