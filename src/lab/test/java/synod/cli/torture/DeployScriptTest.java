@@ -128,7 +128,7 @@ class DeployScriptTest {
             StrictModes no
             UsePAM no
             PidFile none
-            SetEnv JAVA_HOME=%s SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1
+            SetEnv JAVA_HOME=%s "SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
             """
                 .formatted(
                     network.address(node),

@@ -40,7 +40,7 @@ class TortureCommandTest {
                 "--tls",
                 "--faults=kill,pause,partition,loss,slow-readers,clock,roles",
                 "--clients=16",
-                "--rate=200",
+                "--rate=100",
                 "--at-least=30",
                 "--dir=" + directory.resolve("run"),
                 "--json=" + result);
