@@ -92,10 +92,10 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
   /**
    * Runs schedules from a seed on until one of them shows the mistake; null if none of them does.
    */
-  Caught hunt(long firstSeed, int schedules) {
+  Caught hunt(long firstSeed, int schedules, Reduction reduction) {
     for (int run = 0; run < schedules; run++) {
       try {
-        Simulation.run(firstSeed + run, mutant.get(), false);
+        Simulation.run(firstSeed + run, mutant.get(), reduction, false);
       } catch (SimulationFailure caught) {
         return new Caught(run + 1, caught.rule());
       }

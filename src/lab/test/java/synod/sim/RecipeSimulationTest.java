@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class RecipeSimulationTest {
   /** One plain client is enough to change the keys that are cached. */
-  private static final Reduction ONE_CLIENT = new Reduction(Set.of(), Integer.MAX_VALUE, 1);
+  private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);
 
   /** Time after the faults, for requests to time out and for abandoned leases to end. */
   private static final long TO_FINISH = 20_000 * Swarm.MILLI;

@@ -7,15 +7,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Less than a seed asks for, to make a failure small: some kinds of harm left out, and fewer
- * operations by fewer clients. With the same reduction a seed gives the same run.
+ * Less than a seed asks for, to make a failure small or to run many more seeds: some kinds of harm
+ * left out, and fewer operations by fewer clients. With the same reduction a seed gives the same
+ * run.
  *
+ * @param small whether the schedule is {@linkplain Swarm#small a small one} to begin with
  * @param without names of {@link Swarm.Fault} and {@link Weather}
  * @param operations at most so many
  * @param clients at most so many
  */
-public record Reduction(Set<String> without, int operations, int clients) {
-  static final Reduction NONE = new Reduction(Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+public record Reduction(boolean small, Set<String> without, int operations, int clients) {
+  static final Reduction NONE =
+      new Reduction(false, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+  static final Reduction SMALL =
+      new Reduction(true, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   /** The harm that isn't done by the nemesis, but lies in networks and disks themselves. */
   enum Weather {
@@ -63,7 +68,8 @@ public record Reduction(Set<String> without, int operations, int clients) {
     }
   }
 
-  public Swarm of(Swarm swarm) {
+  public Swarm of(Swarm drawn) {
+    Swarm swarm = small ? drawn.small() : drawn;
     Map<Swarm.Fault, Long> faults = new EnumMap<>(Swarm.Fault.class);
     swarm
         .faults()
@@ -84,6 +90,7 @@ public record Reduction(Set<String> without, int operations, int clients) {
         faults,
         Math.min(swarm.clients(), clients),
         Math.min(swarm.operations(), operations),
+        swarm.changes(),
         swarm.keys(),
         swarm.pace(),
         swarm.commitBytes(),
@@ -107,7 +114,7 @@ public record Reduction(Set<String> without, int operations, int clients) {
 
   /** As options of the command line; empty for nothing. */
   String options() {
-    StringBuilder options = new StringBuilder();
+    StringBuilder options = new StringBuilder(small ? " --small" : "");
     if (!without.isEmpty()) {
       options.append(" --without ").append(String.join(",", new TreeSet<>(without)));
     }

@@ -55,6 +55,7 @@ public abstract class Schedule {
    * What a run was like.
    *
    * @param hash over everything that happened
+   * @param changes of the members that were chosen
    * @param undecided whether the history was too hard to judge
    */
   public record Report(
@@ -63,6 +64,7 @@ public abstract class Schedule {
       long virtualMillis,
       int elections,
       int installed,
+      long changes,
       int operations,
       long unknown,
       boolean undecided,
@@ -109,7 +111,7 @@ public abstract class Schedule {
     clients.values().forEach(client -> client.start(random.nextLong(200 * Swarm.MILLI)));
     nemesis.start();
     long end = queue.now() + FAULTS_FOR;
-    while (queue.now() < end && !workload.isUsedUp()) {
+    while (queue.now() < end && !workload.isUsedUp() && changes() < swarm.changes()) {
       step();
     }
     heal();
@@ -122,6 +124,10 @@ public abstract class Schedule {
       step();
     }
     return report(judge());
+  }
+
+  private long changes() {
+    return watchers.epochs().latest().epoch();
   }
 
   private void add(Client client) {
@@ -202,6 +208,7 @@ public abstract class Schedule {
         queue.now() / Swarm.MILLI - 1_000,
         elections,
         installed,
+        changes(),
         verdict.operations(),
         verdict.open(),
         verdict.status() == Verdict.Status.UNDECIDED,

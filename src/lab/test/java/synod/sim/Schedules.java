@@ -23,6 +23,8 @@ public final class Schedules {
   private long events;
   private long elections;
   private long installed;
+  private long changed;
+  private long changes;
   private long operations;
   private long unknown;
   private long nanos;
@@ -35,8 +37,8 @@ public final class Schedules {
   }
 
   /** Schedules of the cores. */
-  static Schedules ofCores() {
-    return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, false));
+  static Schedules ofCores(Reduction reduction) {
+    return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, reduction, false));
   }
 
   /** The seed from which the next schedules come. */
@@ -108,6 +110,8 @@ public final class Schedules {
     events += report.events();
     elections += report.elections();
     installed += report.installed();
+    changed += report.changes() > 0 ? 1 : 0;
+    changes += report.changes();
     operations += report.operations();
     unknown += report.unknown();
   }
@@ -119,8 +123,8 @@ public final class Schedules {
    *
    * @throws IllegalArgumentException if the file holds something else
    */
-  static Schedules load(Path file) {
-    Schedules sums = ofCores();
+  static Schedules load(Path file, Reduction reduction) {
+    Schedules sums = ofCores(reduction);
     Properties kept = new Properties();
     try {
       kept.load(new StringReader(Files.readString(file)));
@@ -130,6 +134,8 @@ public final class Schedules {
       sums.events = number(kept, "events");
       sums.elections = number(kept, "elections");
       sums.installed = number(kept, "installed");
+      sums.changed = number(kept, "schedules-with-changes");
+      sums.changes = number(kept, "changes");
       sums.operations = number(kept, "operations");
       sums.unknown = number(kept, "unknown-outcomes");
       sums.nanos = number(kept, "nanoseconds");
@@ -158,6 +164,8 @@ public final class Schedules {
     kept.setProperty("events", "" + events);
     kept.setProperty("elections", "" + elections);
     kept.setProperty("installed", "" + installed);
+    kept.setProperty("schedules-with-changes", "" + changed);
+    kept.setProperty("changes", "" + changes);
     kept.setProperty("operations", "" + operations);
     kept.setProperty("unknown-outcomes", "" + unknown);
     kept.setProperty("nanoseconds", "" + nanos);
@@ -186,6 +194,11 @@ public final class Schedules {
     return installed;
   }
 
+  /** Schedules in which a change of the members was chosen. */
+  long changed() {
+    return changed;
+  }
+
   /** Operations of clients, per schedule. */
   public double operations() {
     return (double) operations / run;
@@ -202,7 +215,7 @@ public final class Schedules {
 
   @Override
   public String toString() {
-    return "%,d schedules (%.0f a second), each with %,d events, %.0f operations (%.0f %% of unknown outcome) and %.1f elections; %,d snapshots installed; %d histories undecided"
+    return "%,d schedules (%.0f a second), each with %,d events, %.0f operations (%.0f %% of unknown outcome) and %.1f elections; %,d snapshots installed; %,d changes of members in %,d schedules; %d histories undecided"
         .formatted(
             run,
             perSecond(),
@@ -211,6 +224,8 @@ public final class Schedules {
             100 * unknown(),
             elections(),
             installed,
+            changes,
+            changed,
             undecided);
   }
 }

@@ -1,7 +1,7 @@
 package synod.sim;
 
 import java.nio.file.Path;
-import java.util.SplittableRandom;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -12,21 +12,23 @@ final class Shrinker {
   private final long seed;
   private final Mistake mistake;
   private final String rule;
-  private Reduction smallest = Reduction.NONE;
+  private Reduction smallest;
 
   /**
    * @param mistake the one that was made in the failed run; null for none
+   * @param reduction that of the failed run
    */
-  Shrinker(long seed, Mistake mistake, SimulationFailure failure) {
+  Shrinker(long seed, Mistake mistake, Reduction reduction, SimulationFailure failure) {
     this.seed = seed;
     this.mistake = mistake;
+    this.smallest = reduction;
     this.rule = failure.rule();
   }
 
   /** Makes a failed schedule small, writes its trace down, and tells how to see it again. */
-  static String explain(Schedules.Failed failed) {
+  static String explain(Schedules.Failed failed, Reduction reduction) {
     long seed = failed.seed();
-    Reduction smallest = new Shrinker(seed, null, failed.getCause()).shrink();
+    Reduction smallest = new Shrinker(seed, null, reduction, failed.getCause()).shrink();
     Path file = Path.of("target", "simulation", "seed-" + seed + ".txt");
     try {
       Simulation.run(seed, Mutant.NONE, smallest, true);
@@ -46,35 +48,33 @@ final class Shrinker {
 
   /** The smallest reduction found with which the same rule is broken. */
   Reduction shrink() {
-    Swarm swarm = Swarm.draw(new SplittableRandom(seed));
+    Swarm swarm = Simulation.swarm(seed);
     boolean smaller = true;
     while (smaller) {
       smaller = false;
       for (String harm : Reduction.on(smallest.of(swarm))) {
         TreeSet<String> without = new TreeSet<>(smallest.without());
         without.add(harm);
-        smaller |= tries(new Reduction(without, smallest.operations(), smallest.clients()));
+        smaller |= tries(without, smallest.operations(), smallest.clients());
       }
-      smaller |= triesFewerOperations(Math.min(swarm.operations(), smallest.operations()));
-      int clients = Math.min(swarm.clients(), smallest.clients());
-      smaller |=
-          clients > 1
-              && tries(new Reduction(smallest.without(), smallest.operations(), clients - 1));
+      smaller |= triesFewerOperations(smallest.of(swarm).operations());
+      int clients = smallest.of(swarm).clients();
+      smaller |= clients > 1 && tries(smallest.without(), smallest.operations(), clients - 1);
     }
     return smallest;
   }
 
   private boolean triesFewerOperations(int operations) {
     for (int fewer : new int[] {operations / 4, operations / 2, operations * 3 / 4}) {
-      if (fewer < operations
-          && tries(new Reduction(smallest.without(), fewer, smallest.clients()))) {
+      if (fewer < operations && tries(smallest.without(), fewer, smallest.clients())) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean tries(Reduction reduction) {
+  private boolean tries(Set<String> without, int operations, int clients) {
+    Reduction reduction = new Reduction(smallest.small(), without, operations, clients);
     try {
       Simulation.run(
           seed, mistake == null ? Mutant.NONE : mistake.mutant().get(), reduction, false);

@@ -3,7 +3,6 @@ package synod.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A failing schedule becomes smaller, and fails in the same way. */
@@ -17,10 +16,10 @@ class ShrinkerTest {
       failure = failure(++seed, mistake, Reduction.NONE);
     }
 
-    Reduction smallest = new Shrinker(seed, mistake, failure).shrink();
+    Reduction smallest = new Shrinker(seed, mistake, Reduction.NONE, failure).shrink();
 
     assertThat(failure(seed, mistake, smallest).rule()).isEqualTo(failure.rule());
-    Swarm whole = Swarm.draw(new SplittableRandom(seed));
+    Swarm whole = Simulation.swarm(seed);
     assertThat(Reduction.on(smallest.of(whole))).contains(Swarm.Fault.FAILED_WRITE.name());
     assertThat(Reduction.on(smallest.of(whole)).size() + smallest.of(whole).operations())
         .isLessThan(Reduction.on(whole).size() + whole.operations());

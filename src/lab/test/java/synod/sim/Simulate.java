@@ -48,6 +48,11 @@ final class Simulate implements Callable<Integer> {
   private boolean members;
 
   @Option(
+      names = "--small",
+      description = "schedules of few nodes and operations, ten times as many in the same time")
+  private boolean small;
+
+  @Option(
       names = "--trace",
       paramLabel = "FILE",
       description = "write down what happens in the schedule of the seed, message by message")
@@ -107,7 +112,7 @@ final class Simulate implements Callable<Integer> {
       throw wrong("--schedules: at least 1");
     }
     Reduction reduction = reduction();
-    boolean one = trace != null || !reduction.equals(Reduction.NONE);
+    boolean one = trace != null || !reduction.equals(size());
     if (one && (count != 1 || seed == null)) {
       throw wrong("--trace, --without, --operations and --clients go with --seed and one schedule");
     }
@@ -117,9 +122,13 @@ final class Simulate implements Callable<Integer> {
     return one ? runOne(reduction) : runMany(count);
   }
 
+  private Reduction size() {
+    return small ? Reduction.SMALL : Reduction.NONE;
+  }
+
   private Reduction reduction() {
     try {
-      return new Reduction(without, operations, clients);
+      return new Reduction(small, without, operations, clients);
     } catch (IllegalArgumentException e) {
       throw wrong("--without: " + e.getMessage());
     }
@@ -151,11 +160,11 @@ final class Simulate implements Callable<Integer> {
   }
 
   private int runMany(int count) {
-    Schedules sums = Schedules.ofCores();
+    Schedules sums = Schedules.ofCores(size());
     long from = seed != null ? seed : new SplittableRandom().nextLong(1L << 40);
     if (resume != null) {
       try {
-        sums = Schedules.load(resume);
+        sums = Schedules.load(resume, size());
       } catch (IllegalArgumentException e) {
         throw wrong("--resume: " + e.getMessage());
       }
@@ -173,7 +182,7 @@ final class Simulate implements Callable<Integer> {
         }
       } catch (Schedules.Failed failed) {
         out.println();
-        out.println(Shrinker.explain(failed));
+        out.println(Shrinker.explain(failed, size()));
         return 1;
       } finally {
         if (resume != null) {
@@ -203,6 +212,7 @@ final class Simulate implements Callable<Integer> {
   }
 
   private int tellMutants() {
+    int times = small ? 10 : 1;
     int missed = 0;
     out.println("| row | mistake | caught in | median | most | rule that shows it first |");
     out.println("| ---: | --- | ---: | ---: | ---: | --- |");
@@ -210,7 +220,8 @@ final class Simulate implements Callable<Integer> {
       List<Integer> needed = new ArrayList<>();
       List<String> rules = new ArrayList<>();
       for (int round = 0; round < rounds; round++) {
-        Mistake.Caught caught = mistake.hunt(1 + 1_000L * round, mistake.budget());
+        Mistake.Caught caught =
+            mistake.hunt(1 + 1_000L * times * round, times * mistake.budget(), size());
         if (caught != null) {
           needed.add(caught.schedules());
           rules.add(caught.rule());

@@ -49,9 +49,7 @@ final class Simulation extends Schedule {
    */
   static Report run(long seed, Mutant mutant, Reduction reduction, boolean readable) {
     SplittableRandom random = new SplittableRandom(seed);
-    Swarm drawn = Swarm.draw(random);
-    boolean changes = seed % SEEDS_PER_CHANGING == 0;
-    Swarm swarm = reduction.of(changes ? drawn.withChanges(random) : drawn);
+    Swarm swarm = reduction.of(draw(seed, random));
     Simulation simulation = new Simulation(random, swarm, mutant, readable);
     try {
       Report report = simulation.run();
@@ -64,6 +62,16 @@ final class Simulation extends Schedule {
     } catch (RuntimeException failure) {
       throw new SimulationFailure("roles do not fail", failure).in(simulation.trace());
     }
+  }
+
+  /** What the schedule of a seed is made of. */
+  static Swarm swarm(long seed) {
+    return draw(seed, new SplittableRandom(seed));
+  }
+
+  private static Swarm draw(long seed, SplittableRandom random) {
+    Swarm drawn = Swarm.draw(random);
+    return seed % SEEDS_PER_CHANGING == 0 ? drawn.withChanges(random) : drawn;
   }
 
   @Override

@@ -28,18 +28,32 @@ class SimulationTest {
     simulate(500);
   }
 
-  private static void simulate(int count) {
+  @Test
+  void noRuleIsBrokenOnFreshSmallSchedules() {
+    Schedules schedules = run(600, Reduction.SMALL);
+
+    // In every third the members are asked to change.
+    assertThat(schedules.changed()).isGreaterThan(100);
+  }
+
+  private static Schedules run(int count, Reduction size) {
     long seed = new SplittableRandom().nextLong(1L << 40);
     System.out.printf("Simulating %,d schedules from seed %d on%n", count, seed);
 
-    Schedules schedules = Schedules.ofCores();
+    Schedules schedules = Schedules.ofCores(size);
     try {
       schedules.run(seed, count);
     } catch (Schedules.Failed failed) {
-      fail(Shrinker.explain(failed), failed);
+      fail(Shrinker.explain(failed, size), failed);
     }
 
     System.out.println(schedules);
+    return schedules;
+  }
+
+  private static void simulate(int count) {
+    Schedules schedules = run(count, Reduction.NONE);
+
     // The faults must have bitten, and the clients have worked all the same.
     assertThat(schedules.elections()).isGreaterThan(3);
     assertThat(schedules.installed()).isGreaterThan(schedules.run());

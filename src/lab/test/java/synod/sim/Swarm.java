@@ -20,6 +20,7 @@ import synod.paxos.Quorums;
  * @param spares names of further nodes that run all roles, and aren't among the first acceptors;
  *     none if the members don't change
  * @param faults the mean time between two faults of a kind, in nanoseconds; absent if it is off
+ * @param changes when so many changes of the members are chosen, the faults end
  * @param pace the mean time that a client waits between two operations, in nanoseconds
  * @param commitBytes how much a learner gathers before it commits
  */
@@ -34,6 +35,7 @@ public record Swarm(
     Map<Fault, Long> faults,
     int clients,
     int operations,
+    int changes,
     int keys,
     long pace,
     long commitBytes,
@@ -134,6 +136,7 @@ public record Swarm(
         faults(random),
         clients,
         operations,
+        Integer.MAX_VALUE,
         1 + random.nextInt(5),
         4_000 * MILLI * clients / operations,
         pick(random, 0, 1_000, 10_000),
@@ -173,8 +176,39 @@ public record Swarm(
         more,
         clients,
         operations,
+        changes,
         keys,
         pace,
+        commitBytes,
+        snapshots);
+  }
+
+  /**
+   * The same with few nodes, operations and changes, and the faults closer together. Most mistakes
+   * need no more to show, and a schedule takes a tenth of the time.
+   */
+  Swarm small() {
+    boolean fits = acceptors.size() <= 3;
+    List<String> few = fits ? acceptors : acceptors.subList(0, 3);
+    Map<Fault, Long> denser = new EnumMap<>(Fault.class);
+    faults.forEach(
+        (fault, mean) -> denser.put(fault, LASTING.contains(fault) ? mean / 2 : mean / 4));
+    int fewClients = 2;
+    int fewOperations = 12;
+    return new Swarm(
+        few,
+        List.of(),
+        spares.subList(0, Math.min(spares.size(), 1 + spares.size() / 4)),
+        fits ? quorums : new Quorums(few, 2, 2),
+        settings,
+        net,
+        disk,
+        denser,
+        fewClients,
+        fewOperations,
+        2,
+        Math.min(keys, 2),
+        500 * MILLI * fewClients / fewOperations,
         commitBytes,
         snapshots);
   }

@@ -33,7 +33,7 @@ import synod.sim.Swarm;
 /** Schedules of whole nodes of real actors, each in an actor system of its own. */
 final class ActorSimulation extends Schedule {
   /** Real actors take a hundred times as long as cores alone, so their days are shorter. */
-  private static final Reduction SHORT = new Reduction(Set.of(), 80, 5);
+  private static final Reduction SHORT = new Reduction(false, Set.of(), 80, 5);
 
   /** Smaller parts of large messages would only be more of the same. */
   private static final int LEAST_PART_BYTES = 300;
