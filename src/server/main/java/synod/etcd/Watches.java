@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import synod.http.MemoryBudget;
 import synod.kv.KeyChange;
 import synod.kv.KeyRange;
@@ -22,8 +23,8 @@ import synod.kv.Query;
 /**
  * Hands the changes of keys to all watches of a node. Those that are up to date share one reader of
  * the history. A watch that is behind, because it begins in the past or its client reads slowly,
- * reads for itself until it has caught up, within the memory for large answers. Belongs to the
- * event loop.
+ * reads for itself and its like until it has caught up, within the memory for large answers.
+ * Belongs to the event loop.
  */
 final class Watches {
   /** Limit on the watches of a node. */
@@ -303,6 +304,7 @@ final class Watches {
         events.add(change, watcher.interest());
       }
     }
+    long from = watcher.next();
     watcher.advance(page.next());
     if (events.isEmpty()) {
       reserved.release();
@@ -313,6 +315,32 @@ final class Watches {
           .call()
           .catchUp(watcher, events, page.next() - 1, reserved)
           .thenRun(() -> proceed(watcher));
+    }
+    share(watcher.interest(), events, from, page.next());
+  }
+
+  /**
+   * Hands what one watch has read to those that wait to read the same. After a pause all watches of
+   * a prefix are behind, and one by one they would take longer to catch up than the next changes to
+   * come.
+   *
+   * @param events all of this interest from revision {@code from} on and below {@code to}
+   */
+  private void share(Interest interest, Events events, long from, long to) {
+    Predicate<Watcher> needsThem =
+        other -> other.next() >= from && other.next() < to && other.interest().equals(interest);
+    List<Watcher> alike = behind.stream().filter(needsThem).toList();
+    behind.removeIf(needsThem);
+    for (Watcher other : alike) {
+      if (other.isClosed()) {
+        continue;
+      }
+      if (events.isEmpty() || other.call().offer(List.of(other), events, to - 1).isEmpty()) {
+        other.advance(to);
+        proceed(other);
+      } else {
+        behind.add(other);
+      }
     }
   }
 

@@ -34,6 +34,8 @@ final class FakeChanges implements ChangeSource {
   /** Whether reads fail, as while a learner restarts. */
   boolean isAway;
 
+  int reads;
+
   FakeChanges() {
     Command open = new Command.OpenSession(60_000);
     session =
@@ -92,6 +94,7 @@ final class FakeChanges implements ChangeSource {
 
   @Override
   public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
+    reads++;
     CompletableFuture<Query.ChangesAnswer> answer = new CompletableFuture<>();
     pending.add(
         () -> {

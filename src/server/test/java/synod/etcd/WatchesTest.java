@@ -213,6 +213,29 @@ class WatchesTest {
         });
   }
 
+  @Test
+  void watchesOfTheSameKeysThatAreBehindCatchUpTogether() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          changes.put("b", "2");
+          changes.put("a", "3");
+          Client client = new Client();
+          for (int id = 0; id < 100; id++) {
+            client.watch(of("a", "c").setStartRevision(id < 99 ? 3 + id % 2 : 2));
+          }
+          client.watch(of("b", "c").setStartRevision(3));
+          int toCreate = changes.reads;
+          changes.answerAll();
+
+          assertThat(changes.reads - toCreate).isLessThan(10);
+          assertThat(client.events(97)).map(WatchesTest::text).containsExactly("4 a=3");
+          assertThat(client.events(98)).map(WatchesTest::text).containsExactly("3 b=2", "4 a=3");
+          assertThat(client.events(99)).hasSize(3);
+          assertThat(client.events(100)).map(WatchesTest::text).containsExactly("3 b=2");
+        });
+  }
+
   private static AccessControl access(KeyRange... readable) {
     TreeMap<String, AccessControl.User> users = new TreeMap<>();
     users.put("root", new AccessControl.User("", 1, new TreeSet<>(List.of("root"))));
@@ -420,7 +443,7 @@ class WatchesTest {
     for (int step = 0; step < 150; step++) {
       switch (random.nextInt(8)) {
         case 0 -> {
-          if (clients.size() < 5) {
+          if (clients.size() < 12) {
             Client client = new Client();
             long start = 1 + random.nextInt((int) changes.revision() + 3);
             changes.isAway = false;
