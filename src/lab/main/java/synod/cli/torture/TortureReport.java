@@ -82,7 +82,7 @@ final class TortureReport {
   }
 
   /**
-   * @param end the time when the clients stopped
+   * @param end the time when the clients were told to stop
    */
   void events(List<Event> events, long stops, Availability availability, long end) {
     roleStops = stops;

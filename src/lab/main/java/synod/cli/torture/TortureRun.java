@@ -161,6 +161,8 @@ final class TortureRun {
       working.set(false);
       threads.shutdown();
     }
+    // Leases take seconds to run out after this, in which nobody writes.
+    long lastAsked = System.nanoTime();
     if (!threads.awaitTermination(CLIENTS_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
       report.problem("clients did not end");
       threads.shutdownNow();
@@ -171,7 +173,7 @@ final class TortureRun {
     report.operations(tally, end - start);
     report.leases(leases);
     report.lock(lock);
-    report.events(nemesis.events(), nemesis.roleStops(), availability, end);
+    report.events(nemesis.events(), nemesis.roleStops(), availability, lastAsked);
     settle(client(0, common, history), report);
   }
 
