@@ -64,7 +64,7 @@ final class Simulation extends Schedule {
     }
   }
 
-  /** What the schedule of a seed is made of. */
+  /** The swarm of a seed. */
   static Swarm swarm(long seed) {
     return draw(seed, new SplittableRandom(seed));
   }

@@ -184,8 +184,8 @@ public record Swarm(
   }
 
   /**
-   * The same with few nodes, operations and changes, and the faults closer together. Most mistakes
-   * need no more to show, and a schedule takes a tenth of the time.
+   * The same with few nodes, operations and changes, and the faults closer together. Such a
+   * schedule has about a ninth of the events of one with changes.
    */
   Swarm small() {
     boolean fits = acceptors.size() <= 3;

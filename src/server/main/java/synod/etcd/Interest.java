@@ -7,7 +7,7 @@ import synod.etcd.messages.WatchCreateRequest.FilterType;
 import synod.kv.KeyRange;
 
 /**
- * What decides the events of a watch, but for its first revision.
+ * A watch's key range and filters. Equal interests get the same events of a revision.
  *
  * @param end as that of a {@link KeyRange}
  * @param previous whether events have the version that their change has ended
