@@ -265,8 +265,22 @@ final class LearnerShell implements RoleShell {
   }
 
   private List<Effect> goOn() {
+    List<String> before = node.members().nodesWith(Role.LEARNER);
     enterEpoch();
+    if (!before.containsAll(node.members().nodesWith(Role.LEARNER))) {
+      prepareForNewNode();
+    }
     return carryOut(learner.enter(node.members().configuration(), node.now()));
+  }
+
+  /**
+   * Where the log is trimmed, a new node begins with a snapshot. One that is taken while it starts
+   * spares it the entries since the last, which take longer to apply than a snapshot to copy.
+   */
+  private void prepareForNewNode() {
+    if (machine.log(1, 1).isEmpty() && !snapshots.isTaking()) {
+      snapshotting.take(machine, null);
+    }
   }
 
   private List<AppliedCommand> applied(Effect.Apply values) {

@@ -84,6 +84,9 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
   private final Map<Long, Proposed> proposed = new TreeMap<>();
   private long lastId;
 
+  /** Why the last change wasn't made. Commands that wait for a new node ask again and again. */
+  private String lastDetail = "";
+
   private interface Waiting {
     boolean isOver(long now);
   }
@@ -441,9 +444,10 @@ final class MembersActor extends AbstractBehavior<MembersMessage> {
 
   private Behavior<MembersMessage> answer(
       MembersMessage.Change change, MembersMessage.Result result, String detail) {
-    if (!detail.isEmpty()) {
+    if (!detail.isEmpty() && !detail.equals(lastDetail)) {
       getContext().getLog().info("a change of members: {}, {}", result, detail);
     }
+    lastDetail = detail;
     change.replyTo().tell(new Changed(result, node.members(), detail));
     return this;
   }

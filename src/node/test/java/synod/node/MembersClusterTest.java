@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.gateway.Outcome;
 import synod.kv.FormatVersion;
 import synod.kv.Result;
+import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /** Real nodes: machines are replaced while the store serves. */
@@ -130,6 +133,39 @@ class MembersClusterTest {
       MembersMessage.Report report = atEntry.join().reports().get("n1");
       assertThat(report.epoch()).isEqualTo(1);
       assertThat(report.applied()).isEqualTo(cluster.members("n1").from() - 1);
+    }
+  }
+
+  @Test
+  void aNewNodeFindsASnapshotOfTheSlotThatAddedIt() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      awaitVersion(cluster);
+      NodeServices services = cluster.node("n1").services();
+      Queue<Long> taken = new ConcurrentLinkedQueue<>();
+      services
+          .events()
+          .listen(
+              event -> {
+                if (event instanceof NodeEvent.Protocol step
+                    && step.event() instanceof ProtocolEvent.SnapshotTaken snapshot) {
+                  taken.add(snapshot.slot());
+                }
+              });
+      List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
+
+      // None is needed while the log is whole, nor for a change that brings no node.
+      nodes.add(asLearner(TestCluster.newNode("n2")));
+      assertDone(cluster.change("n1", nodes));
+      put(cluster, "n1", "before");
+      services.learner().tell(new RoleMessage.TakeSnapshot(services.system().ignoreRef()));
+      TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
+      assertDone(cluster.change("n1", nodes));
+
+      nodes.add(asLearner(TestCluster.newNode("n3")));
+      assertDone(cluster.change("n1", nodes));
+      long added = cluster.members("n1").from() - 1;
+      TestCluster.await(() -> taken.contains(added), "a snapshot of slot " + added);
+      assertThat(taken).hasSize(2);
     }
   }
 
