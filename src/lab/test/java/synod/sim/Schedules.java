@@ -121,13 +121,17 @@ public final class Schedules {
   /**
    * The sums of earlier runs; none if there is no such file.
    *
-   * @throws IllegalArgumentException if the file holds something else
+   * @throws IllegalArgumentException if the file holds something else, or sums of another size
    */
   static Schedules load(Path file, Reduction reduction) {
     Schedules sums = ofCores(reduction);
     Properties kept = new Properties();
     try {
       kept.load(new StringReader(Files.readString(file)));
+      if (Boolean.parseBoolean(kept.getProperty("small")) != reduction.small()) {
+        throw new IllegalArgumentException(
+            "they are of runs " + (reduction.small() ? "without" : "with") + " --small");
+      }
       sums.next = number(kept, "next-seed");
       sums.run = number(kept, "schedules");
       sums.undecided = number(kept, "undecided");
@@ -143,7 +147,7 @@ public final class Schedules {
       return sums;
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          file + " holds no sums of simulations: " + e.getMessage(), e);
+          file + " holds no sums to go on with: " + e.getMessage(), e);
     }
     return sums;
   }
@@ -156,8 +160,9 @@ public final class Schedules {
     return Long.parseLong(value);
   }
 
-  void save(Path file) {
+  void save(Path file, Reduction reduction) {
     Properties kept = new Properties();
+    kept.setProperty("small", "" + reduction.small());
     kept.setProperty("next-seed", "" + next);
     kept.setProperty("schedules", "" + run);
     kept.setProperty("undecided", "" + undecided);

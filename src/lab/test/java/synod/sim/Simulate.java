@@ -186,7 +186,7 @@ final class Simulate implements Callable<Integer> {
         return 1;
       } finally {
         if (resume != null) {
-          sums.save(resume);
+          sums.save(resume, size());
         }
       }
       nextLine = tell(done, count, sums, nextLine);
