@@ -1,8 +1,11 @@
 package synod.node;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
@@ -15,7 +18,7 @@ final class MembersCheck {
   static List<String> problems(List<NodeConfig.Node> nodes) {
     List<String> problems = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    Set<String> addresses = new HashSet<>();
+    Map<String, String> uses = new HashMap<>();
     for (NodeConfig.Node node : nodes) {
       if (!ClusterReader.NODE_NAME.matcher(node.name()).matches()) {
         problems.add("\"" + node.name() + "\" is no name for a node");
@@ -25,21 +28,25 @@ final class MembersCheck {
       if (!Hosts.isValid(node.host())) {
         problems.add("\"" + node.host() + "\" is no host");
       }
-      List<Integer> ports = new ArrayList<>(List.of(node.akkaPort()));
+      Map<String, Integer> ports = new LinkedHashMap<>(Map.of("Akka", node.akkaPort()));
       // Nodes that were started by etcd's flags know the ports for clients only of themselves.
       if (node.httpPort() != 0) {
-        ports.add(node.httpPort());
+        ports.put("HTTP", node.httpPort());
         if (!node.hasOnePort()) {
-          ports.add(node.etcdPort().number());
+          ports.put("etcd", node.etcdPort().number());
         }
       }
-      for (int port : ports) {
-        if (port < 1 || port > 65535) {
-          problems.add(node.name() + " has a port " + port);
-        } else if (!addresses.add(Hosts.withPort(node.host(), port))) {
-          problems.add(Hosts.withPort(node.host(), port) + " is there twice");
-        }
-      }
+      ports.forEach(
+          (kind, port) -> {
+            String address = Hosts.withPort(node.host(), port);
+            String use = node.name() + "'s " + kind + " port";
+            String other = uses.putIfAbsent(address, use);
+            if (port < 1 || port > 65535) {
+              problems.add(node.name() + " has a port " + port);
+            } else if (other != null) {
+              problems.add(address + " is " + other + ", so " + use + " must be another");
+            }
+          });
       if (!node.roles().contains(Role.LEARNER)) {
         problems.add(node.name() + " has no learner, which every member needs");
       }

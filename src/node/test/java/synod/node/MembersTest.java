@@ -125,9 +125,9 @@ class MembersTest {
                 List.of(node("n1"), node("n1"), node("n 2"), node("n3", Set.of(Role.ACCEPTOR)))))
         .containsExactly(
             "two nodes are named n1",
-            "n1.lab:25520 is there twice",
-            "n1.lab:8080 is there twice",
-            "n1.lab:2379 is there twice",
+            "n1.lab:25520 is n1's Akka port, so n1's Akka port must be another",
+            "n1.lab:8080 is n1's HTTP port, so n1's HTTP port must be another",
+            "n1.lab:2379 is n1's etcd port, so n1's etcd port must be another",
             "\"n 2\" is no name for a node",
             "\"n 2.lab\" is no host",
             "n3 has no learner, which every member needs");
@@ -157,7 +157,10 @@ class MembersTest {
                 List.of(
                     new NodeConfig.Node("a", "host", 2380, -1, byDefault, ALL),
                     new NodeConfig.Node("b", "host", 2381, 65536, same, ALL))))
-        .containsExactly("a has a port -1", "host:2380 is there twice", "b has a port 65536");
+        .containsExactly(
+            "a has a port -1",
+            "host:2380 is a's Akka port, so a's etcd port must be another",
+            "b has a port 65536");
   }
 
   @Test

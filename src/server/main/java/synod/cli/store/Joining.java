@@ -47,7 +47,9 @@ public final class Joining {
     } catch (UsageException e) {
       throw new ConfigurationException(List.of(e.getMessage()));
     } catch (IOException | RefusedException e) {
-      throw new CommandFailedException(name + " can't join: " + e.getMessage(), e);
+      // A node has no such option as the commands.
+      String problem = e.getMessage().replace("--ca", "synod.security.tls, as by --config");
+      throw new CommandFailedException(name + " can't join: " + problem, e);
     }
   }
 

@@ -382,7 +382,7 @@ class OneNodeStoreTest {
         .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
     assertThat(run("member", "add", "n2").err()).contains("n2 is no member yet: --host names");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
-        .contains("127.0.0.1:%d is there twice".formatted(ports.akka()));
+        .contains("127.0.0.1:%d is n1's Akka port, so ".formatted(ports.akka()));
 
     Ended added = run("member", "add", "n2", "--host", "127.0.0.2");
     assertThat(added.exitCode()).isZero();
