@@ -76,6 +76,11 @@ final class MemberCommand implements Runnable {
         description = "Size of a phase-2 quorum, if it isn't a majority.")
     private Integer phase2;
 
+    private final long began = System.nanoTime();
+
+    /** What was last said to be waited for. */
+    private String said = "";
+
     Change(Access access, Streams streams) {
       super(access, streams);
     }
@@ -91,22 +96,16 @@ final class MemberCommand implements Runnable {
         }
         body.putObject("quorums").put("phase1", phase1).put("phase2", phase2);
       }
-      long deadline = System.nanoTime() + patience.toNanos();
-      String said = "";
       while (true) {
         Answer answer = put(members.path("epoch").asLong(), body);
         if (answer.status() == 200) {
           return (ObjectNode) answer.json();
         } else if (answer.status() == UNKNOWN) {
           throw new UnknownOutcomeException(answer.problem());
-        } else if (answer.status() != CONFLICT || System.nanoTime() - deadline > 0) {
+        } else if (answer.status() != CONFLICT) {
           throw new RefusedException(Reason.INVALID, answer.problem());
         }
-        if (!answer.problem().equals(said)) {
-          said = answer.problem();
-          say("waiting: " + said);
-        }
-        pause();
+        waitBecause(answer.problem());
       }
     }
 
@@ -124,7 +123,19 @@ final class MemberCommand implements Runnable {
                       .PUT(BodyPublishers.ofString(body.toString())));
     }
 
-    private static void pause() {
+    /**
+     * Pauses before the next try.
+     *
+     * @throws RefusedException with the problem, if the command has waited long enough
+     */
+    final void waitBecause(String problem) {
+      if (System.nanoTime() - began > patience.toNanos()) {
+        throw new RefusedException(Reason.INVALID, problem);
+      }
+      if (!problem.equals(said)) {
+        said = problem;
+        say("waiting: " + problem);
+      }
       try {
         TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
       } catch (InterruptedException e) {
@@ -177,6 +188,27 @@ final class MemberCommand implements Runnable {
   private static boolean votes(JsonNode member) {
     return StreamSupport.stream(member.path("roles").spliterator(), false)
         .anyMatch(role -> role.asText().equals("acceptor"));
+  }
+
+  /** Whether a member says that it uses its vote. */
+  private static boolean isVoting(JsonNode member) {
+    JsonNode state = member.path("state");
+    return state.path("votes").asBoolean() && !state.path("failed").asBoolean();
+  }
+
+  private static String state(ObjectNode member) {
+    JsonNode state = member.path("state");
+    if (!state.isObject()) {
+      return "no answer";
+    } else if (votes(member) && !state.path("votes").asBoolean()) {
+      return state.path("disk").equals(member.path("disk"))
+          ? "up, but hasn't learned of its vote yet"
+          : "without its vote: its disk isn't the one that has it, see member replace";
+    } else if (state.path("failed").asBoolean()) {
+      return "a role has stopped for good, its /health/live says why";
+    }
+    long behind = state.path("slotsBehind").asLong();
+    return behind == 0 ? "up" : "up, " + behind + " slots behind";
   }
 
   private static void giveRoles(ObjectNode member, String... roles) {
@@ -276,27 +308,8 @@ final class MemberCommand implements Runnable {
       return ExitCode.OK;
     }
 
-    private static String state(ObjectNode member) {
-      JsonNode state = member.path("state");
-      if (!state.isObject()) {
-        return "no answer";
-      } else if (votes(member) && !state.path("votes").asBoolean()) {
-        return state.path("disk").equals(member.path("disk"))
-            ? "up, but hasn't learned of its vote yet"
-            : "without its vote: its disk isn't the one that has it, see member replace";
-      } else if (state.path("failed").asBoolean()) {
-        return "a role has stopped for good, its /health/live says why";
-      }
-      long behind = state.path("slotsBehind").asLong();
-      return behind == 0 ? "up" : "up, " + behind + " slots behind";
-    }
-
     private static String summary(ObjectNode members) {
-      long up =
-          each(members)
-              .map(member -> member.path("state"))
-              .filter(state -> state.path("votes").asBoolean() && !state.path("failed").asBoolean())
-              .count();
+      long up = each(members).filter(MemberCommand::isVoting).count();
       long acceptors = each(members).filter(MemberCommand::votes).count();
       JsonNode quorums = members.path("quorums");
       long needed = Math.max(quorums.path("phase1").asLong(), quorums.path("phase2").asLong());
@@ -480,8 +493,7 @@ final class MemberCommand implements Runnable {
     int run() {
       ObjectNode members = members(access().nodes(), timeout());
       if (successor == null) {
-        movesTo(require(members, old).putNull("disk"));
-        return done(replace(members), old + " votes with its new disk");
+        return done(admitDisk(members), old + " votes with the disk that it has");
       }
       if (find(members, old).isEmpty()
           && find(members, successor).filter(MemberCommand::votes).isPresent()) {
@@ -496,6 +508,33 @@ final class MemberCommand implements Runnable {
       return done(
           replace(joined),
           "%s has taken the place of %s, which may be switched off".formatted(successor, old));
+    }
+
+    /**
+     * Returns when the node itself says that it votes. A change alone doesn't prove it: one that is
+     * made while the node is still starting names the disk that was lost.
+     */
+    private ObjectNode admitDisk(ObjectNode before) {
+      if (!votes(require(before, old))) {
+        throw new UsageException(old + " has no vote to get back: member promote gives it one");
+      }
+      if (movesTo(require(before, old))) {
+        replace(before);
+      }
+      while (true) {
+        ObjectNode members = members(access().nodes(), timeout());
+        ObjectNode member = require(members, old);
+        JsonNode state = member.path("state");
+        if (isVoting(member)) {
+          return members;
+        } else if (state.isObject() && !state.path("disk").equals(member.path("disk"))) {
+          member.putNull("disk");
+          replace(members);
+          waitBecause(old + " hasn't said yet that it votes");
+        } else {
+          waitBecause(old + ": " + state(member));
+        }
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -488,6 +489,32 @@ class OneShotTest {
     FakeNode withoutVote = node(Reply.json(200, status.formatted("n4")));
     runAsIs("status", "--http", two + "," + withoutVote.address());
     assertThat(printed()).endsWith("none of them may fail\n");
+  }
+
+  @Test
+  void aNewDiskIsAdmittedWhenItsNodeAnswersAndUntilThatVotes() {
+    String members =
+        """
+        {"epoch":%d,"members":[{"name":"n2","roles":["acceptor"],"disk":"%s","state":%s}]}
+        """;
+    Iterator<String> answers =
+        List.of(
+                members.formatted(4, "lost", null),
+                members.formatted(4, "lost", null),
+                members.formatted(4, "lost", "{\"disk\":\"new\",\"votes\":false}"),
+                members.formatted(5, "new", null),
+                members.formatted(5, "new", "{\"disk\":\"new\",\"votes\":true}"))
+            .iterator();
+    FakeNode node = node(request -> Reply.json(200, answers.next()));
+
+    assertThat(run("member", "replace", "n2")).isZero();
+
+    assertThat(node.received)
+        .extracting(Received::method)
+        .containsExactly("GET", "GET", "GET", "PUT", "GET");
+    assertThat(node.received.get(3).text()).contains("\"disk\":null");
+    assertThat(complaint()).contains("waiting: n2: no answer");
+    assertThat(printed()).isEqualTo("epoch 5: n2 votes with the disk that it has\n");
   }
 
   @Test
