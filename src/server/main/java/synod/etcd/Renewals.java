@@ -15,8 +15,9 @@ import synod.kv.Principal;
 import synod.kv.Result;
 
 /**
- * Gathers the renewals of all clients' leases, so that many of them take one command. Belongs to
- * the event loop.
+ * Gathers the renewals of all clients' leases, so that many of them take one command. One that
+ * comes after a pause is sent at once: until its first renewal is answered, etcd's client gives a
+ * lease up after a few seconds without its node, whatever the ttl. Belongs to the event loop.
  */
 final class Renewals {
   private static final Duration GATHER = Duration.ofMillis(50);
@@ -25,6 +26,8 @@ final class Renewals {
 
   /** By lease. */
   private Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
+
+  private boolean isGathering;
 
   Renewals(SharedResources resources) {
     this.resources = resources;
@@ -36,19 +39,24 @@ final class Renewals {
   CompletionStage<Long> renew(long lease) {
     CompletableFuture<Long> renewed =
         waiting.computeIfAbsent(lease, first -> new CompletableFuture<>());
-    Map<Long, CompletableFuture<Long>> gathered = waiting;
-    if (gathered.size() == KvLimits.MAX_RENEWALS) {
-      send(gathered);
-    } else if (gathered.size() == 1) {
-      resources.loop().after(GATHER, () -> send(gathered));
+    if (!isGathering) {
+      sendAndGather();
+    } else if (waiting.size() == KvLimits.MAX_RENEWALS) {
+      send();
     }
     return renewed;
   }
 
-  private void send(Map<Long, CompletableFuture<Long>> gathered) {
-    if (gathered != waiting) {
-      return; // They were enough for a command before the time was over.
+  private void sendAndGather() {
+    isGathering = !waiting.isEmpty();
+    if (isGathering) {
+      resources.loop().after(GATHER, this::sendAndGather);
+      send();
     }
+  }
+
+  private void send() {
+    Map<Long, CompletableFuture<Long>> gathered = waiting;
     waiting = new LinkedHashMap<>();
     List<CompletableFuture<Long>> renewed = new ArrayList<>(gathered.values());
     resources
