@@ -39,7 +39,7 @@ record ClockFault(Lab lab, Clocks clocks) implements Fault {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     Set<LocalNode> victims = new LinkedHashSet<>();
     LocalNode other = lab.nodes().get(random.nextInt(Lab.NODES));
-    lab.leader().ifPresent(victims::add);
+    lab.awaitLeader().ifPresent(victims::add);
     victims.add(other);
     Map<LocalNode, Long> jumps = new LinkedHashMap<>();
     victims.forEach(node -> jumps.put(node, JUMPS.get(random.nextInt(JUMPS.size()))));

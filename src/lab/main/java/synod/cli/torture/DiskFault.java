@@ -53,7 +53,7 @@ record DiskFault(Lab lab, Disks disks, String variant, int count, Depth depth) i
     List<LocalNode> victims = new ArrayList<>(lab.nodes());
     Collections.shuffle(victims, random);
     if (random.nextBoolean()) {
-      lab.leader().ifPresent(leader -> toFront(leader, victims));
+      lab.awaitLeader().ifPresent(leader -> toFront(leader, victims));
     }
     return new Filled(victims.subList(0, count), millis);
   }

@@ -27,7 +27,7 @@ record DropFault(Lab lab, Network network, Kind kind, String variant, Plan plan)
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     LocalNode any = lab.nodes().get(random.nextInt(Lab.NODES));
-    return new Dropping(plan.draw(lab, network, lab.leader().orElse(any), random), millis);
+    return new Dropping(plan.draw(lab, network, lab.awaitLeader().orElse(any), random), millis);
   }
 
   private final class Dropping implements Strike {

@@ -39,7 +39,7 @@ record FileTableFault(Lab lab) implements Fault {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     boolean leads = random.nextBoolean();
     LocalNode other = lab.nodes().get(random.nextInt(Lab.NODES));
-    return new Full(lab, leads ? lab.leader().orElse(other) : other, millis);
+    return new Full(lab, leads ? lab.awaitLeader().orElse(other) : other, millis);
   }
 
   private static final class Full implements Strike {

@@ -53,6 +53,7 @@ final class Lab implements AutoCloseable {
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
   private static final Ports PORTS = new Ports(25_520, 8_080);
   private static final Duration LOOK_MARGIN = Duration.ofSeconds(2);
+  private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Flags for short-lived nodes, as in the demo. */
@@ -395,6 +396,17 @@ final class Lab implements AutoCloseable {
   /** The node that reports itself as leader, at the highest ballot; empty if none does. */
   Optional<LocalNode> leader() {
     return NodeStatuses.read(nodes(), http).leader().map(cluster::node);
+  }
+
+  /** The same for a fault that aims at the leader: waits for an election that is under way. */
+  Optional<LocalNode> awaitLeader() {
+    long deadline = System.nanoTime() + ELECTION_PATIENCE.toNanos();
+    Optional<LocalNode> leader = leader();
+    while (leader.isEmpty() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+      leader = leader();
+    }
+    return leader;
   }
 
   /**

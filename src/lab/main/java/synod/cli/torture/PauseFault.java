@@ -28,7 +28,7 @@ record PauseFault(Lab lab) implements Fault {
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     LocalNode fallback = lab.nodes().get(random.nextInt(Lab.NODES));
-    Optional<LocalNode> leader = lab.leader();
+    Optional<LocalNode> leader = lab.awaitLeader();
     return new Paused(leader.orElse(fallback), leader.isPresent(), millis);
   }
 
