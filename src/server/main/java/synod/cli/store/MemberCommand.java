@@ -78,7 +78,7 @@ final class MemberCommand implements Runnable {
 
     private final long began = System.nanoTime();
 
-    /** What was last said to be waited for. */
+    /** The last reason for waiting that was printed. */
     private String said = "";
 
     Change(Access access, Streams streams) {
