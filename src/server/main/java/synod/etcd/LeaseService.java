@@ -1,6 +1,7 @@
 package synod.etcd;
 
 import com.google.protobuf.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import synod.gateway.Operation;
 import synod.http.SharedResources;
 import synod.kv.Command;
 import synod.kv.KvLimits;
+import synod.kv.Principal;
 import synod.kv.Query;
 import synod.kv.Result;
 
@@ -37,7 +39,14 @@ final class LeaseService {
   LeaseService(SharedResources resources, Identity identity) {
     this.resources = resources;
     this.identity = identity;
-    renewals = new Renewals(resources);
+    renewals =
+        new Renewals(
+            command ->
+                write(
+                    command,
+                    Principal.NODE,
+                    resources.services().config().timing().requestTimeout()),
+            resources.loop()::after);
   }
 
   CompletionStage<Answer<LeaseGrantResponse>> grant(LeaseGrantRequest request, Answers<?> call) {
@@ -86,9 +95,13 @@ final class LeaseService {
   }
 
   private CompletionStage<Result> write(Command command, Answers<?> call) {
+    return write(command, call.principal(), call.timeout());
+  }
+
+  private CompletionStage<Result> write(Command command, Principal principal, Duration timeout) {
     return resources
         .gateway()
-        .submit(call.principal(), new Operation.Write(command), null, call.timeout())
+        .submit(principal, new Operation.Write(command), null, timeout)
         .thenApply(Outcomes::result);
   }
 

@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.gateway.Operation;
-import synod.http.SharedResources;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import synod.kv.Command;
 import synod.kv.KvLimits;
-import synod.kv.Principal;
 import synod.kv.Result;
 
 /**
@@ -22,15 +21,21 @@ import synod.kv.Result;
 final class Renewals {
   private static final Duration GATHER = Duration.ofMillis(50);
 
-  private final SharedResources resources;
+  private final Function<Command, CompletionStage<Result>> store;
+  private final BiConsumer<Duration, Runnable> timer;
 
   /** By lease. */
   private Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
 
   private boolean isGathering;
 
-  Renewals(SharedResources resources) {
-    this.resources = resources;
+  /**
+   * @param store has a command applied; fails with a {@link Refusal}
+   * @param timer runs a task on the event loop after a delay
+   */
+  Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
+    this.store = store;
+    this.timer = timer;
   }
 
   /**
@@ -50,7 +55,7 @@ final class Renewals {
   private void sendAndGather() {
     isGathering = !waiting.isEmpty();
     if (isGathering) {
-      resources.loop().after(GATHER, this::sendAndGather);
+      timer.accept(GATHER, this::sendAndGather);
       send();
     }
   }
@@ -59,14 +64,8 @@ final class Renewals {
     Map<Long, CompletableFuture<Long>> gathered = waiting;
     waiting = new LinkedHashMap<>();
     List<CompletableFuture<Long>> renewed = new ArrayList<>(gathered.values());
-    resources
-        .gateway()
-        .submit(
-            Principal.NODE,
-            new Operation.Write(new Command.RenewLeases(List.copyOf(gathered.keySet()))),
-            null,
-            resources.services().config().timing().requestTimeout())
-        .thenApply(Outcomes::result)
+    store
+        .apply(new Command.RenewLeases(List.copyOf(gathered.keySet())))
         .whenComplete(
             (result, failure) -> {
               for (int i = 0; i < renewed.size(); i++) {
