@@ -32,8 +32,11 @@ final class LearnerShell implements RoleShell {
   /** Approximate disk overhead of an entry. */
   private static final int ENTRY_OVERHEAD = 64;
 
-  /** Bytes that one step of the scrub reads: about a millisecond's work. */
-  private static final long SCRUB_BYTES = 1L << 20;
+  /**
+   * Bytes that one step of the scrub reads, while the node applies and answers nothing: about a
+   * millisecond's work if the records are small.
+   */
+  private static final long SCRUB_BYTES = 128 << 10;
 
   private final NodeContext node;
   private final SnapshotStore snapshots;
@@ -192,8 +195,8 @@ final class LearnerShell implements RoleShell {
       digests.ask(query.replyTo());
     } else if (message instanceof RoleMessage.ReportQuery query) {
       query.replyTo().tell(new RoleMessage.Report(machine.report(), machine.revision()));
-    } else if (message instanceof RoleMessage.Scrub) {
-      work.runOrLeave(BlockingWork.ALWAYS, this::scrub);
+    } else if (message instanceof RoleMessage.Scrub scrub) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
     } else if (message instanceof RoleMessage.TakeSnapshot take) {
       work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, take.replyTo()));
     } else if (message instanceof RoleMessage.ReclaimSpace reclaim) {
@@ -213,9 +216,12 @@ final class LearnerShell implements RoleShell {
     return List.of();
   }
 
-  private void scrub() {
-    if (!machine.scrub(SCRUB_BYTES).orElse(true)) {
+  private void scrub(int steps) {
+    Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
+    if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
+    } else if (isSound.isEmpty() && steps > 1) {
+      node.tell(Role.LEARNER, new RoleMessage.Scrub(steps - 1));
     }
   }
 

@@ -109,8 +109,12 @@ public interface RoleMessage {
   /** The fetched snapshot can't be used, and nothing of it is left. */
   record SnapshotUnusable(Snapshot snapshot, String reason) implements RoleMessage {}
 
-  /** Makes the learner continue its scrub of the stored records. */
-  record Scrub() implements RoleMessage {}
+  /**
+   * Makes the learner continue its scrub of the stored records.
+   *
+   * @param steps at most so many; other messages are handled between them
+   */
+  record Scrub(int steps) implements RoleMessage {}
 
   /** Asks the learner for its report to the other replicas. */
   record ReportQuery(ActorRef<Report> replyTo) implements RoleMessage {}

@@ -38,6 +38,9 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
   /** The interval at which it checks for work. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  /** Steps of the scrub in an interval; together they read about 1 MiB. */
+  private static final int SCRUB_STEPS = 8;
+
   /** A command that isn't answered after this long may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -132,7 +135,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
   }
 
   private Behavior<Message> onLook() {
-    node.tell(Role.LEARNER, new RoleMessage.Scrub());
+    node.tell(Role.LEARNER, new RoleMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();

@@ -2,6 +2,8 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +22,7 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.sim.MemoryStore;
 
-/** The learner of a node that is upgraded before the others. */
+/** What a node's learner does besides learning: upgrades, and its scrub. */
 class LearnerShellTest {
   private static final long NOW = 1_000_000_000L;
 
@@ -47,17 +49,62 @@ class LearnerShellTest {
     assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
   }
 
+  @Test
+  void theNextStepOfAScrubWaitsBehindOtherMessages() {
+    assertThat(toItselfAfterScrub(100, 3)).containsExactly(new RoleMessage.Scrub(2));
+  }
+
+  @Test
+  void aScrubRestsAfterItsLastStep() {
+    assertThat(toItselfAfterScrub(100, 1)).isEmpty();
+  }
+
+  @Test
+  void aScrubRestsWhenItHasReadAllRecords() {
+    assertThat(toItselfAfterScrub(1, 3)).isEmpty();
+  }
+
+  /** What a learner that has this many values of 4 KiB tells itself after one message. */
+  private static List<RoleMessage> toItselfAfterScrub(int values, int steps) {
+    List<Command> puts = new ArrayList<>();
+    for (int key = 0; key < values; key++) {
+      puts.add(
+          new Command.Put(new byte[] {(byte) key}, new byte[4096], Command.Condition.NONE, false));
+    }
+    FakeStorage storage = new FakeStorage();
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
+    NodeContext node = node(storage);
+    TestInbox<RoleMessage> learner = TestInbox.create();
+    node.role(Role.LEARNER, learner.getRef());
+    LearnerShell shell = new LearnerShell(node);
+
+    shell.receiveHere(new RoleMessage.Scrub(steps), NOW);
+    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+
+    return learner.getAllReceived();
+  }
+
   private static byte[] raiseTo(int version) {
-    List<SessionCommand> raise =
-        List.of(
-            new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)),
-            new SessionCommand(1, new SessionId(1, 0), 1, 0, new Command.RaiseVersion(version)));
-    return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", raise)));
+    return firstEntry(List.of(new Command.RaiseVersion(version)));
+  }
+
+  /** Opens a session for these commands. */
+  private static byte[] firstEntry(List<Command> commands) {
+    List<SessionCommand> all = new ArrayList<>();
+    all.add(new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)));
+    for (Command command : commands) {
+      all.add(new SessionCommand(all.size(), new SessionId(1, 0), all.size(), 0, command));
+    }
+    return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", all)));
   }
 
   private static LearnerShell shell(FakeStorage storage) {
+    return new LearnerShell(node(storage));
+  }
+
+  private static NodeContext node(FakeStorage storage) {
     NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
-    return new LearnerShell(new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1)));
+    return new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1));
   }
 
   /** The first messages of a learner whose log has one entry, which raises the version. */
