@@ -2,7 +2,15 @@ package synod.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +24,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import synod.cli.store.Streams;
 import synod.etcd.EtcdServer;
+import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
 import synod.node.ConfigFiles;
 import synod.node.ConfigReader;
@@ -48,13 +57,14 @@ final class RehearseCommand implements Runnable {
   public void run() {
     Path directory = temporaryDirectory();
     try {
-      rehearse(LocalCluster.create(directory, Ports.free(NODES), "", NodeLauncher.REAL));
+      List<Ports> ports = Ports.free(NODES);
+      rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
     } finally {
       delete(directory);
     }
   }
 
-  private static void rehearse(LocalCluster cluster) {
+  private static void rehearse(LocalCluster cluster, int etcdPort) {
     List<Synod> running = cluster.nodes().stream().map(node -> start(cluster, node)).toList();
     try {
       NodeProbe probe = new NodeProbe(LocalAccess.OPEN);
@@ -73,9 +83,36 @@ final class RehearseCommand implements Runnable {
                 Streams.Format.RAW);
         Main.commandLine(streams).execute((command + " --cluster " + file).split(" "));
       }
+      putOverGrpc(etcdPort);
     } finally {
       running.forEach(Synod::stop);
       running.forEach(Synod::awaitEnd);
+    }
+  }
+
+  /** Else a node's first call of gRPC loads hundreds of classes, while all its clients wait. */
+  private static void putOverGrpc(int port) {
+    byte[] put =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();
+    Buffer body = Buffer.buffer().appendByte((byte) 0).appendInt(put.length).appendBytes(put);
+    Vertx vertx = Vertx.vertx();
+    try {
+      HttpClient client =
+          vertx.createHttpClient(
+              new HttpClientOptions()
+                  .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setHttp2ClearTextUpgrade(false));
+      client
+          .request(HttpMethod.POST, port, "127.0.0.1", "/etcdserverpb.KV/Put")
+          .compose(
+              call ->
+                  call.putHeader("content-type", "application/grpc")
+                      .send(body)
+                      .compose(HttpClientResponse::body))
+          .await();
+      client.close().await();
+    } finally {
+      vertx.close().await();
     }
   }
 
