@@ -24,15 +24,13 @@ interface Answers<A extends Message> {
   /**
    * Sends small answers that differ in little.
    *
-   * @param common the fields that all have
    * @param own for each answer, its other fields
    * @return as for {@link #send}, of the last one
    */
-  @SuppressWarnings("unchecked") // a message's builder makes messages of its own class
-  default CompletionStage<Void> sendEach(A common, List<A> own) {
+  default CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     CompletionStage<Void> last = Requests.DONE;
     for (A each : own) {
-      last = send((A) common.toBuilder().mergeFrom(each).build(), null);
+      last = send(common.with(each), null);
     }
     return last;
   }

@@ -2,8 +2,11 @@ package synod.etcd;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchResponse;
 import synod.kv.KeyChange;
 
 /**
@@ -16,6 +19,11 @@ final class Events {
 
   private final List<Event> list = new ArrayList<>();
   private long bytes;
+
+  /** Made for the first call that is sent them; no event is added after that. */
+  private List<Events> byRevision;
+
+  private CommonFields<WatchResponse> answer;
 
   /**
    * A change, whose messages are made once for all watches.
@@ -81,9 +89,13 @@ final class Events {
 
   /** The same events, those of each revision by themselves. */
   List<Events> byRevision() {
-    if (firstRevision() == lastRevision()) {
-      return List.of(this);
+    if (byRevision == null) {
+      byRevision = firstRevision() == lastRevision() ? List.of(this) : split();
     }
+    return byRevision;
+  }
+
+  private List<Events> split() {
     List<Events> parts = new ArrayList<>();
     Events part = null;
     for (Event event : list) {
@@ -94,6 +106,21 @@ final class Events {
       part.add(event);
     }
     return parts;
+  }
+
+  /**
+   * An answer with these events, but for its watch's id. There must be an event.
+   *
+   * @param headers makes the header for a revision, the same for all calls
+   */
+  CommonFields<WatchResponse> asAnswer(LongFunction<ResponseHeader> headers) {
+    if (answer == null) {
+      ResponseHeader header = headers.apply(lastRevision());
+      answer =
+          new CommonFields<>(
+              WatchResponse.newBuilder().setHeader(header).addAllEvents(list).build());
+    }
+    return answer;
   }
 
   /** Those from this revision on. There must be an event. */

@@ -1,13 +1,16 @@
 package synod.etcd;
 
 import com.google.protobuf.Message;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -265,9 +268,9 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   }
 
   @Override
-  public CompletionStage<Void> sendEach(A common, List<A> own) {
+  public CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     return takesParts()
-        ? sendPart(GrpcFormat.writeEach(common, own), null)
+        ? sendPart(common.encodedWithEach(own), null)
         : Answers.super.sendEach(common, own);
   }
 
@@ -387,12 +390,13 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
    */
   private void passWhole() {
     List<Outgoing> passed = new ArrayList<>(List.of(answers.remove()));
-    Buffer together = Buffer.buffer(passed.get(0).bytes);
+    int length = passed.get(0).bytes.length;
     // Some clients of JSON take each part of a stream for a message.
-    while (takesParts() && hasRoomFor(answers.peek(), together.length())) {
+    while (takesParts() && hasRoomFor(answers.peek(), length)) {
+      length += answers.peek().bytes.length;
       passed.add(answers.remove());
-      together.appendBytes(passed.get(passed.size() - 1).bytes);
     }
+    Buffer together = withoutCopy(passed);
     boolean isEnd = isLastAnswered && answers.isEmpty();
     if (isEnd) {
       format.end(response);
@@ -402,6 +406,13 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     if (isEnd) {
       over();
     }
+  }
+
+  /** Netty copies the bytes out of the heap anyway, and many calls may share them. */
+  private static Buffer withoutCopy(List<Outgoing> answers) {
+    byte[][] parts = new byte[answers.size()][];
+    Arrays.setAll(parts, i -> answers.get(i).bytes);
+    return BufferInternal.buffer(Unpooled.wrappedBuffer(parts));
   }
 
   private static boolean hasRoomFor(Outgoing next, int length) {

@@ -221,8 +221,7 @@ final class WatchCall implements Requests<WatchRequest> {
     // Clients that keep up may count on an answer for each revision, as etcd gives it.
     for (Events one : events.byRevision()) {
       long bytes = one.bytes() * alike.size();
-      WatchResponse common = answer(0, one.lastRevision()).addAllEvents(one.list()).build();
-      answers.sendEach(common, ids).thenRun(() -> waiting -= bytes);
+      answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
     }
   }
 
