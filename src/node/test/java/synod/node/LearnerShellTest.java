@@ -22,7 +22,7 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.sim.MemoryStore;
 
-/** What a node's learner does besides learning: upgrades, and its scrub. */
+/** Upgrades and the scrub of a node's learner. */
 class LearnerShellTest {
   private static final long NOW = 1_000_000_000L;
 
@@ -64,7 +64,7 @@ class LearnerShellTest {
     assertThat(toItselfAfterScrub(1, 3)).isEmpty();
   }
 
-  /** What a learner that has this many values of 4 KiB tells itself after one message. */
+  /** The messages that a learner with this many values of 4 KiB sends itself after one step. */
   private static List<RoleMessage> toItselfAfterScrub(int values, int steps) {
     List<Command> puts = new ArrayList<>();
     for (int key = 0; key < values; key++) {
