@@ -83,7 +83,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
 
   private long lastId;
 
-  /** The time until which a command of this actor may be in flight; 0 if there is none. */
+  /** The time until which a command of this actor may be in flight. */
   private long busyUntil;
 
   private long reportAt;
@@ -96,6 +96,8 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     super(context);
     this.node = node;
     this.timers = timers;
+    busyUntil = node.now();
+    reportAt = node.now();
     reports =
         context.messageAdapter(
             RoleMessage.Report.class, answer -> new Report(answer.report(), answer.revision()));
@@ -337,7 +339,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     for (Reply reply : answer.replies().replies()) {
       getContext().getLog().debug("upkeep command {}: {}", reply.id(), reply.outcome());
       if (reply.id() == lastId) {
-        busyUntil = 0;
+        busyUntil = node.now();
         ReplicaView replica = node.status().replica();
         if (reclaiming.isAtWork() && replica.sweeping() && isCoordinator()) {
           compact(replica);
