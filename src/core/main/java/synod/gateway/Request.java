@@ -21,6 +21,11 @@ public record Request(long id, Operation operation, Stamp session, long timeoutM
     return new Request(id, another, session, timeoutMillis);
   }
 
+  /** This request with another timeout. */
+  public Request within(long millis) {
+    return new Request(id, operation, session, millis);
+  }
+
   /**
    * A write's place in its client's session.
    *

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
-import synod.kv.FormatVersion;
 import synod.node.NodeStatus;
 import synod.node.Synod;
 
@@ -101,14 +100,8 @@ public final class SynodNode {
    */
   public void awaitReady() {
     TestCluster.await(
-        () -> Optional.ofNullable(replica).filter(SynodNode::isReady),
+        () -> view().filter(NodeStatus.View::ready),
         name + " doesn't serve: it and a majority of the nodes must run and be connected");
-  }
-
-  /** Transactions and leases need the latest format of the log, to which a new cluster changes. */
-  private static boolean isReady(Synod replica) {
-    NodeStatus status = replica.services().status();
-    return status.view().ready() && status.replica().clusterVersion() == FormatVersion.LATEST;
   }
 
   /** Empty while the node is stopped. */

@@ -30,9 +30,19 @@ final class GatewayShell implements RoleShell, Gateway.Output {
       new Outcome.Refused(
           Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
+  private static final Outcome.Refused HELD_TOO_LONG =
+      new Outcome.Refused(
+          Outcome.Reason.UNAVAILABLE,
+          "this node is still starting, or its cluster is; the request was not sent on");
+
+  private static final Outcome.Refused TOO_MANY_HELD =
+      new Outcome.Refused(
+          Outcome.Reason.OVERLOADED, "too many requests wait for this node to start serving");
+
   private final NodeContext node;
   private final long incarnation;
   private final Gateway gateway;
+  private final HeldRequests held = new HeldRequests();
   private long lastHandle;
 
   /** The senders of open requests, by the core's handle. */
@@ -95,6 +105,7 @@ final class GatewayShell implements RoleShell, Gateway.Output {
       gateway.resultsLost();
     } else if (message instanceof RoleMessage.Drain drain) {
       leaving.add(drain.replyTo());
+      refuse(held.takeAll(), LEAVING);
     } else {
       return RoleShell.super.receiveHere(message, now);
     }
@@ -113,31 +124,68 @@ final class GatewayShell implements RoleShell, Gateway.Output {
   private void request(ActorRef<GatewayMessage.Replies> asker, List<Request> requests, long now) {
     gateway.overQuota(node.status().overQuota());
     Optional<String> stopped = stoppedLearner();
+    boolean holds = holdOrRelease(stopped, now);
     long longest = node.config().timing().requestTimeoutMax().toMillis();
-    for (Request request : requests) {
-      Operation operation = known(request.operation());
-      Optional<Outcome> refusal =
-          stopped
-              .<Outcome>map(why -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why))
-              .or(() -> tooEarly(request.operation()))
-              .or(() -> tooNew(operation));
-      if (refusal.isPresent()) {
-        reply(asker, new Reply(request.id(), refusal.get()));
-        continue;
+    for (Request asked : requests) {
+      Request request = asked.within(Math.min(asked.timeoutMillis(), longest));
+      if (!holds || !dependsOnVersion(request.operation())) {
+        sendOn(asker, request, stopped, now);
+      } else if (held.size() < node.config().limits().maxRequestsInFlight()) {
+        held.add(asker, request, now);
+      } else {
+        reply(asker, new Reply(request.id(), TOO_MANY_HELD));
       }
+    }
+  }
+
+  /**
+   * Sends the held requests on, unless a new cluster's format version is still awaited. A replica
+   * that is far behind is not that of a new cluster.
+   *
+   * @return whether requests are held
+   */
+  private boolean holdOrRelease(Optional<String> stopped, long now) {
+    NodeStatus.View view = node.status().view();
+    boolean holds =
+        view.progress().awaitsVersion()
+            && view.hasCaughtUp()
+            && stopped.isEmpty()
+            && leaving.isEmpty();
+    if (!holds && held.size() > 0) {
+      held.takeAll().forEach(each -> sendOn(each.asker(), each.at(now), stopped, now));
+    }
+    return holds;
+  }
+
+  /** The version decides which commands there are, and at which revision the store begins. */
+  private static boolean dependsOnVersion(Operation operation) {
+    return operation instanceof Operation.Write write
+        ? !(write.command() instanceof Command.RaiseVersion)
+        : operation instanceof Operation.LinearizableRead;
+  }
+
+  private void refuse(List<HeldRequests.Held> requests, Outcome.Refused refusal) {
+    requests.forEach(each -> reply(each.asker(), new Reply(each.request().id(), refusal)));
+  }
+
+  /**
+   * @param stopped see {@link #stoppedLearner}
+   */
+  private void sendOn(
+      ActorRef<GatewayMessage.Replies> asker, Request request, Optional<String> stopped, long now) {
+    Operation operation = known(request.operation());
+    Optional<Outcome> refusal =
+        stopped
+            .<Outcome>map(why -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why))
+            .or(() -> tooEarly(request.operation()))
+            .or(() -> tooNew(operation));
+    if (refusal.isPresent()) {
+      reply(asker, new Reply(request.id(), refusal.get()));
+    } else if (!leaving.isEmpty()) {
+      reply(asker, new Reply(request.id(), LEAVING));
+    } else {
       askers.put(++lastHandle, new Asker(asker, request.id()));
-      if (!leaving.isEmpty()) {
-        reply(lastHandle, LEAVING);
-        continue;
-      }
-      gateway.request(
-          lastHandle,
-          new Request(
-              request.id(),
-              operation,
-              request.session(),
-              Math.min(request.timeoutMillis(), longest)),
-          now);
+      gateway.request(lastHandle, request.with(operation), now);
     }
   }
 
@@ -220,13 +268,17 @@ final class GatewayShell implements RoleShell, Gateway.Output {
 
   @Override
   public List<Effect> tick(long now) {
+    if (held.size() > 0) {
+      refuse(held.takeExpired(now), HELD_TOO_LONG);
+      holdOrRelease(stoppedLearner(), now);
+    }
     gateway.tick(now);
     return takeEffects();
   }
 
   @Override
   public long wakeUpAt() {
-    return gateway.wakeUpAt();
+    return Math.min(gateway.wakeUpAt(), held.wakeUpAt());
   }
 
   @Override

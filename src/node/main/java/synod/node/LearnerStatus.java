@@ -1,6 +1,7 @@
 package synod.node;
 
 import java.util.Set;
+import synod.kv.FormatVersion;
 import synod.kv.KvStateMachine;
 import synod.paxos.Learner;
 
@@ -30,6 +31,7 @@ final class LearnerStatus {
   void leaderHeard(long now) {
     leaderHeardAt = now;
     leaderHeard = true;
+    node.leaderHeard(now);
   }
 
   void show(Learner learner, KvStateMachine machine) {
@@ -50,6 +52,22 @@ final class LearnerStatus {
                       machine.applied(),
                       machine.revision()));
     }
+    // Last, so that the gateway judges the requests that it has held by all of the above.
+    boolean awaitsVersion = awaitsVersion(machine);
+    if (awaitsVersion != seen.progress().awaitsVersion()) {
+      node.status().update(view -> view.withAwaitedVersion(awaitsVersion));
+    }
+  }
+
+  /**
+   * A node that never starts holds the raise up, but must not keep the others from serving: with a
+   * leader they wait as long as a request does, and then serve with the first version.
+   */
+  private boolean awaitsVersion(KvStateMachine machine) {
+    return machine.version() == FormatVersion.INITIAL
+        && machine.revision() == 0
+        && node.formatVersion() > FormatVersion.INITIAL
+        && node.sinceFirstLeader().compareTo(node.config().timing().requestTimeout()) < 0;
   }
 
   private void showReplica(KvStateMachine machine) {

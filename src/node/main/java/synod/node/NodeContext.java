@@ -2,6 +2,7 @@ package synod.node;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,9 @@ final class NodeContext {
   private volatile Formation.Report standing;
   private volatile LogTime logTime = new LogTime(0, Long.MAX_VALUE, 0);
   private volatile Peers peers;
+
+  /** Null until a learner of this process has heard a leader. */
+  private volatile Long firstLeaderAt;
 
   /** Invariant: never goes back; what was chosen before that epoch is applied here, and durable. */
   private volatile Members members;
@@ -148,6 +152,19 @@ final class NodeContext {
 
   void logTime(LogTime time) {
     logTime = time;
+  }
+
+  /** Called by the learner only. */
+  void leaderHeard(long now) {
+    if (firstLeaderAt == null) {
+      firstLeaderAt = now;
+    }
+  }
+
+  /** The time since this process first heard a leader; zero if it hasn't yet. */
+  Duration sinceFirstLeader() {
+    Long first = firstLeaderAt;
+    return Duration.ofNanos(first == null ? 0 : now() - first);
   }
 
   /** Only for display: no replicated state and no deadline may depend on it. */

@@ -107,9 +107,12 @@ public final class NodeStatus {
    * @param chosenSlot the highest slot known to be chosen
    * @param appliedSlot the last slot applied by the local learner
    * @param revision the store's revision at that slot
+   * @param awaitsVersion whether the replica may be that of a new cluster, whose {@link
+   *     FormatVersion} is about to be raised; also until the replica has been opened
    */
-  public record Progress(long acceptedSlot, long chosenSlot, long appliedSlot, long revision) {
-    static final Progress NONE = new Progress(0, 0, 0, 0);
+  public record Progress(
+      long acceptedSlot, long chosenSlot, long appliedSlot, long revision, boolean awaitsVersion) {
+    static final Progress NONE = new Progress(0, 0, 0, 0, true);
   }
 
   /**
@@ -160,13 +163,15 @@ public final class NodeStatus {
     /**
      * Whether linearizable requests can be served by this node now, as far as it knows without
      * trying: it may hear a leader that can't hear it. A replica that is far behind is not ready:
-     * its node can't take over leadership yet.
+     * its node can't take over leadership yet. Nor is a new cluster before its format version is
+     * raised: it would refuse transactions and leases as invalid.
      */
     public boolean ready() {
       return membership != Membership.FORMING
           && membership != Membership.REMOVED
           && leadership.isHeard
           && hasCaughtUp()
+          && !progress.awaitsVersion
           && !stopping
           && isUp(Role.GATEWAY)
           && isUp(Role.LEARNER);
@@ -233,7 +238,12 @@ public final class NodeStatus {
 
     View withAcceptor(Ballot promise, long lastSlot) {
       Progress now =
-          new Progress(lastSlot, progress.chosenSlot, progress.appliedSlot, progress.revision);
+          new Progress(
+              lastSlot,
+              progress.chosenSlot,
+              progress.appliedSlot,
+              progress.revision,
+              progress.awaitsVersion);
       return new View(
           node,
           membership,
@@ -252,7 +262,19 @@ public final class NodeStatus {
         Ballot heard, boolean heardNow, long chosen, long applied, long storeRevision) {
       return with(new Leadership(
               leadership.highest(heard), leadership.isOwn, heardNow, leadership.elections))
-          .with(new Progress(progress.acceptedSlot, chosen, applied, storeRevision));
+          .with(
+              new Progress(
+                  progress.acceptedSlot, chosen, applied, storeRevision, progress.awaitsVersion));
+    }
+
+    View withAwaitedVersion(boolean isAwaited) {
+      return with(
+          new Progress(
+              progress.acceptedSlot,
+              progress.chosenSlot,
+              progress.appliedSlot,
+              progress.revision,
+              isAwaited));
     }
 
     private View with(Leadership now) {

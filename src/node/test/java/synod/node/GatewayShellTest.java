@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Gateway;
@@ -12,11 +14,12 @@ import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.gateway.Reply;
 import synod.gateway.Request;
+import synod.kv.Command;
 import synod.kv.Query;
 import synod.paxos.Role;
 import synod.storage.TransientStorageFailure;
 
-/** The gateway of a node that is stopping. */
+/** The gateway of a node that is starting or stopping. */
 class GatewayShellTest {
   private static final long NOW = 1_000_000_000L;
 
@@ -55,6 +58,67 @@ class GatewayShellTest {
 
   private void drain() {
     receive(new RoleMessage.Drain(leaving.getRef()));
+  }
+
+  private void write(long id) {
+    Operation grant = new Operation.Write(new Command.GrantLease(id, 5_000, ""));
+    receive(
+        new GatewayMessage.Requests(List.of(new Request(id, grant, null, 2_000)), client.getRef()));
+  }
+
+  private void tick(long millisLater) {
+    shell.tick(NOW + millisLater * 1_000_000);
+    shell.settle();
+  }
+
+  private List<Outcome.Reason> refusals() {
+    return client.getAllReceived().stream()
+        .flatMap(replies -> replies.replies().stream())
+        .map(reply -> ((Outcome.Refused) reply.outcome()).reason())
+        .toList();
+  }
+
+  @Test
+  void aWriteWaitsForTheFormatVersionNoLongerThanItsTimeout() {
+    write(1);
+    tick(1_999);
+    assertThat(refusals()).isEmpty();
+
+    tick(2_000);
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
+  }
+
+  @Test
+  void theWaitForTheFormatVersionCountsTowardsTheTimeout() {
+    write(1);
+    node.status().updateReplica(view -> new ReplicaView(7, 7, 0, 0, false, Set.of(), Map.of()));
+    node.status().update(view -> view.withAwaitedVersion(false));
+    tick(1_500);
+    assertThat(refusals()).isEmpty();
+
+    tick(2_000);
+
+    assertThat(((Outcome.Refused) client.receiveMessage().replies().get(0).outcome()).detail())
+        .startsWith("no leader took the request in time");
+  }
+
+  @Test
+  void noMoreRequestsWaitForTheFormatVersionThanMayBeInFlight() {
+    for (int id = 0; id <= node.config().limits().maxRequestsInFlight(); id++) {
+      write(id + 1);
+    }
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.OVERLOADED);
+  }
+
+  @Test
+  void aGatewayThatIsStoppingRefusesTheRequestsThatWaitForTheFormatVersion() {
+    write(1);
+
+    drain();
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
   }
 
   @Test

@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
-import synod.kv.FormatVersion;
 import synod.kv.KeyChange;
 import synod.kv.Query;
 
@@ -29,9 +28,6 @@ class HistoryClusterTest {
         """
             .formatted(revisions, bytes);
     try (TestCluster cluster = new TestCluster(directory, 3, limits).startAll()) {
-      TestCluster.await(
-          () -> cluster.replica("n1").clusterVersion() == FormatVersion.LATEST,
-          "the version is raised");
       for (int i = 1; i <= 120; i++) {
         assertThat(cluster.put("n2", "key" + i % 7, "value")).isInstanceOf(Outcome.Written.class);
       }

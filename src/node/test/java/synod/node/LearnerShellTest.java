@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import synod.kv.Command;
@@ -17,6 +19,7 @@ import synod.kv.FormatVersion;
 import synod.kv.KvStateMachine;
 import synod.kv.SessionCommand;
 import synod.kv.SessionId;
+import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -47,6 +50,24 @@ class LearnerShellTest {
     disk.crash(disk.unflushedCommits());
 
     assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
+  }
+
+  @Test
+  void aNewClusterWaitsForItsVersionOnlyForAWhileOnceItHasALeader() {
+    AtomicLong clock = new AtomicLong(NOW);
+    NodeContext node = node(new FakeStorage(), clock::get);
+    long patience = node.config().timing().requestTimeout().toNanos();
+    List<Boolean> awaited = new ArrayList<>();
+
+    for (long step : List.of(2 * patience, patience - 1, 1L)) {
+      clock.addAndGet(step);
+      LearnerShell shell = new LearnerShell(node); // restarts don't prolong the wait
+      shell.receive("n2", new Message.Chosen(new Ballot(1, "n2", 1), 1, 0), clock.get());
+      shell.settle();
+      awaited.add(node.status().view().progress().awaitsVersion());
+    }
+
+    assertThat(awaited).containsExactly(true, true, false);
   }
 
   @Test
@@ -103,8 +124,12 @@ class LearnerShellTest {
   }
 
   private static NodeContext node(FakeStorage storage) {
+    return node(storage, () -> NOW);
+  }
+
+  private static NodeContext node(FakeStorage storage, LongSupplier clock) {
     NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
-    return new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1));
+    return new NodeContext(config, storage, clock, () -> 1, new Random(1));
   }
 
   /** The first messages of a learner whose log has one entry, which raises the version. */

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.kv.Command;
-import synod.kv.FormatVersion;
 import synod.kv.Result;
 import synod.kv.Transaction;
 
@@ -24,9 +23,6 @@ class LeaseClusterTest {
     // Nor do the nodes, to compare their replicas.
     String quiet = "synod.compare-interval = 1 h";
     try (TestCluster cluster = new TestCluster(directory, 3, quiet).startAll()) {
-      TestCluster.await(
-          () -> cluster.replica("n1").clusterVersion() == FormatVersion.LATEST,
-          "the version is raised");
       long before = System.nanoTime();
       assertThat(write(cluster, new Command.GrantLease(7, TTL, "")))
           .isEqualTo(new Result.LeaseGranted(7, TTL));

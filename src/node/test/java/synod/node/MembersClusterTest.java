@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.gateway.Outcome;
-import synod.kv.FormatVersion;
 import synod.kv.Result;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -31,7 +30,6 @@ class MembersClusterTest {
   void aNewMachineTakesTheVoteOfOneThatIsGone() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       put(cluster, "n1", "before");
-      awaitVersion(cluster);
       cluster.stop("n3");
       NodeConfig.Node n4 = TestCluster.newNode("n4");
 
@@ -82,7 +80,6 @@ class MembersClusterTest {
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.storage.after-disk-loss = learn").startAll()) {
       put(cluster, "n1", "before");
-      awaitVersion(cluster);
       cluster.stop("n3");
       TestCluster.delete(cluster.dataDirectory("n3"));
       cluster.start("n3");
@@ -115,7 +112,6 @@ class MembersClusterTest {
   @Test
   void aNodeThatHasJustEnteredAnEpochReportsTheSlotsBeforeItAsApplied() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
-      awaitVersion(cluster);
       NodeServices services = cluster.node("n1").services();
       CompletableFuture<MembersMessage.Seen> atEntry = new CompletableFuture<>();
       // Holds the learner between its entry into the epoch and the update of the node's status.
@@ -139,7 +135,6 @@ class MembersClusterTest {
   @Test
   void aNewNodeFindsASnapshotOfTheSlotThatAddedIt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
-      awaitVersion(cluster);
       NodeServices services = cluster.node("n1").services();
       Queue<Long> taken = new ConcurrentLinkedQueue<>();
       services
@@ -191,12 +186,6 @@ class MembersClusterTest {
             Duration.ofSeconds(20),
             services.system().scheduler())
         .toCompletableFuture();
-  }
-
-  /** Raised as soon as all nodes have said that they know it. */
-  private static void awaitVersion(TestCluster cluster) {
-    TestCluster.await(
-        () -> cluster.replica("n1").clusterVersion() == FormatVersion.LATEST, "the latest version");
   }
 
   private static NodeConfig.Node asLearner(NodeConfig.Node node) {

@@ -14,7 +14,6 @@ import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.gateway.Request;
 import synod.kv.Command;
-import synod.kv.FormatVersion;
 import synod.kv.Query;
 import synod.kv.Result;
 import synod.kv.SessionId;
@@ -38,8 +37,6 @@ class RestoredClusterTest {
     try (TestCluster old =
         new TestCluster(Files.createDirectory(directory.resolve("old")), 1, "")) {
       old.startAll();
-      TestCluster.await(
-          () -> old.replica("n1").clusterVersion() == FormatVersion.LATEST, "all is raised");
       old.put("n1", "lock", "nobody");
       Files.write(file, backup(old.node("n1").services()));
       lateSession = new Request.Stamp(open(old, "n1"), 1, 0);

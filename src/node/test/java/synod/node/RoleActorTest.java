@@ -672,6 +672,7 @@ class RoleActorTest {
 
   @Test
   void aNodeThatHasAppliedNothingSendsNewCommandsToOthersInsteadOfCallingThemInvalid() {
+    node.status().update(view -> view.withAwaitedVersion(false));
     ActorRef<RoleMessage> real = start(Role.GATEWAY);
     TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
     Operation grant = new Operation.Write(new Command.GrantLease(7, 10_000, ""));

@@ -79,13 +79,33 @@ class RollingUpgradeTest {
   }
 
   @Test
+  void aNewClusterServesNothingBeforeItsVersionIsRaised() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 2, 1, "synod.timing.request-timeout = 20 s")) {
+      cluster.start("n1");
+      TestCluster.await(
+          () ->
+              cluster.status("n1").leadership().isHeard()
+                  && cluster.status("n1").isUp(Role.GATEWAY),
+          "n1 leads");
+      assertThat(cluster.status("n1").ready()).isFalse();
+      byte[] key = {1};
+      var put = cluster.send("n1", new Command.Put(key, key, Command.Condition.NONE, false));
+      var grant = cluster.send("n1", new Command.GrantLease(7, 60_000, ""));
+
+      cluster.start("n2");
+
+      assertThat(((Outcome.Written) put.join()).result())
+          .isInstanceOfSatisfying(
+              Result.Applied.class, applied -> assertThat(applied.revision()).isEqualTo(2));
+      assertThat(((Outcome.Written) grant.join()).result()).isInstanceOf(Result.LeaseGranted.class);
+      assertThat(cluster.status("n1").ready()).isTrue();
+    }
+  }
+
+  @Test
   void aNodeThatIsTooOldForTheLogStopsServingAndReportsWhy() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
-      for (String name : NAMES) {
-        TestCluster.await(
-            () -> cluster.replica(name).clusterVersion() == FormatVersion.LATEST,
-            name + " has the version raised");
-      }
       write(cluster, "n1", "a");
       cluster.stop("n3");
       cluster.start("n3", 1);

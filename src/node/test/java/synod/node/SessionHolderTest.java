@@ -29,6 +29,7 @@ class SessionHolderTest {
 
   @BeforeEach
   void start() {
+    node.status().update(view -> view.withAwaitedVersion(false));
     shell = new GatewayShell(node);
     shell.receive("n1", new Message.LeaderKnown(new Ballot(1, "n1", 1)), NOW);
   }

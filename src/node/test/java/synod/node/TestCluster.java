@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -205,6 +206,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   Outcome ask(String name, Request request) {
+    return send(name, request).join();
+  }
+
+  CompletableFuture<Outcome> send(String name, Command command) {
+    return send(name, new Request(1, new Operation.Write(command), null, PATIENCE.toMillis()));
+  }
+
+  private CompletableFuture<Outcome> send(String name, Request request) {
     NodeServices services = node(name).services();
     return AskPattern.<GatewayMessage, GatewayMessage.Replies>ask(
             services.gateway(),
@@ -213,10 +222,7 @@ final class TestCluster implements AutoCloseable {
             PATIENCE,
             services.system().scheduler())
         .toCompletableFuture()
-        .join()
-        .replies()
-        .get(0)
-        .outcome();
+        .thenApply(answer -> answer.replies().get(0).outcome());
   }
 
   Outcome put(String name, String key, String value) {

@@ -238,6 +238,9 @@ record StatusJson(
     if (view.leader().equals(Ballot.NONE)) {
       return "no leader is known";
     }
+    if (view.leadership().isHeard() && view.hasCaughtUp()) {
+      return "the cluster is new, and waits for all nodes to announce their format version";
+    }
     return view.leadership().isHeard()
         ? "the replica is catching up: it has applied slot "
             + view.appliedSlot()

@@ -20,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,6 @@ import synod.cli.Ports;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.http.HttpEndpoint;
-import synod.kv.FormatVersion;
 import synod.node.ConfigFiles;
 import synod.node.Synod;
 import synod.node.Tls;
@@ -106,9 +104,6 @@ class ClientCertificateTest {
   void theNameInACertificateIsThatOfItsUser() throws Exception {
     try (Synod node = start()) {
       assertThat(node.awaitReady()).isTrue();
-      while (node.services().status().replica().clusterVersion() < FormatVersion.LATEST) {
-        LockSupport.parkNanos(1_000_000);
-      }
       manage("user/add", "{\"name\":\"root\",\"options\":{\"no_password\":true}}");
       manage("user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
       manage("user/add", "{\"name\":\"ann\",\"options\":{\"no_password\":true}}");

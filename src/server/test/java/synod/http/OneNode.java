@@ -14,7 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import synod.kv.FormatVersion;
 import synod.node.ConfigFiles;
 import synod.node.ConfigReader;
 import synod.node.FreePorts;
@@ -59,10 +58,7 @@ final class OneNode {
     Metrics metrics = new Metrics();
     node = Node.start(read, ConfigReader.akkaConfig(config, read), metrics::count);
     // Tests begin with a node that is ready, not with one that starts.
-    ServerFixture.await(
-        () ->
-            node.services().status().view().ready()
-                && node.services().status().replica().clusterVersion() == FormatVersion.LATEST);
+    ServerFixture.await(() -> node.services().status().view().ready());
     binding =
         HttpServer.start(node.services(), metrics, heap)
             .toCompletableFuture()

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.kv.FormatVersion;
 
 /** Watching a real node that is a cluster of its own. */
 class WatchHttpTest {
@@ -34,10 +33,6 @@ class WatchHttpTest {
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
-    ServerFixture.await(
-        () ->
-            json(send("GET", "/v1/status", "")).at("/version/cluster").asInt()
-                == FormatVersion.LATEST);
   }
 
   @AfterAll

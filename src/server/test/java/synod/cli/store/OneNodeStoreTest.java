@@ -39,7 +39,6 @@ import synod.cli.Ports;
 import synod.cli.store.FakeNode.Received;
 import synod.cli.store.FakeNode.Reply;
 import synod.http.HttpEndpoint;
-import synod.kv.FormatVersion;
 import synod.node.ConfigFiles;
 import synod.node.ConfigReader;
 import synod.node.NodeConfig;
@@ -65,8 +64,6 @@ class OneNodeStoreTest {
             config(directory.resolve("n1")),
             new HttpEndpoint(shared -> CompletableFuture.completedFuture(null)));
     assertThat(node.awaitReady()).isTrue();
-    // A new cluster takes transactions a moment after it serves.
-    await(() -> node.services().status().replica().clusterVersion() == FormatVersion.LATEST);
   }
 
   @AfterAll
