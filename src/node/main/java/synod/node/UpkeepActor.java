@@ -67,7 +67,9 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     /** An entry is due because of leases, unless one has come meanwhile. */
     TICK,
     /** This node leads now: a new cluster shouldn't wait for its format version. */
-    ELECTED
+    ELECTED,
+    /** The gateway is back, and has lost any command in flight. */
+    GATEWAY_RESUMED
   }
 
   private final NodeContext node;
@@ -111,6 +113,9 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
                   if (event instanceof NodeEvent.Protocol step
                       && step.event() instanceof ProtocolEvent.LeaderElected) {
                     self.tell(Internal.ELECTED);
+                  } else if (event instanceof NodeEvent.RoleResumed resumed
+                      && resumed.role() == Role.GATEWAY) {
+                    self.tell(Internal.GATEWAY_RESUMED);
                   }
                 });
   }
@@ -126,6 +131,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
         .onMessageEquals(Internal.LOOK, this::onLook)
         .onMessageEquals(Internal.TICK, this::onTick)
         .onMessageEquals(Internal.ELECTED, this::onElected)
+        .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
         .onMessage(OverQuota.class, this::onOverQuota)
@@ -177,6 +183,11 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     if (node.status().replica().clusterVersion() < node.formatVersion()) {
       askForVersions();
     }
+    return this;
+  }
+
+  private Behavior<Message> onGatewayResumed() {
+    busyUntil = node.now();
     return this;
   }
 

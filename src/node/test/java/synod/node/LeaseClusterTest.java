@@ -3,6 +3,7 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import synod.gateway.Outcome;
 import synod.kv.Command;
 import synod.kv.Result;
 import synod.kv.Transaction;
+import synod.paxos.Role;
 
 /** Leases in a cluster to which nobody writes. */
 class LeaseClusterTest {
@@ -34,6 +36,24 @@ class LeaseClusterTest {
       TestCluster.await(() -> cluster.get("n2", "a") == null, "the key is deleted");
       long passed = (System.nanoTime() - before) / 1_000_000;
       assertThat(passed).isBetween(TTL, TTL + 3_000);
+    }
+  }
+
+  @Test
+  void timeGoesOnAsSoonAsTheLeadersGatewayIsBack() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 1, "synod.compare-interval = 1 h").startAll()) {
+      write(cluster, new Command.GrantLease(7, TTL, ""));
+      // The entry that is due meanwhile is lost with the gateway.
+      cluster.kill("n1", Role.GATEWAY, Duration.ofMillis(TTL + 500));
+      TestCluster.await(() -> !cluster.status("n1").isUp(Role.GATEWAY), "the gateway is down");
+      TestCluster.await(() -> cluster.status("n1").isUp(Role.GATEWAY), "the gateway is back");
+      long slot = cluster.status("n1").appliedSlot();
+      long back = System.nanoTime();
+
+      TestCluster.await(() -> cluster.status("n1").appliedSlot() > slot, "an entry is added");
+
+      assertThat(Duration.ofNanos(System.nanoTime() - back)).isLessThan(Duration.ofSeconds(3));
     }
   }
 
