@@ -243,6 +243,8 @@ final class LearnerShell implements RoleShell {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
     }
+    // Responses take their revision from the status, which must not be older than any result.
+    work.runOrLeave(BlockingWork.NEVER, this::settle);
     List<AppliedCommand> ours =
         results.stream().filter(result -> result.origin().equals(node.name())).toList();
     if (!ours.isEmpty()) {
@@ -331,6 +333,7 @@ final class LearnerShell implements RoleShell {
     digests.interrupt();
     snapshots.install(snapshot);
     begin();
+    settle();
     node.tell(Role.GATEWAY, new RoleMessage.ResultsLost());
     reads.answerReached(machine);
     makeStateAvailable();

@@ -52,6 +52,19 @@ class LearnerShellTest {
     assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
   }
 
+  /** Under load the shell settles late, and responses take their revision from the status. */
+  @Test
+  void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
+    NodeContext node = node(new FakeStorage());
+    LearnerShell shell = new LearnerShell(node);
+    Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
+
+    shell.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
+    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+
+    assertThat(node.status().view().revision()).isEqualTo(1);
+  }
+
   @Test
   void aNewClusterWaitsForItsVersionOnlyForAWhileOnceItHasALeader() {
     AtomicLong clock = new AtomicLong(NOW);

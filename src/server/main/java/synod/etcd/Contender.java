@@ -13,6 +13,7 @@ import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
@@ -42,6 +43,7 @@ final class Contender {
   /** Whether the key is this call's to delete: an earlier one may have the lock by it. */
   private boolean isWaiting;
 
+  private ResponseHeader header;
   private boolean isGone;
   private WatchCall watch;
 
@@ -70,6 +72,11 @@ final class Contender {
 
   long revision() {
     return revision;
+  }
+
+  /** Names a revision at which this contender was the first. Clients use it as a fencing token. */
+  ResponseHeader header() {
+    return header;
   }
 
   /**
@@ -172,6 +179,7 @@ final class Contender {
               }
               if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
                 isWaiting = false;
+                header = seen.getHeader();
                 return CompletableFuture.completedFuture(this);
               }
               isWaiting = true;

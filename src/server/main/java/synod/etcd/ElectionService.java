@@ -51,7 +51,7 @@ final class ElectionService {
                             elected ->
                                 answers.end(
                                     CampaignResponse.newBuilder()
-                                        .setHeader(keys.header())
+                                        .setHeader(elected.header())
                                         .setLeader(
                                             LeaderKey.newBuilder()
                                                 .setName(request.getName())

@@ -50,11 +50,6 @@ final class KvService {
     this.identity = identity;
   }
 
-  /** The header of an answer that names no revision of its own. */
-  ResponseHeader header() {
-    return identity.header(resources.services().status().view().revision());
-  }
-
   // Reads
 
   CompletionStage<Answer<RangeResponse>> range(RangeRequest request, Answers<?> call) {
@@ -204,9 +199,13 @@ final class KvService {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
-                // This replica knows it already, and the revision at which there was nothing.
-                return read(Principal.NODE, REVISIONS, true, call.timeout())
-                    .thenApply(now -> deleted(0, now.revision()));
+                // The result has no revision, and the header must name one without the key.
+                return read(Principal.NODE, new Query.Get(range.key(), 0), true, call.timeout())
+                    .thenCompose(
+                        now ->
+                            now instanceof Query.KeyAnswer key && key.found() == null
+                                ? CompletableFuture.completedFuture(deleted(0, now.revision()))
+                                : delete(request, call));
               }
               throw Outcomes.refusal(result);
             });

@@ -41,7 +41,7 @@ final class LockService {
                 first ->
                     answers.end(
                         LockResponse.newBuilder()
-                            .setHeader(keys.header())
+                            .setHeader(first.header())
                             .setKey(first.key())
                             .build(),
                         null));

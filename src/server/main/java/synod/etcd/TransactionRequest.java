@@ -177,13 +177,18 @@ final class TransactionRequest {
 
   /** Goes the way that the transaction has taken. */
   private static final class Telling {
-    private final ResponseHeader revision;
+    private final ResponseHeader afterChanges;
     private final Iterator<Boolean> succeeded;
     private final Iterator<Integer> deleted;
     private final Iterator<RangeReader.Range> found;
 
+    /** As in etcd, operations before the first change report the revision that they saw. */
+    private ResponseHeader revision;
+
     Telling(Result.Transacted outcome, List<RangeReader.Range> found) {
-      revision = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
+      afterChanges = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
+      long before = outcome.changes() == 0 ? outcome.revision() : outcome.revision() - 1;
+      revision = ResponseHeader.newBuilder().setRevision(before).build();
       succeeded = outcome.succeeded().iterator();
       deleted = outcome.deleted().iterator();
       this.found = found.iterator();
@@ -221,6 +226,7 @@ final class TransactionRequest {
     }
 
     private PutResponse put(PutRequest request) {
+      revision = afterChanges;
       PutResponse.Builder answer = PutResponse.newBuilder().setHeader(revision);
       if (request.getPrevKv()) {
         found.next().entries().forEach(entry -> answer.setPrevKv(Conversion.keyValue(entry)));
@@ -229,8 +235,10 @@ final class TransactionRequest {
     }
 
     private DeleteRangeResponse delete(DeleteRangeRequest request) {
+      int keys = deleted.next();
+      revision = keys > 0 ? afterChanges : revision;
       DeleteRangeResponse.Builder answer =
-          DeleteRangeResponse.newBuilder().setHeader(revision).setDeleted(deleted.next());
+          DeleteRangeResponse.newBuilder().setHeader(revision).setDeleted(keys);
       if (request.getPrevKv()) {
         found.next().entries().forEach(entry -> answer.addPrevKvs(Conversion.keyValue(entry)));
       }

@@ -38,6 +38,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -70,6 +71,7 @@ import synod.etcd.messages.PutResponse;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResponseOp;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.messages.StatusRequest;
@@ -257,6 +259,64 @@ class EtcdServerTest {
     assertThat(found.getKvs(38).getValue().size()).isEqualTo(large.length());
     assertThat(found.getMore()).isTrue();
     assertThat(found.getCount()).isEqualTo(40);
+  }
+
+  /** Repeats a check while another thread repeats a write. */
+  private static void besideWriter(Runnable write, int times, Runnable check) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!isDone.get()) {
+                write.run();
+              }
+            },
+            task -> new Thread(task).start());
+    try {
+      for (int i = 0; i < times; i++) {
+        check.run();
+      }
+    } finally {
+      isDone.set(true);
+      writer.join();
+    }
+  }
+
+  @Test
+  void aDeleteOfNothingNamesARevisionWithoutTheKey() {
+    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(bytes("absent")).build();
+    besideWriter(
+        () -> put("absent", ""),
+        200,
+        () -> {
+          call("KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
+          DeleteRangeResponse done =
+              call("KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
+          assertThat(range(all("absent", "").setRevision(done.getHeader().getRevision())))
+              .returns(0L, RangeResponse::getCount);
+        });
+  }
+
+  @Test
+  void operationsBeforeTheFirstChangeOfATransactionNameTheOldRevision() {
+    long before = put("inner/a", "1").getHeader().getRevision();
+    RequestOp read = RequestOp.newBuilder().setRequestRange(all("inner/a", "")).build();
+    TxnRequest request =
+        TxnRequest.newBuilder()
+            .addSuccess(read)
+            .addSuccess(Contender.delete(bytes("inner/none")))
+            .addSuccess(Contender.delete(bytes("inner/a")))
+            .addSuccess(read)
+            .build();
+    List<ResponseOp> done =
+        call("KV/Txn", request, TxnResponse.getDefaultInstance()).getResponsesList();
+    assertThat(done)
+        .map(
+            each ->
+                each.hasResponseRange()
+                    ? each.getResponseRange().getHeader().getRevision()
+                    : each.getResponseDeleteRange().getHeader().getRevision())
+        .containsExactly(before, before, before + 1, before + 1);
   }
 
   @Test
