@@ -75,7 +75,9 @@ final class WatchCall implements Requests<WatchRequest> {
         Watcher watcher = watchers.remove(request.getCancelRequest().getWatchId());
         if (watcher != null) {
           watches.remove(watcher);
-          return send(answer(watcher.id(), watches.revision()).setCanceled(true));
+          return watches
+              .now()
+              .thenCompose(now -> send(answer(watcher.id(), now.revision()).setCanceled(true)));
         }
       }
       case PROGRESS_REQUEST -> {

@@ -66,6 +66,14 @@ final class Watcher {
     return request.getProgressNotify();
   }
 
+  /**
+   * Whether progress at this revision may be reported. A client resumes after the reported
+   * revision, so it must not be below the watch's start or an event that was already sent.
+   */
+  boolean allowsProgress(long revision) {
+    return revision >= Math.max(request.getStartRevision(), next - 1);
+  }
+
   boolean allowsFragments() {
     return request.getFragment();
   }

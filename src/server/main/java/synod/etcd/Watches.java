@@ -395,13 +395,16 @@ final class Watches {
             .toList();
     for (WatchCall call : reached) {
       asked.remove(call);
-      call.sendProgress(WatchCall.ALL, next - 1);
+      // The client may have created more watches since it asked.
+      if (isCurrent(call) && call.watchers().stream().allMatch(w -> w.allowsProgress(next - 1))) {
+        call.sendProgress(WatchCall.ALL, next - 1);
+      }
     }
   }
 
   private void tellProgress() {
     for (Watcher watcher : List.copyOf(current)) {
-      if (watcher.wantsProgress() && !watcher.isActive()) {
+      if (watcher.wantsProgress() && !watcher.isActive() && watcher.allowsProgress(next - 1)) {
         watcher.call().sendProgress(watcher.id(), next - 1);
       }
       watcher.setActive(false);

@@ -36,6 +36,9 @@ final class FakeChanges implements ChangeSource {
 
   int reads;
 
+  /** Runs what is due when the progress interval ends. */
+  Runnable progressTimer;
+
   FakeChanges() {
     Command open = new Command.OpenSession(60_000);
     session =
@@ -118,6 +121,8 @@ final class FakeChanges implements ChangeSource {
   public void after(Duration delay, Runnable task) {
     if (delay.compareTo(Duration.ofMinutes(1)) < 0) {
       pending.add(task);
+    } else {
+      progressTimer = task;
     }
   }
 }

@@ -409,6 +409,43 @@ class WatchesTest {
   }
 
   @Test
+  void aWatchOfTheFutureGetsNoProgressBelowItsStart() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "").setStartRevision(4).setProgressNotify(true));
+          for (int i = 0; i < 3; i++) {
+            changes.put("b", "1");
+            changes.answerAll();
+            client.askForProgress();
+            changes.answerAll();
+            changes.progressTimer.run();
+          }
+          assertThat(client.received.stream().filter(answer -> !answer.getCreated()))
+              .map(answer -> tuple(answer.getWatchId(), answer.getHeader().getRevision()))
+              .containsExactly(tuple(WatchCall.ALL, 4L), tuple(0L, 4L));
+        });
+  }
+
+  @Test
+  void progressIsNotReportedWhileAWatchCreatedAfterTheRequestIsBehind() {
+    onLoop(
+        () -> {
+          changes.put("b", "1");
+          Client client = new Client();
+          client.watch(of("a", ""));
+          changes.answerAll();
+          changes.put("c", "1");
+          client.askForProgress();
+          client.isSlow = true;
+          client.watch(of("b", "").setStartRevision(1));
+          changes.answerAll();
+
+          assertThat(client.received).noneMatch(answer -> answer.getWatchId() == WatchCall.ALL);
+        });
+  }
+
+  @Test
   void aCancelledWatchGetsNothingMore() {
     onLoop(
         () -> {
@@ -427,6 +464,7 @@ class WatchesTest {
           assertThat(client.received.get(1).getWatchId()).isEqualTo(WatchCall.ALL);
           assertThat(client.received.get(1).getCancelReason()).contains("duplicate watch ID");
           assertThat(client.received.get(2).getCanceled()).isTrue();
+          assertThat(client.received.get(2).getHeader().getRevision()).isEqualTo(2);
         });
   }
 
