@@ -49,7 +49,7 @@ final class RangeReader {
   /**
    * @param more whether the limit has cut keys off
    * @param count the number of all keys, whatever the limit
-   * @param revision the store's when the last part was read
+   * @param revision the store's when the first part was read, which a read of the present shows
    */
   record Range(List<KeyValue> entries, boolean more, long count, long revision) {}
 
@@ -130,7 +130,7 @@ final class RangeReader {
    * A range that was read in parts.
    *
    * @param readAt the revision that was read
-   * @param revision the store's when the last part was read
+   * @param revision the store's when the first part was read
    */
   record Whole(boolean more, long count, long readAt, long revision) {}
 
@@ -157,6 +157,7 @@ final class RangeReader {
 
     private boolean more;
     private long count;
+    private long revision = Long.MAX_VALUE;
 
     Parts(Selection selection, long minRevision, Answers<?> call, Taker taker) {
       this.selection = selection;
@@ -185,13 +186,14 @@ final class RangeReader {
       left -= taken;
       more |= part.more() || taken < part.entries().size();
       count += part.count();
+      revision = Math.min(revision, part.revision());
       return taker
           .take(part.entries().subList(0, taken), memory)
           .thenCompose(
               done -> {
                 if (part.next() == null || call.isOver()) {
                   return CompletableFuture.completedFuture(
-                      new Whole(more, count, part.readAt(), part.revision()));
+                      new Whole(more, count, part.readAt(), revision));
                 }
                 return next(
                     new Query.Range(rest(selection, part.next(), left == 0), part.readAt()));
@@ -262,6 +264,7 @@ final class RangeReader {
     private List<KeyValue> entries = new ArrayList<>();
     private boolean more;
     private long count;
+    private long revision = Long.MAX_VALUE;
 
     Reading(
         Principal client,
@@ -303,15 +306,17 @@ final class RangeReader {
         Selection rest = rest(selection, part.next(), isFull(selection));
         return part(new Query.Range(rest, part.readAt(), query.changes()));
       }
-      ranges.add(new Range(entries, more, count, part.revision()));
+      ranges.add(new Range(entries, more, count, revision));
       entries = new ArrayList<>();
       more = false;
       count = 0;
+      revision = Long.MAX_VALUE;
       return next();
     }
 
     private void add(Selection selection, Query.RangeAnswer part) {
       count += part.count();
+      revision = Math.min(revision, part.revision());
       more |= part.more();
       if (isFull(selection)) {
         more |= !part.entries().isEmpty();

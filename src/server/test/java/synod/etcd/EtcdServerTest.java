@@ -244,6 +244,7 @@ class EtcdServerTest {
     RangeResponse last =
         range(all("page/", "page0").setLimit(1).setSortOrder(RangeRequest.SortOrder.DESCEND));
     assertThat(last.getKvs(0).getKey()).isEqualTo(bytes("page/8"));
+    assertListsNameTheRevisionThatTheyShow("page", 20);
   }
 
   /** The test's JVM has a heap of 1 GiB, so that 40 MiB don't fit into its share for answers. */
@@ -259,6 +260,7 @@ class EtcdServerTest {
     assertThat(found.getKvs(38).getValue().size()).isEqualTo(large.length());
     assertThat(found.getMore()).isTrue();
     assertThat(found.getCount()).isEqualTo(40);
+    assertListsNameTheRevisionThatTheyShow("large", 2);
   }
 
   /** Repeats a check while another thread repeats a write. */
@@ -280,6 +282,19 @@ class EtcdServerTest {
       isDone.set(true);
       writer.join();
     }
+  }
+
+  /** The last key is rewritten all the time, so its revision is the one that a list shows. */
+  private static void assertListsNameTheRevisionThatTheyShow(String prefix, int times) {
+    put(prefix + "/last", "");
+    besideWriter(
+        () -> put(prefix + "/last", ""),
+        times,
+        () -> {
+          RangeResponse list = range(all(prefix + "/", prefix + "0"));
+          assertThat(list.getHeader().getRevision())
+              .isEqualTo(list.getKvs(list.getKvsCount() - 1).getModRevision());
+        });
   }
 
   @Test
