@@ -15,8 +15,8 @@ import synod.node.ConfigReader;
 import synod.node.NodeConfig;
 
 /**
- * {@code synod etcd}: runs a node that takes etcd's flags, until it is stopped. All clients come to
- * one port: those of etcd, and those of Synod's own HTTP interface.
+ * {@code synod etcd}: runs a node that takes etcd's flags, until it is stopped. The client URLs
+ * serve both etcd's API and Synod's own HTTP interface.
  */
 @Command(name = "etcd", description = "Run one node by etcd's flags, in the place of etcd.")
 final class EtcdCommand implements Runnable {
@@ -31,7 +31,8 @@ final class EtcdCommand implements Runnable {
         --data-dir DIR                      directory for its data (NAME.etcd)
         --listen-client-urls URL,...        where it listens for clients (http://localhost:2379)
         --advertise-client-urls URL,...     where clients reach it (the same)
-        --listen-metrics-urls URL,...       where it listens for monitoring too
+        --listen-client-http-urls URL,...   where it serves HTTP; the client URLs then serve only gRPC
+        --listen-metrics-urls URL,...       where it serves only /metrics and /health, to anyone
         --listen-peer-urls URL              where it listens for other members (http://localhost:2380)
         --initial-advertise-peer-urls URL   where other members reach it (the same)
         --initial-cluster NAME=URL,...      all members with their peer URLs (this one)
@@ -71,12 +72,14 @@ final class EtcdCommand implements Runnable {
       return;
     }
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
+    PrintWriter err = spec.commandLine().getErr();
     if (!given.ignored().isEmpty()) {
-      PrintWriter err = spec.commandLine().getErr();
       err.println("synod: without effect here: " + String.join(", ", given.ignored()));
       err.flush();
     }
     EtcdSettings settings = new EtcdSettings(given);
+    settings.warnings().forEach(warning -> err.println("synod: " + warning));
+    err.flush();
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     EtcdOptions options = settings.options();

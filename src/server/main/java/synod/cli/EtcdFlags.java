@@ -25,6 +25,7 @@ final class EtcdFlags {
           "name",
           "data-dir",
           "listen-client-urls",
+          "listen-client-http-urls",
           "advertise-client-urls",
           "listen-peer-urls",
           "initial-advertise-peer-urls",

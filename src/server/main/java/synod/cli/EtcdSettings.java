@@ -19,6 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import synod.etcd.EtcdOptions;
+import synod.etcd.Listener;
+import synod.etcd.Listener.Service;
 import synod.node.Hosts;
 
 /** Translates etcd's flags into the settings of a node. */
@@ -41,6 +43,7 @@ final class EtcdSettings {
   private final EtcdFlags flags;
   private final String name;
   private final List<URI> clientUrls;
+  private final List<Listener> listeners = new ArrayList<>();
   private final URI peerUrl;
 
   /** Peer URLs by member. */
@@ -57,7 +60,10 @@ final class EtcdSettings {
     clientUrls = urls("listen-client-urls", CLIENT_URL);
     peerUrl = urls("listen-peer-urls", PEER_URL).get(0);
     readMembers();
-    checkPorts();
+    boolean httpIsSeparate = flags.text("listen-client-http-urls").isPresent();
+    listen("listen-client-urls", clientUrls, httpIsSeparate ? Set.of(Service.GRPC) : Listener.ALL);
+    listen("listen-client-http-urls", Set.of(Service.JSON, Service.SYNOD_HTTP));
+    listen("listen-metrics-urls", Set.of(Service.MONITORING));
     cluster =
         new EtcdCluster(
             dataDirectory(),
@@ -122,18 +128,34 @@ final class EtcdSettings {
     }
   }
 
-  /** One port can't speak with and without TLS. */
-  private void checkPorts() {
-    Map<String, String> schemes = new HashMap<>();
-    for (URI url : clientUrls) {
-      String before = schemes.putIfAbsent(url.getAuthority(), url.getScheme());
-      if (before != null && !before.equals(url.getScheme())) {
+  private void listen(String flag, Set<Service> services) {
+    listen(flag, flags.list(flag).stream().map(url -> url(flag, url)).toList(), services);
+  }
+
+  private void listen(String flag, List<URI> urls, Set<Service> services) {
+    for (URI url : new LinkedHashSet<>(urls)) {
+      if (listeners.stream()
+          .anyMatch(each -> each.url().getAuthority().equals(url.getAuthority()))) {
         throw new CommandFailedException(
-            "--listen-client-urls: "
-                + url.getAuthority()
-                + " can't serve both http and https; use two ports");
+            "--" + flag + ": " + url.getAuthority() + " is used twice; give each URL its own port");
       }
+      listeners.add(new Listener(url, services));
     }
+  }
+
+  /** Names each URL that serves the store without TLS although the flags ask for certificates. */
+  List<String> warnings() {
+    boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
+    return listeners.stream()
+        .filter(each -> wantsTls && !each.hasTls())
+        .filter(each -> !each.services().contains(Service.MONITORING))
+        .map(each -> each.url() + " serves clients without TLS and without client certificates")
+        .toList();
+  }
+
+  /** As with etcd, a CA for clients is enough to require their certificates. */
+  private boolean needsClientCertificates() {
+    return flags.isOn("client-cert-auth") || flags.file("trusted-ca-file").isPresent();
   }
 
   /**
@@ -218,12 +240,10 @@ final class EtcdSettings {
 
   /** How the node serves clients. */
   EtcdOptions options() {
-    List<URI> listen = new ArrayList<>(clientUrls);
-    flags.list("listen-metrics-urls").forEach(url -> listen.add(url("listen-metrics-urls", url)));
-    boolean hasTls = listen.stream().anyMatch(url -> url.getScheme().equals("https"));
+    boolean hasTls = listeners.stream().anyMatch(Listener::hasTls);
     return new EtcdOptions(
         name,
-        listen,
+        List.copyOf(listeners),
         urls("advertise-client-urls", clientUrls.get(0).toString()).stream()
             .map(URI::toString)
             .toList(),
@@ -240,12 +260,10 @@ final class EtcdSettings {
 
   private EtcdOptions.ClientTls clientTls() {
     boolean nameUsers = flags.isOn("client-cert-auth");
-    // As with etcd, clients need certificates wherever there is an authority for them.
-    boolean areNeeded = nameUsers || flags.file("trusted-ca-file").isPresent();
     return new EtcdOptions.ClientTls(
         readable("cert-file"),
         readable("key-file"),
-        areNeeded ? Optional.of(readable("trusted-ca-file")) : Optional.empty(),
+        needsClientCertificates() ? Optional.of(readable("trusted-ca-file")) : Optional.empty(),
         nameUsers,
         flags.file("client-crl-file").map(file -> readable("client-crl-file")),
         cipherSuites());

@@ -7,7 +7,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,16 +20,16 @@ import synod.node.Tls;
  * configuration.
  *
  * @param name of this member for clients; the other nodes are told. Empty for the node's name
- * @param listenUrls at which it listens; none for the address in the configuration
+ * @param listeners where it listens and what it serves there
  * @param clientUrls at which clients reach it; the other nodes are told. None for the address in
  *     the configuration
- * @param tls for those of the listenUrls that begin with https
+ * @param tls for the listeners with https
  * @param maxStreams limit on the calls of one connection
  * @param progressInterval after which a watch without changes is told how far it is
  */
 public record EtcdOptions(
     String name,
-    List<URI> listenUrls,
+    List<Listener> listeners,
     List<String> clientUrls,
     Optional<ClientTls> tls,
     long maxStreams,

@@ -19,13 +19,16 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.etcd.Listener.Service;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.http.SharedResources;
@@ -38,8 +41,8 @@ import synod.node.Synod;
 import synod.paxos.Role;
 
 /**
- * Serves clients of etcd at one port: gRPC over HTTP/2, and JSON. Belongs to the event loop that it
- * shares with the HTTP interface.
+ * Serves etcd's API, as gRPC and as JSON, at one or more {@link Listener}s. Belongs to the event
+ * loop that it shares with the HTTP interface.
  */
 public final class EtcdServer {
   /** The version of etcd whose interface this is. */
@@ -78,8 +81,8 @@ public final class EtcdServer {
   private final Clients clients = new Clients();
   private final OpenCalls calls;
 
-  /** Whether the node's HTTP interface has no port of its own. */
-  private final boolean sharesPort;
+  /** Separate from the clients, so that strangers at a monitoring port cannot displace them. */
+  private final Clients monitors = new Clients();
 
   private EtcdServer(SharedResources resources, EtcdOptions options) {
     this.resources = resources;
@@ -90,7 +93,6 @@ public final class EtcdServer {
         options.tls().map(EtcdOptions.ClientTls::nameUsers).orElse(true);
     calls =
         new OpenCalls(resources, clients, new Access(resources.callers(), certificatesNameUsers));
-    sharesPort = services.config().listening().hasOnePort();
   }
 
   /**
@@ -106,14 +108,10 @@ public final class EtcdServer {
       return CompletableFuture.completedFuture(null);
     }
     int port = self.etcdPort().number();
-    Optional<String> taken = Synod.whyTaken(self.host(), port);
-    return taken
-        .<CompletionStage<?>>map(why -> CompletableFuture.failedFuture(new BindException(why)))
-        .orElseGet(
-            () -> {
-              EtcdServer server = new EtcdServer(resources, EtcdOptions.CONFIGURED);
-              return server.listen(self.host(), port, server.configuredOptions());
-            })
+    Set<Service> served = self.hasOnePort() ? Listener.ALL : Set.of(Service.GRPC, Service.JSON);
+    EtcdServer server = new EtcdServer(resources, EtcdOptions.CONFIGURED);
+    return server
+        .listen(self.host(), port, server.configuredOptions(), served)
         .handle((listening, failure) -> failure == null ? null : unbound(self, failure))
         .thenCompose(
             problem -> {
@@ -135,18 +133,19 @@ public final class EtcdServer {
   public static CompletionStage<?> start(SharedResources resources, EtcdOptions options) {
     EtcdServer server = new EtcdServer(resources, options);
     CompletionStage<?> listening = CompletableFuture.completedFuture(null);
-    for (URI url : options.listenUrls()) {
-      listening = listening.thenCompose(before -> server.listen(url));
+    for (Listener listener : options.listeners()) {
+      listening = listening.thenCompose(before -> server.listen(listener));
     }
     return listening.thenRun(() -> new OwnVote(resources.services()));
   }
 
-  private CompletionStage<?> listen(URI url) {
+  private CompletionStage<?> listen(Listener listener) {
+    URI url = listener.url();
     HttpServerOptions options = serverOptions().setSsl(false);
-    if (url.getScheme().equals("https")) {
+    if (listener.hasTls()) {
       this.options.tls().orElseThrow().applyTo(options);
     }
-    return listen(Hosts.bare(url.getHost()), url.getPort(), options)
+    return listen(Hosts.bare(url.getHost()), url.getPort(), options, listener.services())
         .thenRun(() -> prepareTls(url, options))
         .exceptionallyCompose(
             failure ->
@@ -193,14 +192,21 @@ public final class EtcdServer {
         + root(failure).getMessage();
   }
 
-  private CompletionStage<?> listen(String host, int port, HttpServerOptions options) {
+  private CompletionStage<?> listen(
+      String host, int port, HttpServerOptions options, Set<Service> served) {
+    // Vert.x would let two servers share an address and hand each connection to either of them.
+    Optional<String> taken = Synod.whyTaken(host, port);
+    if (taken.isPresent()) {
+      return CompletableFuture.failedFuture(new BindException(taken.get()));
+    }
+    boolean monitoring = served.contains(Service.MONITORING);
     HttpServer server =
         resources
             .loop()
             .vertx()
-            .createHttpServer(options)
-            .connectionHandler(clients::opened)
-            .requestHandler(this::handle);
+            .createHttpServer(options.setUseAlpn(!monitoring).setHttp2ClearTextEnabled(!monitoring))
+            .connectionHandler(monitoring ? monitors::opened : clients::opened)
+            .requestHandler(request -> handle(request, served));
     return resources
         .loop()
         .listen(server, new InetSocketAddress(host, port))
@@ -227,8 +233,6 @@ public final class EtcdServer {
         // Until the client speaks; then a watch may be silent for any time.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
-        .setUseAlpn(true)
-        .setHttp2ClearTextEnabled(true)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
         .setHttp2RstFloodMaxRstFramePerWindow(MAX_CANCELLED)
         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(options.maxStreams()));
@@ -250,34 +254,41 @@ public final class EtcdServer {
         CoordinatedShutdown.PhaseServiceRequestsDone(), "finish calls of etcd", () -> closed);
   }
 
-  private void handle(HttpServerRequest request) {
+  private void handle(HttpServerRequest request, Set<Service> served) {
     String type = request.getHeader("Content-Type");
-    if (request.version() == HttpVersion.HTTP_2
-        && type != null
-        && type.startsWith(GrpcFormat.CONTENT_TYPE)) {
-      String name = request.path().substring(1);
-      methods
-          .named(name)
-          .ifPresentOrElse(
-              method -> calls.open(request, GRPC, method, timeout(request)),
-              () ->
-                  GRPC.fail(
-                      request.response(),
-                      false,
-                      new Refusal(Refusal.Code.UNIMPLEMENTED, "unknown method " + name)));
-      return;
+    boolean isGrpc =
+        request.version() == HttpVersion.HTTP_2
+            && type != null
+            && type.startsWith(GrpcFormat.CONTENT_TYPE);
+    String path = Objects.requireNonNullElse(request.path(), "");
+    boolean hasJson = served.contains(Service.JSON);
+    if (isGrpc) {
+      grpc(request, served.contains(Service.GRPC));
+    } else if (path.equals("/health") && (hasJson || served.contains(Service.MONITORING))) {
+      health(request.response());
+    } else if (path.equals("/version") && hasJson) {
+      answer(request.response(), 200, VERSIONS);
+    } else if (path.startsWith("/v3") && hasJson) {
+      json(request);
+    } else if (served.contains(Service.SYNOD_HTTP)) {
+      clients.callBegins(request.connection());
+      resources.http().accept(request, () -> clients.callEnds(request.connection()));
+    } else if (served.contains(Service.MONITORING)) {
+      monitors.callBegins(request.connection());
+      resources.monitoring().accept(request, () -> monitors.callEnds(request.connection()));
+    } else {
+      plain(request, 404, 5, "Not Found");
     }
-    switch (request.path()) {
-      case "/health" -> health(request.response());
-      case "/version" -> answer(request.response(), 200, VERSIONS);
-      default -> {
-        if (sharesPort && !request.path().startsWith("/v3")) {
-          clients.callBegins(request.connection());
-          resources.http().accept(request, () -> clients.callEnds(request.connection()));
-        } else {
-          json(request);
-        }
-      }
+  }
+
+  private void grpc(HttpServerRequest request, boolean isServed) {
+    String name = request.path().substring(1);
+    Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
+    if (method.isPresent()) {
+      calls.open(request, GRPC, method.get(), timeout(request));
+    } else {
+      String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
+      GRPC.fail(request.response(), false, new Refusal(Refusal.Code.UNIMPLEMENTED, why));
     }
   }
 

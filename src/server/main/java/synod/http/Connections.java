@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,13 +137,16 @@ final class Connections {
    *
    * @param whenEnded called when the response was passed to the socket, or the client has gone
    */
-  void requestElsewhere(HttpServerRequest wire, Runnable whenEnded) {
+  void requestElsewhere(
+      HttpServerRequest wire,
+      Function<HttpRequest, CompletionStage<HttpResponse>> router,
+      Runnable whenEnded) {
     if (isRefused(wire)) {
       whenEnded.run();
       return;
     }
     Exchange exchange = new Exchange(loop, wire, ended -> whenEnded.run());
-    routes.answer(exchange.request()).thenAccept(exchange::send);
+    router.apply(exchange.request()).thenAccept(exchange::send);
   }
 
   private boolean isRefused(HttpServerRequest wire) {

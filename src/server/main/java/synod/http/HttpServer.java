@@ -128,7 +128,8 @@ public final class HttpServer {
                   callers,
                   requests,
                   budgets.answers(),
-                  connections::requestElsewhere));
+                  (wire, ended) -> connections.requestElsewhere(wire, routes::answer, ended),
+                  (wire, ended) -> connections.requestElsewhere(wire, routes::monitor, ended)));
         });
   }
 

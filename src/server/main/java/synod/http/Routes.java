@@ -146,6 +146,27 @@ final class Routes {
    * problems. Must be called on the event loop.
    */
   CompletionStage<HttpResponse> answer(HttpRequest request) {
+    return answer(request, this::route);
+  }
+
+  /** Like {@link #answer}, for a port that serves only metrics and health probes, to anyone. */
+  CompletionStage<HttpResponse> monitor(HttpRequest request) {
+    return answer(request, this::routeMonitoring);
+  }
+
+  private CompletionStage<HttpResponse> routeMonitoring(HttpRequest request) {
+    return switch (request.isRead() ? Target.path(request) : "") {
+      case "/metrics" -> scrape(request);
+      case "/health/live" -> live();
+      case "/health/ready" -> ready();
+      default ->
+          throw new Problem(
+              Problem.Type.NOT_FOUND, "this port serves only GET /metrics and GET /health");
+    };
+  }
+
+  private CompletionStage<HttpResponse> answer(
+      HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
     Optional<HttpResponse> preflight = origins.preflight(request);
     if (preflight.isPresent()) {
       return now(preflight.get());
@@ -153,7 +174,7 @@ final class Routes {
     long start = System.nanoTime();
     CompletionStage<HttpResponse> response;
     try {
-      response = route(request);
+      response = router.apply(request);
     } catch (RuntimeException e) {
       response = CompletableFuture.failedFuture(e);
     }

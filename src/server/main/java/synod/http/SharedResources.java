@@ -15,6 +15,7 @@ import synod.node.NodeServices;
  * @param answers for large answers
  * @param http answers a request of HTTP/1.1 that came to another port, as if it had come to the
  *     node's own for HTTP; then runs the task
+ * @param monitoring like {@code http}, but serves only metrics and health probes, to anyone
  */
 public record SharedResources(
     NodeServices services,
@@ -23,4 +24,5 @@ public record SharedResources(
     Callers callers,
     RequestMemory requests,
     MemoryBudget answers,
-    BiConsumer<HttpServerRequest, Runnable> http) {}
+    BiConsumer<HttpServerRequest, Runnable> http,
+    BiConsumer<HttpServerRequest, Runnable> monitoring) {}

@@ -46,7 +46,7 @@ class EtcdClusterTest {
         EtcdFlags.read(Stream.concat(flags.stream(), List.of(more).stream()).toList(), Map.of()));
   }
 
-  private static Synod start(EtcdSettings settings) {
+  static Synod start(EtcdSettings settings) {
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     Synod started =

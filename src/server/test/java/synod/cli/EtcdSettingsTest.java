@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.etcd.EtcdOptions;
+import synod.etcd.Listener;
 import synod.node.ConfigReader;
 import synod.node.NodeConfig;
 
@@ -37,8 +38,8 @@ class EtcdSettingsTest {
     assertThat(node.nodes()).hasSize(1);
     assertThat(node.listening().akkaPort()).isEqualTo(2380);
     assertThat(node.dataDirectory()).isEqualTo(Path.of("default.etcd/default").toAbsolutePath());
-    assertThat(new EtcdSettings(flags(Map.of())).options().listenUrls())
-        .containsExactly(URI.create("http://localhost:2379"));
+    assertThat(new EtcdSettings(flags(Map.of())).options().listeners())
+        .containsExactly(new Listener(URI.create("http://localhost:2379"), Listener.ALL));
   }
 
   @Test
@@ -98,6 +99,18 @@ class EtcdSettingsTest {
   }
 
   @Test
+  void aPlainClientUrlBesideCertificatesGetsAWarning() {
+    EtcdFlags flags =
+        flags(
+            Map.of(),
+            "--listen-client-urls=https://a:1,http://a:2",
+            "--listen-metrics-urls=http://a:3",
+            "--client-cert-auth");
+    assertThat(new EtcdSettings(flags).warnings())
+        .containsExactly("http://a:2 serves clients without TLS and without client certificates");
+  }
+
+  @Test
   void aConfigurationFileReplacesAllFlags() throws IOException {
     Path file =
         Files.writeString(
@@ -131,7 +144,8 @@ class EtcdSettingsTest {
         "start | \"start\" is no flag",
         "--auto-tls | --auto-tls isn't supported here",
         "--listen-client-urls localhost:2379 | --listen-client-urls: localhost:2379 must be like",
-        "--listen-client-urls http://a:1,https://a:1 | a:1 can't serve both http and https",
+        "--listen-client-urls http://a:1,https://a:1 | a:1 is used twice",
+        "--listen-metrics-urls http://localhost:2379 | --listen-metrics-urls: localhost:2379 is used",
         "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
         "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
         "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",

@@ -4,29 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.Certificates;
 import synod.cli.Ports;
 import synod.etcd.messages.RangeRequest;
-import synod.etcd.messages.RangeResponse;
 import synod.http.HttpEndpoint;
 import synod.node.ConfigFiles;
 import synod.node.Synod;
@@ -81,23 +74,10 @@ class ClientCertificateTest {
                         lab.certificate(certificate).toFile(), lab.key(certificate).toFile())
                     .build())
             .build();
-    try {
-      ClientCalls.blockingUnaryCall(
-          channel,
-          MethodDescriptor.<RangeRequest, RangeResponse>newBuilder()
-              .setType(MethodDescriptor.MethodType.UNARY)
-              .setFullMethodName("etcdserverpb.KV/Range")
-              .setRequestMarshaller(ProtoUtils.marshaller(RangeRequest.getDefaultInstance()))
-              .setResponseMarshaller(ProtoUtils.marshaller(RangeResponse.getDefaultInstance()))
-              .build(),
-          CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
-          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
-      return Status.Code.OK;
-    } catch (StatusRuntimeException e) {
-      return e.getStatus().getCode();
-    } finally {
-      channel.shutdownNow();
-    }
+    return GrpcProbe.status(
+        channel,
+        "KV/Range",
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
   }
 
   @Test
