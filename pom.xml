@@ -46,24 +46,26 @@
     <!-- The gRPC that this jetcd was generated for. -->
     <grpc.version>1.76.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The Jackson that Akka 2.8.5 was built and tested with, on its last patch; the BOM keeps its modules together. Vert.x would take a
-         newer jackson-core for JSON of its own, which isn't used here. -->
-    <jackson.version>2.15.4</jackson.version>
+    <!-- Newer than the Jackson that Akka 2.8.5 was built with, which has known vulnerabilities. The BOM keeps its modules together. -->
+    <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.6</jetcd.version>
-    <jline.version>3.30.6</jline.version>
-    <logback.version>1.5.32</logback.version>
+    <jline.version>4.7.0</jline.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.16.0</lz4.version>
     <!-- The one that Vert.x was built with. -->
-    <netty.version>4.2.20.Final</netty.version>
-    <micrometer.version>1.16.5</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The runtime and the compiler of etcd's messages, which go together. -->
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>10.10.1</rocksdb.version>
+    <!-- The version that Jackson's Scala module requires. -->
+    <scala.version>2.13.18</scala.version>
     <!-- The newest that needs no annotations of others. -->
     <spring.security.version>6.5.11</spring.security.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <!-- The newest there is. The one that jetcd asks for fails beside this Vert.x. -->
     <vertx.grpc.version>5.1.2</vertx.grpc.version>
 
@@ -208,6 +210,23 @@
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
         <version>${akka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.lz4</groupId>
+            <artifactId>lz4-java</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- The maintained continuation of org.lz4:lz4-java, which has known vulnerabilities. Akka's Jackson serializer needs its classes. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
       </dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId>

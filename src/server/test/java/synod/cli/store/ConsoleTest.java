@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jline.reader.Candidate;
+import org.jline.reader.Parser.ParseContext;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.DumbTerminal;
@@ -287,7 +288,8 @@ class ConsoleTest {
 
   private static List<String> completed(ConsoleCompleter completer, String line) {
     List<Candidate> candidates = new ArrayList<>();
-    completer.complete(null, new DefaultParser().parse(line, line.length()), candidates);
+    completer.complete(
+        null, new DefaultParser().parse(line, line.length(), ParseContext.COMPLETE), candidates);
     return candidates.stream().map(Candidate::value).toList();
   }
 
