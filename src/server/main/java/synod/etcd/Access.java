@@ -54,6 +54,17 @@ final class Access {
     return caller;
   }
 
+  /** Whether a request has valid credentials, or the node requires none. */
+  boolean isKnown(HttpServerRequest call) {
+    try {
+      Caller caller = caller(call, true, null);
+      return !caller.equals(callers.stranger())
+          || !(caller.permissions().isEmpty() || callers.hasUsers());
+    } catch (Refusal fromWebPage) {
+      return false;
+    }
+  }
+
   /**
    * @param needed null if everybody may make the call
    * @throws Refusal if the caller lacks the permission

@@ -45,7 +45,9 @@ final class Contender {
 
   private ResponseHeader header;
   private boolean isGone;
-  private WatchCall watch;
+
+  /** Completes when the predecessor's key is deleted; null before the first wait. */
+  private CompletableFuture<Void> awaited;
 
   /** Makes a call for watches that gives its answers to this node. */
   interface Watching {
@@ -194,9 +196,10 @@ final class Contender {
   private CompletionStage<Void> awaitDelete(ByteString other, long from) {
     CompletableFuture<Void> deleted = new CompletableFuture<>();
     if (isGone) {
-      return deleted;
+      return CompletableFuture.failedFuture(Refusal.STOPPED);
     }
-    watch = watching.begin(new Deletion(deleted, call));
+    awaited = deleted;
+    WatchCall watch = watching.begin(new Deletion(deleted, call));
     watch
         .take(
             WatchRequest.newBuilder()
@@ -218,8 +221,8 @@ final class Contender {
   /** Gives the place up if the client has left before it was the first. */
   void close() {
     isGone = true;
-    if (watch != null) {
-      watch.close();
+    if (awaited != null) {
+      awaited.completeExceptionally(Refusal.STOPPED);
     }
     leaveIfGone();
   }

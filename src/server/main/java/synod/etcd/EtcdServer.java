@@ -17,7 +17,9 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,9 +64,6 @@ public final class EtcdServer {
   /** For the requests of all streams of a connection. */
   private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
-  /** Limit on calls that a client cancels in a minute; a lock that is given up is one. */
-  private static final int MAX_CANCELLED = 10_000;
-
   private static final String GRPC_TIMEOUT = "grpc-timeout";
   private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
 
@@ -84,6 +83,11 @@ public final class EtcdServer {
   /** Separate from the clients, so that strangers at a monitoring port cannot displace them. */
   private final Clients monitors = new Clients();
 
+  /** Health checks share one read, so that strangers cannot fill the gateway with them. */
+  private final Set<HttpServerResponse> awaitingHealth = new HashSet<>();
+
+  private boolean isCheckingHealth;
+
   private EtcdServer(SharedResources resources, EtcdOptions options) {
     this.resources = resources;
     this.options = options;
@@ -91,8 +95,7 @@ public final class EtcdServer {
     methods = new Methods(resources, options);
     boolean certificatesNameUsers =
         options.tls().map(EtcdOptions.ClientTls::nameUsers).orElse(true);
-    calls =
-        new OpenCalls(resources, clients, new Access(resources.callers(), certificatesNameUsers));
+    calls = new OpenCalls(resources, new Access(resources.callers(), certificatesNameUsers));
   }
 
   /**
@@ -200,13 +203,18 @@ public final class EtcdServer {
       return CompletableFuture.failedFuture(new BindException(taken.get()));
     }
     boolean monitoring = served.contains(Service.MONITORING);
+    Clients admitted = monitoring ? monitors : clients;
     HttpServer server =
         resources
             .loop()
             .vertx()
             .createHttpServer(options.setUseAlpn(!monitoring).setHttp2ClearTextEnabled(!monitoring))
-            .connectionHandler(monitoring ? monitors::opened : clients::opened)
-            .requestHandler(request -> handle(request, served));
+            .connectionHandler(admitted::opened)
+            .requestHandler(
+                request ->
+                    admitted
+                        .admit(request, calls.access().isKnown(request))
+                        .ifPresent(stream -> handle(request, stream, served)));
     return resources
         .loop()
         .listen(server, new InetSocketAddress(host, port))
@@ -234,7 +242,8 @@ public final class EtcdServer {
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-        .setHttp2RstFloodMaxRstFramePerWindow(MAX_CANCELLED)
+        // Cancelling is ordinary, and a cancelled call counts until the node is done with it.
+        .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)
         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(options.maxStreams()));
   }
 
@@ -254,7 +263,7 @@ public final class EtcdServer {
         CoordinatedShutdown.PhaseServiceRequestsDone(), "finish calls of etcd", () -> closed);
   }
 
-  private void handle(HttpServerRequest request, Set<Service> served) {
+  private void handle(HttpServerRequest request, Clients.OpenStream stream, Set<Service> served) {
     String type = request.getHeader("Content-Type");
     boolean isGrpc =
         request.version() == HttpVersion.HTTP_2
@@ -263,29 +272,27 @@ public final class EtcdServer {
     String path = Objects.requireNonNullElse(request.path(), "");
     boolean hasJson = served.contains(Service.JSON);
     if (isGrpc) {
-      grpc(request, served.contains(Service.GRPC));
+      grpc(request, stream, served.contains(Service.GRPC));
     } else if (path.equals("/health") && (hasJson || served.contains(Service.MONITORING))) {
       health(request.response());
     } else if (path.equals("/version") && hasJson) {
       answer(request.response(), 200, VERSIONS);
     } else if (path.startsWith("/v3") && hasJson) {
-      json(request);
+      json(request, stream);
     } else if (served.contains(Service.SYNOD_HTTP)) {
-      clients.callBegins(request.connection());
-      resources.http().accept(request, () -> clients.callEnds(request.connection()));
+      resources.http().accept(request);
     } else if (served.contains(Service.MONITORING)) {
-      monitors.callBegins(request.connection());
-      resources.monitoring().accept(request, () -> monitors.callEnds(request.connection()));
+      resources.monitoring().accept(request);
     } else {
       plain(request, 404, 5, "Not Found");
     }
   }
 
-  private void grpc(HttpServerRequest request, boolean isServed) {
+  private void grpc(HttpServerRequest request, Clients.OpenStream stream, boolean isServed) {
     String name = request.path().substring(1);
     Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
     if (method.isPresent()) {
-      calls.open(request, GRPC, method.get(), timeout(request));
+      calls.open(request, stream, GRPC, method.get(), timeout(request));
     } else {
       String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
       GRPC.fail(request.response(), false, new Refusal(Refusal.Code.UNIMPLEMENTED, why));
@@ -299,7 +306,7 @@ public final class EtcdServer {
           "etcdserver", MaintenanceService.VERSION,
           "etcdcluster", MaintenanceService.CLUSTER_VERSION);
 
-  private void json(HttpServerRequest request) {
+  private void json(HttpServerRequest request, Clients.OpenStream stream) {
     Matcher path = JSON_PATH.matcher(request.path());
     Optional<Method<?, ?>> method = path.matches() ? methods.at(path.group(1)) : Optional.empty();
     if (method.isEmpty()) {
@@ -307,7 +314,7 @@ public final class EtcdServer {
     } else if (!request.method().name().equals("POST")) {
       plain(request, 405, 12, "Method Not Allowed");
     } else {
-      calls.open(request, JSON, method.get(), timeout(request));
+      calls.open(request, stream, JSON, method.get(), timeout(request));
     }
   }
 
@@ -331,16 +338,28 @@ public final class EtcdServer {
       health(response, "ALARM NOSPACE");
       return;
     }
-    resources
-        .gateway()
-        .submit(
-            Principal.NODE,
-            new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0)),
-            null,
-            HEALTH_WITHIN)
-        .thenAccept(
-            outcome ->
-                health(response, outcome instanceof Outcome.Answered ? "" : "RAFT NO LEADER"));
+    if (!isCheckingHealth) {
+      isCheckingHealth = true;
+      resources
+          .gateway()
+          .submit(
+              Principal.NODE,
+              new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0)),
+              null,
+              HEALTH_WITHIN)
+          .handleAsync(
+              (outcome, failure) -> outcome instanceof Outcome.Answered ? "" : "RAFT NO LEADER",
+              resources.loop()::next)
+          .thenAccept(
+              problem -> {
+                List<HttpServerResponse> waiting = List.copyOf(awaitingHealth);
+                awaitingHealth.clear();
+                isCheckingHealth = false;
+                waiting.forEach(each -> health(each, problem));
+              });
+    }
+    awaitingHealth.add(response);
+    response.closeHandler(closed -> awaitingHealth.remove(response));
   }
 
   private static void health(HttpServerResponse response, String problem) {

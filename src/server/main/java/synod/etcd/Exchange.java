@@ -1,6 +1,7 @@
 package synod.etcd;
 
 import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -10,7 +11,6 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.http.Callers;
 import synod.http.MemoryBudget;
+import synod.http.RequestMemory;
 import synod.kv.Principal;
 import synod.node.NotPermittedException;
 import synod.node.Permission;
 
 /**
- * One call of a client. Its requests are read one at a time, and its answers are sent as fast as
- * the client takes them. Belongs to the event loop.
+ * One call of a client. The caller is authenticated by the headers, before any of the body is kept.
+ * Requests are read one at a time, and answers are sent as fast as the client takes them. All
+ * memory for either counts against the node's limits. Belongs to the event loop.
  */
 final class Exchange<Q extends Message, A extends Message> implements Answers<A> {
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
@@ -37,11 +39,18 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   /** Limit on the bytes that are read and discarded behind a request that was refused. */
   private static final int MAX_DISCARDED_BYTES = 8 << 20;
 
-  /** HTTP/2's code for a call that the server gives up. */
-  private static final long CANCEL = 8;
+  /** Limit on the unparsed bytes of a caller without valid credentials; enough for a login. */
+  private static final int MAX_STRANGERS_BYTES = 4 << 10;
+
+  /** A stream's next request is not read while more unsent bytes than this wait for its client. */
+  private static final int MAX_BACKLOG_BYTES = 16 << 10;
+
+  /** Heap size of a waiting answer without its bytes. */
+  private static final int ANSWER_OVERHEAD_BYTES = 200;
 
   private final OpenCalls calls;
   private final HttpServerRequest wire;
+  private final Clients.OpenStream stream;
   private final HttpServerResponse response;
   private final String client;
   private final Format format;
@@ -49,13 +58,12 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   private final Duration timeout;
   private final Requests<Q> requests;
 
-  /** The bytes that have arrived behind the requests that were read. */
-  private Buffer arrived = Buffer.buffer();
-
+  private final RequestBuffer arrived = new RequestBuffer(this::hold);
   private boolean hasAllArrived;
+  private boolean hasEndedRequests;
   private boolean isFirst = true;
 
-  /** Known from the first request on, and as long as the call goes on: no token ends it. */
+  /** Known from the headers on, and as long as the call goes on: no token ends it. */
   private Callers.Caller caller;
 
   private boolean isReading;
@@ -63,8 +71,8 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   /** Whether the service is still at work on a request. */
   private boolean isBusy;
 
-  /** The bytes of requests that count as held. */
-  private int held;
+  /** The bytes that count as held until the service is done, even if the client leaves. */
+  private long working;
 
   private int discarded;
 
@@ -80,11 +88,14 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   /** When the client last sent or took something. */
   private long progressAt = System.nanoTime();
 
-  /** Bytes of small answers that were passed to the connection, and that it hasn't taken yet. */
+  /** Bytes of answers without reserved memory that the connection has not taken yet. */
   private long unsent;
 
+  /** Writes that were passed to the connection and have not completed. */
+  private int writing;
+
   /** An answer that waits for the connection. */
-  private static final class Outgoing {
+  private final class Outgoing {
     private final MemoryBudget.Reservation memory;
     private final CompletableFuture<Void> taken = new CompletableFuture<>();
 
@@ -97,10 +108,14 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
       this.memory = memory;
     }
 
+    /** The bytes that count as unsent. */
+    private int counted;
+
     private void release() {
       if (memory != null) {
         memory.release();
       }
+      countUnsent(-Math.min(counted, unsent));
       taken.complete(null);
     }
   }
@@ -108,11 +123,13 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   Exchange(
       OpenCalls calls,
       HttpServerRequest wire,
+      Clients.OpenStream stream,
       Format format,
       Method<Q, A> method,
       Duration timeout) {
     this.calls = calls;
     this.wire = wire;
+    this.stream = stream;
     this.format = format;
     this.method = method;
     this.timeout = timeout;
@@ -130,21 +147,52 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
         });
   }
 
+  /** Authenticates the caller, and fails the call if no request of its method is allowed. */
+  void begin() {
+    stream.setRepeatable(true);
+    try {
+      Permission least = method.needed().apply(method.example());
+      caller = calls.access().caller(wire, format instanceof GrpcFormat, least);
+      calls.access().require(least, caller);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
   // Requests
 
+  /** The stream is never paused, because Vert.x would then buffer its frames without accounting. */
   private void receive(Buffer bytes) {
-    if (isOver) {
+    if (isOver || !(isFirst || method.isStream())) {
       discarded += bytes.length();
       if (discarded > MAX_DISCARDED_BYTES) {
-        wire.connection().close();
+        stream.abort();
       }
-    } else if (calls.resources().requests().hold(client, bytes.length())) {
-      held += bytes.length();
-      progressAt = System.nanoTime();
-      arrived.appendBuffer(bytes);
-      read();
+    } else if (!stream.isKnown() && arrived.length() + bytes.length() > MAX_STRANGERS_BYTES) {
+      fail(Refusal.TOO_LARGE);
     } else {
-      fail(Refusal.TOO_MANY_REQUESTS);
+      if (!isBusy && unsent == 0) {
+        progressAt = System.nanoTime();
+      }
+      try {
+        arrived.append(bytes);
+        read();
+      } catch (Refusal noRoom) {
+        fail(noRoom);
+      }
+    }
+  }
+
+  RequestMemory memory() {
+    return calls.memory(stream);
+  }
+
+  /** Counts more bytes of requests as held, or fewer; throws a refusal if there is no room. */
+  private void hold(long bytes) {
+    if (bytes <= 0) {
+      memory().count(client, bytes);
+    } else if (!calls.hold(this, bytes)) {
+      throw Refusal.TOO_MANY_REQUESTS;
     }
   }
 
@@ -154,21 +202,20 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     }
     isReading = true;
     try {
-      while (!isOver && !isBusy && (isFirst || method.isStream())) {
-        int length = format.nextRequest(arrived, hasAllArrived, isFirst);
+      while (!isOver && !isBusy && (isFirst || method.isStream()) && unsent <= MAX_BACKLOG_BYTES) {
+        Buffer bytes = arrived.view();
+        int length = format.nextRequest(bytes, hasAllArrived, isFirst);
         if (length == Format.NONE) {
-          if (hasAllArrived) {
+          if (hasAllArrived && !hasEndedRequests) {
+            hasEndedRequests = true;
             endOfRequests();
           }
           return;
         }
-        Q request = format.read(arrived, length, method.example());
-        arrived =
-            length == arrived.length()
-                ? Buffer.buffer()
-                : arrived.getBuffer(length, arrived.length());
+        Q request = format.read(bytes, length, method.example());
+        arrived.skip(method.isStream() ? length : arrived.length());
         isFirst = false;
-        take(request, length);
+        take(request);
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -184,40 +231,36 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     requests.end();
   }
 
-  private void take(Q request, int length) {
+  private void take(Q request) {
     Permission needed = method.needed().apply(request);
-    if (caller == null) {
-      caller = calls.access().caller(wire, format instanceof GrpcFormat, needed);
-    }
     calls.access().require(needed, caller);
+    stream.setRepeatable(method.isStream() || needed == Permission.READ);
+    long retained = ParseBudget.retainedBy(request);
+    hold(retained);
+    working = retained;
     isBusy = true;
-    CompletionStage<Void> done =
-        calls
-            .storeBegun()
-            .map(
-                begun ->
-                    begun.thenComposeAsync(
-                        yes -> isOver ? Requests.DONE : requests.take(request), calls::execute))
-            .orElseGet(() -> requests.take(request));
-    if (method.isStream() && !hasAllArrived && !done.toCompletableFuture().isDone()) {
-      wire.pause();
+    CompletionStage<?> done;
+    try {
+      done =
+          calls
+              .storeBegun()
+              .map(
+                  begun ->
+                      begun.thenComposeAsync(
+                          yes -> isOver ? Requests.DONE : requests.take(request), calls::execute))
+              .orElseGet(() -> requests.take(request));
+    } catch (RuntimeException e) {
+      done = CompletableFuture.failedFuture(e);
     }
-    done.whenComplete((nothing, failure) -> calls.execute(() -> taken(length, failure)));
+    done.whenComplete((nothing, failure) -> calls.execute(() -> taken(failure)));
   }
 
-  private void taken(int length, Throwable failure) {
+  private void taken(Throwable failure) {
     isBusy = false;
-    if (isOver) {
-      return;
-    }
-    calls.resources().requests().release(client, length);
-    held -= length;
-    if (failure != null) {
+    hold(-working);
+    if (failure != null && !isOver) {
       fail(failure);
     } else if (method.isStream()) {
-      if (!hasAllArrived) {
-        wire.resume();
-      }
       read();
     }
   }
@@ -246,24 +289,14 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
 
   @Override
   public CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory) {
-    Outgoing next = new Outgoing(memory);
-    if (isOver) {
-      next.release();
-      return next.taken;
+    if (memory == null || method.isStream()) {
+      return add(format.write(answer, method.isStream()), memory).taken;
     }
-    if (memory != null) {
-      memory.evictBy(this::giveUp);
-    }
-    add(next);
-    if (memory != null && !method.isStream()) {
-      // Large ones take a while.
-      calls
-          .elsewhere(() -> format.write(answer, false))
-          .whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
-    } else {
-      next.bytes = format.write(answer, method.isStream());
-      pushSoon();
-    }
+    Outgoing next = add(null, memory);
+    // Large ones take a while.
+    calls
+        .elsewhere(() -> format.write(answer, false))
+        .whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
     return next.taken;
   }
 
@@ -286,26 +319,37 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
 
   @Override
   public CompletionStage<Void> sendPart(byte[] part, MemoryBudget.Reservation memory) {
+    if (memory != null) {
+      memory.resize(part.length);
+    }
+    return add(part, memory).taken;
+  }
+
+  /** Queues an answer, whose bytes are null if it is still being encoded. */
+  private Outgoing add(byte[] bytes, MemoryBudget.Reservation memory) {
     Outgoing next = new Outgoing(memory);
     if (isOver) {
       next.release();
-      return next.taken;
+      return next;
     }
-    if (memory != null) {
-      memory.resize(part.length);
-      memory.evictBy(this::giveUp);
-    }
-    next.bytes = part;
-    add(next);
-    pushSoon();
-    return next.taken;
-  }
-
-  private void add(Outgoing next) {
-    if (answers.isEmpty() && unsent == 0) {
+    if (answers.isEmpty() && writing == 0) {
       progressAt = System.nanoTime(); // The client had nothing to take before.
     }
+    next.bytes = bytes;
     answers.add(next);
+    if (memory != null) {
+      memory.evictBy(this::giveUp, this::progressAt);
+    } else {
+      next.counted = ANSWER_OVERHEAD_BYTES + bytes.length;
+      countUnsent(next.counted);
+    }
+    pushSoon();
+    return next;
+  }
+
+  private void countUnsent(long bytes) {
+    unsent += bytes;
+    calls.addUnsent(bytes);
   }
 
   private void encoded(Outgoing answer, byte[] bytes, Throwable failure) {
@@ -313,6 +357,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
       fail(failure);
     } else {
       answer.bytes = bytes;
+      progressAt = System.nanoTime();
       push();
     }
   }
@@ -348,6 +393,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
 
   /** Passes answers to the connection until its buffer is full, and goes on when it has room. */
   private void push() {
+    calls.limitUnsent();
     while (!isOver) {
       Outgoing next = answers.peek();
       if (next == null) {
@@ -369,99 +415,71 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
             });
         return;
       }
-      pass(next);
-    }
-  }
-
-  private void pass(Outgoing answer) {
-    if (!hasBegun) {
-      hasBegun = true;
-      format.begin(response, method.isStream(), answer.bytes.length);
-    }
-    if (method.isStream()) {
-      passWhole();
-    } else {
-      passPart(answer);
+      pass();
     }
   }
 
   /**
-   * Passes the next answers of a stream together: each write costs more than making a small answer.
+   * Passes a part of a large answer, or several small answers together: each write costs more than
+   * making a small answer.
    */
-  private void passWhole() {
-    List<Outgoing> passed = new ArrayList<>(List.of(answers.remove()));
-    int length = passed.get(0).bytes.length;
-    // Some clients of JSON take each part of a stream for a message.
-    while (takesParts() && hasRoomFor(answers.peek(), length)) {
-      length += answers.peek().bytes.length;
-      passed.add(answers.remove());
+  private void pass() {
+    if (!hasBegun) {
+      hasBegun = true;
+      format.begin(response, method.isStream(), answers.peek().bytes.length);
     }
-    Buffer together = withoutCopy(passed);
+    // Some clients of JSON take each part of a stream for a message.
+    int room = takesParts() || !method.isStream() ? PART_BYTES : answers.peek().bytes.length;
+    List<ByteBuf> parts = new ArrayList<>();
+    List<Outgoing> whole = new ArrayList<>();
+    while (room > 0 && !answers.isEmpty() && answers.peek().bytes != null) {
+      Outgoing next = answers.peek();
+      if (!parts.isEmpty() && next.bytes.length > room) {
+        break;
+      }
+      int length = Math.min(room, next.bytes.length - next.passed);
+      // Netty copies the bytes out of the heap anyway, and many calls may share them.
+      parts.add(Unpooled.wrappedBuffer(next.bytes, next.passed, length));
+      room -= length;
+      next.passed += length;
+      if (next.passed == next.bytes.length) {
+        whole.add(answers.remove());
+      }
+    }
+    Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new)));
     boolean isEnd = isLastAnswered && answers.isEmpty();
     if (isEnd) {
       format.end(response);
     }
-    Future<Void> written = isEnd ? response.end(together) : response.write(together);
-    passed.forEach(answer -> track(written, answer, answer.bytes.length, true));
+    writing++;
+    Future<Void> written = isEnd ? response.end(bytes) : response.write(bytes);
     if (isEnd) {
       over();
     }
+    written.onComplete(done -> written(whole));
   }
 
-  /** Netty copies the bytes out of the heap anyway, and many calls may share them. */
-  private static Buffer withoutCopy(List<Outgoing> answers) {
-    byte[][] parts = new byte[answers.size()][];
-    Arrays.setAll(parts, i -> answers.get(i).bytes);
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(parts));
-  }
-
-  private static boolean hasRoomFor(Outgoing next, int length) {
-    return next != null && next.bytes != null && length + next.bytes.length <= PART_BYTES;
-  }
-
-  private void passPart(Outgoing answer) {
-    int length = Math.min(PART_BYTES, answer.bytes.length - answer.passed);
-    Buffer part =
-        length == answer.bytes.length
-            ? Buffer.buffer(answer.bytes)
-            : Buffer.buffer(length).appendBytes(answer.bytes, answer.passed, length);
-    answer.passed += length;
-    boolean isWhole = answer.passed == answer.bytes.length;
-    if (isWhole) {
-      answers.remove();
+  private void written(List<Outgoing> whole) {
+    writing--;
+    progressAt = System.nanoTime();
+    whole.forEach(Outgoing::release);
+    forget();
+    if (method.isStream()) {
+      read();
     }
-    if (isWhole && isLastAnswered && answers.isEmpty()) {
-      format.end(response);
-      track(response.end(part), answer, length, true);
-      over();
-    } else {
-      track(response.write(part), answer, length, isWhole);
-    }
-  }
-
-  private void track(Future<Void> written, Outgoing answer, int length, boolean isWhole) {
-    int unreserved = answer.memory == null ? length : 0;
-    unsent += unreserved;
-    calls.addUnsent(unreserved);
-    written.onComplete(
-        done -> {
-          progressAt = System.nanoTime();
-          unsent -= unreserved;
-          calls.addUnsent(-unreserved);
-          if (isWhole) {
-            answer.release();
-          } else if (answer.memory != null) {
-            answer.memory.progress();
-          }
-          forget();
-        });
   }
 
   @Override
   public void fail(Throwable failure) {
     push(); // What was answered before may still wait to be passed together.
+    Outgoing begun = answers.peek();
+    while (!isOver && begun != null && begun.passed > 0 && begun == answers.peek()) {
+      pass(); // The status must not cut a message short.
+    }
     if (!isOver) {
-      format.fail(response, hasBegun, refusal(failure));
+      Refusal refusal = refusal(failure);
+      boolean isResumable = method.isStream() && refusal == Refusal.TOO_MANY_REQUESTS;
+      format.fail(response, hasBegun, isResumable ? Refusal.OVERLOADED : refusal);
       over();
     }
   }
@@ -483,19 +501,31 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     return Refusal.of(Refusal.Code.INTERNAL, "this request has failed; the node's log says why");
   }
 
-  /** Breaks the call off, so that what its client doesn't take needs no more memory. */
+  /** Aborts the call, so that what its client does not take needs no more memory. */
   void giveUp() {
-    if (!isOver || unsent > 0) {
-      response.reset(CANCEL);
+    if (!isOver || writing > 0) {
       over();
+      countUnsent(-unsent); // The writes in flight may fail only later.
+      stream.abort();
     }
   }
 
-  /** Whether the client has left the call half-done for this long. */
+  /** Whether the call has held unparsed bytes for this long without progress. */
+  boolean hasStaleInput(Duration time) {
+    return arrived.length() > 0 && System.nanoTime() - progressAt > time.toNanos();
+  }
+
+  /**
+   * Whether the client has left the call half-done for this long. The client of a stream may stop
+   * reading for any time: it is only given up when other clients need the memory.
+   */
   boolean isStalled(Duration time) {
-    boolean isHalfSent = !isBusy && (arrived.length() > 0 || (isFirst && !method.isStream()));
-    return (isHalfSent || unsent > 0 || !answers.isEmpty())
-        && System.nanoTime() - progressAt > time.toNanos();
+    boolean isUnread = writing > 0 || !answers.isEmpty();
+    boolean isHalfDone =
+        method.isStream()
+            ? !isBusy && !isUnread && arrived.length() > 0
+            : isUnread || (isFirst && !isOver);
+    return isHalfDone && System.nanoTime() - progressAt > time.toNanos();
   }
 
   /** Ends a stream if its client wants none without a leader. Writes may still be applied. */
@@ -527,18 +557,22 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
       return;
     }
     isOver = true;
-    calls.resources().requests().release(client, held);
-    held = 0;
-    arrived = Buffer.buffer();
-    answers.forEach(Outgoing::release);
+    arrived.skip(arrived.length());
+    if (isBusy && !isLastAnswered) {
+      // The service still refers to this call. Without this, cancelled calls would be unlimited.
+      working += stream.bytes();
+      memory().count(client, stream.bytes());
+    }
+    List<Outgoing> dropped = List.copyOf(answers);
     answers.clear();
-    forget();
     requests.close();
+    dropped.forEach(Outgoing::release);
+    forget();
   }
 
   private void forget() {
-    if (isOver && unsent == 0) {
-      calls.remove(this, wire.connection());
+    if (isOver && writing == 0) {
+      calls.remove(this);
     }
   }
 }

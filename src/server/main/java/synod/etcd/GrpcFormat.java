@@ -1,8 +1,12 @@
 package synod.etcd;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
@@ -46,10 +50,43 @@ final class GrpcFormat implements Format {
   @Override
   @SuppressWarnings("unchecked") // a message's parser makes messages of its own class
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
+    byte[] bytes = arrived.getBytes(PREFIX_BYTES, length);
     try {
-      return (Q) example.getParserForType().parseFrom(arrived.getBytes(PREFIX_BYTES, length));
-    } catch (InvalidProtocolBufferException e) {
+      measure(
+          CodedInputStream.newInstance(bytes),
+          example.getDescriptorForType(),
+          new ParseBudget(example),
+          0);
+      return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
+    } catch (IOException e) {
       throw new Refusal(Refusal.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
+    }
+  }
+
+  /** Counts what parsing a message would allocate, without allocating it. */
+  private static void measure(CodedInputStream in, Descriptor type, ParseBudget budget, int depth)
+      throws IOException {
+    if (depth > ParseBudget.MAX_DEPTH) {
+      throw new IOException("messages are nested more than " + ParseBudget.MAX_DEPTH + " deep");
+    }
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      boolean hasLength = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+      if (field != null && hasLength && field.getType() == FieldDescriptor.Type.MESSAGE) {
+        budget.spend(1);
+        int outer = in.pushLimit(in.readRawVarint32());
+        measure(in, field.getMessageType(), budget, depth + 1);
+        in.popLimit(outer);
+      } else {
+        int start = in.getTotalBytesRead();
+        if (!in.skipField(tag)) {
+          throw new IOException("a group ends that has not begun");
+        }
+        if (field != null && field.isRepeated()) {
+          // Each byte of a packed list can be an element.
+          budget.spend(field.isPackable() ? in.getTotalBytesRead() - start : 1);
+        }
+      }
     }
   }
 

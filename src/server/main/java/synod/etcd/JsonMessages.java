@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -22,7 +24,19 @@ import java.util.Map;
  * is ignored.
  */
 final class JsonMessages {
-  private static final JsonFactory JSON = new JsonFactory();
+  /** Limit on the length of a parser's message, which may quote the request. */
+  private static final int MAX_SHOWN = 200;
+
+  /** Jackson would otherwise keep the field names of all requests in a shared table. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              // Every other level of a transaction is in an array as well.
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
+                  .build())
+          .build();
 
   private JsonMessages() {}
 
@@ -116,7 +130,7 @@ final class JsonMessages {
     Message.Builder message = example.newBuilderForType();
     try (JsonParser from = JSON.createParser(json)) {
       if (from.nextToken() != null) {
-        read(from, message);
+        read(from, message, new ParseBudget(example));
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new Refusal(Refusal.Code.INVALID_ARGUMENT, "the request is no valid JSON: " + shown(e));
@@ -126,10 +140,12 @@ final class JsonMessages {
 
   /** Without the place in the source, which Jackson writes on lines of its own. */
   private static String shown(Exception e) {
-    return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    return line.length() > MAX_SHOWN ? line.substring(0, MAX_SHOWN) + "..." : line;
   }
 
-  private static void read(JsonParser from, Message.Builder to) throws IOException {
+  private static void read(JsonParser from, Message.Builder to, ParseBudget budget)
+      throws IOException {
     if (!from.isExpectedStartObjectToken()) {
       throw new IllegalArgumentException("an object is expected, not " + from.currentToken());
     }
@@ -140,39 +156,45 @@ final class JsonMessages {
         from.skipChildren();
       } else if (value != JsonToken.VALUE_NULL) {
         if (field.isRepeated()) {
-          readAll(from, to, field);
+          readAll(from, to, field, budget);
         } else {
-          to.setField(field, value(from, to, field));
+          to.setField(field, value(from, to, field, budget));
         }
       }
     }
   }
 
   private static FieldDescriptor field(Message.Builder of, String name) {
-    FieldDescriptor field = of.getDescriptorForType().findFieldByName(name);
-    return field != null
-        ? field
-        : of.getDescriptorForType().getFields().stream()
-            .filter(other -> other.getJsonName().equals(name))
-            .findFirst()
-            .orElse(null);
+    Descriptor type = of.getDescriptorForType();
+    for (int i = 0; i < type.getFieldCount(); i++) {
+      FieldDescriptor field = type.getField(i);
+      if (field.getName().equals(name) || field.getJsonName().equals(name)) {
+        return field;
+      }
+    }
+    return null;
   }
 
-  private static void readAll(JsonParser from, Message.Builder to, FieldDescriptor field)
+  private static void readAll(
+      JsonParser from, Message.Builder to, FieldDescriptor field, ParseBudget budget)
       throws IOException {
     if (!from.isExpectedStartArrayToken()) {
       throw new IllegalArgumentException(field.getName() + " is a list");
     }
     while (from.nextToken() != JsonToken.END_ARRAY) {
-      to.addRepeatedField(field, value(from, to, field));
+      to.addRepeatedField(field, value(from, to, field, budget));
     }
   }
 
-  private static Object value(JsonParser from, Message.Builder of, FieldDescriptor field)
+  private static Object value(
+      JsonParser from, Message.Builder of, FieldDescriptor field, ParseBudget budget)
       throws IOException {
+    if (field.isRepeated() || field.getType() == FieldDescriptor.Type.MESSAGE) {
+      budget.spend(1);
+    }
     if (field.getType() == FieldDescriptor.Type.MESSAGE) {
       Message.Builder inner = of.newBuilderForField(field);
-      read(from, inner);
+      read(from, inner, budget);
       return inner.build();
     }
     String text = from.getValueAsString();
@@ -180,7 +202,7 @@ final class JsonMessages {
       throw new IllegalArgumentException(field.getName() + " is a single value");
     }
     return switch (field.getType()) {
-      case BYTES -> ByteString.copyFrom(bytes(text));
+      case BYTES -> Conversion.shared(bytes(text));
       case ENUM -> enumValue(field, text);
       case STRING -> text;
       case BOOL -> flag(field, text);

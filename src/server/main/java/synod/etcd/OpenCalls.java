@@ -1,7 +1,6 @@
 package synod.etcd;
 
 import com.google.protobuf.Message;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.Comparator;
@@ -13,19 +12,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import synod.http.RequestMemory;
 import synod.http.SharedResources;
 import synod.node.NodeStatus;
 
 /**
- * All calls that are being answered, with the limits on their number and on what they hold. Belongs
- * to the event loop.
+ * All calls that are being answered, with the limits on the memory that they hold. Belongs to the
+ * event loop.
  */
 final class OpenCalls {
-  /** Limit on calls; most of them are watches, which hold nothing while there are no changes. */
-  private static final int MAX_CALLS = 4_000;
-
   /** Limit on the bytes of small answers that clients don't take. */
-  private static final long MAX_UNSENT_BYTES = 4 << 20;
+  private static final long MAX_UNSENT_BYTES = 8 << 20;
+
+  /** Limit on the bytes of requests without valid credentials. */
+  private static final long STRANGERS_BYTES = 3 << 20;
+
+  /** Time after which an unfinished request loses its memory to requests that have no room. */
+  private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
   /** Time after which a call is given up that its client has left half-done. */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
@@ -39,17 +42,15 @@ final class OpenCalls {
   private static final int LEADERLESS_TICKS = 2;
 
   private final SharedResources resources;
-  private final Clients clients;
   private final Access access;
   private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
-  private final Shares shares = new Shares();
+  private final RequestMemory ofStrangers = new RequestMemory(STRANGERS_BYTES);
   private long unsent;
   private int leaderlessTicks;
   private boolean isStopping;
 
-  OpenCalls(SharedResources resources, Clients clients, Access access) {
+  OpenCalls(SharedResources resources, Access access) {
     this.resources = resources;
-    this.clients = clients;
     this.access = access;
     resources.loop().after(TICK, this::tick);
   }
@@ -90,45 +91,60 @@ final class OpenCalls {
   }
 
   <Q extends Message, A extends Message> void open(
-      HttpServerRequest wire, Format format, Method<Q, A> method, Duration timeout) {
-    if (isStopping || !hasRoom(wire.remoteAddress().hostAddress())) {
-      format.fail(wire.response(), false, isStopping ? Refusal.STOPPED : Refusal.TOO_MANY_REQUESTS);
+      HttpServerRequest wire,
+      Clients.OpenStream stream,
+      Format format,
+      Method<Q, A> method,
+      Duration timeout) {
+    if (isStopping) {
+      format.fail(wire.response(), false, Refusal.STOPPED);
     } else if (needsLeader(wire) && !hearsLeader()) {
       format.fail(wire.response(), false, Refusal.NO_LEADER);
     } else {
-      clients.callBegins(wire.connection());
-      Exchange<Q, A> call = new Exchange<>(this, wire, format, method, timeout);
+      Exchange<Q, A> call = new Exchange<>(this, wire, stream, format, method, timeout);
       open.add(call);
-      shares.add(call.client());
+      call.begin();
     }
   }
 
-  /** Whether a client may begin a call; at the limit, the client with the most gives one up. */
-  private boolean hasRoom(String client) {
-    if (open.size() >= MAX_CALLS) {
-      shares
-          .giverTo(client)
-          .flatMap(giver -> open.stream().filter(call -> call.client().equals(giver)).findFirst())
-          .ifPresent(Exchange::giveUp);
-    }
-    return open.size() < MAX_CALLS;
+  void remove(Exchange<?, ?> call) {
+    open.remove(call);
   }
 
-  void remove(Exchange<?, ?> call, HttpConnection connection) {
-    if (open.remove(call)) {
-      shares.remove(call.client());
-      clients.callEnds(connection);
+  /** The memory for a stream's requests. Strangers cannot use that of authenticated clients. */
+  RequestMemory memory(Clients.OpenStream stream) {
+    return stream.isKnown() ? resources.requests() : ofStrangers;
+  }
+
+  /** Holds memory for a call's request, if necessary at the expense of stalled requests. */
+  boolean hold(Exchange<?, ?> call, long bytes) {
+    while (!call.memory().hold(call.client(), bytes)) {
+      Optional<Exchange<?, ?>> stalled =
+          open.stream()
+              .filter(other -> other != call && other.memory() == call.memory())
+              .filter(other -> other.hasStaleInput(EVICTABLE_AFTER))
+              .findFirst();
+      if (stalled.isEmpty()) {
+        return false;
+      }
+      stalled.get().giveUp();
     }
+    return true;
   }
 
   /** Counts the bytes of small answers that the connections haven't taken yet. */
   void addUnsent(long bytes) {
     unsent += bytes;
-    if (bytes > 0 && unsent > MAX_UNSENT_BYTES) {
+  }
+
+  /** Gives up the calls whose clients have read nothing for longest, while there are too many. */
+  void limitUnsent() {
+    while (unsent > MAX_UNSENT_BYTES) {
       open.stream()
           .filter(call -> call.unsent() > 0)
           .min(Comparator.comparingLong(Exchange::progressAt))
-          .ifPresent(Exchange::giveUp);
+          .orElseThrow()
+          .giveUp();
     }
   }
 

@@ -77,6 +77,10 @@ final class Refusal extends RuntimeException {
       of(Code.FAILED_PRECONDITION, "re-configuration failed due to not enough started members");
   static final Refusal NO_LEADER = of(Code.UNAVAILABLE, "no leader");
   static final Refusal STOPPED = of(Code.UNAVAILABLE, "server stopped");
+
+  /** Replaces {@link #TOO_MANY_REQUESTS} on streams, which clients resume only after this code. */
+  static final Refusal OVERLOADED = of(Code.UNAVAILABLE, "the node is overloaded; try again");
+
   static final Refusal TIMED_OUT = of(Code.UNAVAILABLE, "request timed out");
   static final Refusal NO_USER = of(Code.INVALID_ARGUMENT, "user name is empty");
   static final Refusal OLD_AUTH = of(Code.INVALID_ARGUMENT, "revision of auth store is old");

@@ -1,30 +1,39 @@
 package synod.etcd;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * Counts what each client's address holds of something limited, so that nobody holds all of it.
+ * Counts how much of a limited resource each holder has, so that no holder can keep all of it.
  * Belongs to one thread.
  */
-final class Shares {
-  private final Map<String, Integer> held = new HashMap<>();
+final class Shares<K> {
+  private final Map<K, Integer> held = new LinkedHashMap<>();
+  private int total;
 
-  void add(String client) {
-    held.merge(client, 1, Integer::sum);
+  /** Adds to a holder's share; a negative amount returns some of it. */
+  void add(K holder, int amount) {
+    total += amount;
+    held.merge(holder, amount, (before, more) -> before + more == 0 ? null : before + more);
   }
 
-  void remove(String client) {
-    held.computeIfPresent(client, (same, number) -> number == 1 ? null : number - 1);
+  int total() {
+    return total;
   }
 
-  /** The client that must give one up for another: that with the most, unless both have as many. */
-  Optional<String> giverTo(String client) {
-    int least = held.getOrDefault(client, 0) + 2;
+  /** The holder with the largest share, if that exceeds the other holder's by at least two. */
+  Optional<K> giverTo(K holder) {
+    int least = held.getOrDefault(holder, 0) + 2;
+    return largest(any -> true).filter(most -> held.get(most) >= least);
+  }
+
+  /** The candidate with the largest share; of several, the earliest. */
+  Optional<K> largest(Predicate<K> isCandidate) {
     return held.entrySet().stream()
+        .filter(share -> isCandidate.test(share.getKey()))
         .max(Map.Entry.comparingByValue())
-        .filter(most -> most.getValue() >= least)
         .map(Map.Entry::getKey);
   }
 }

@@ -256,7 +256,9 @@ final class WatchCall implements Requests<WatchRequest> {
       long bytes = 0;
       for (Event event : events.list()) {
         if (!part.isEmpty() && bytes + Events.size(event) > FRAGMENT_BYTES) {
-          send(answer(watcher.id(), revision).addAllEvents(part).setFragment(true));
+          answers.send(
+              answer(watcher.id(), revision).addAllEvents(part).setFragment(true).build(),
+              reserved.split(2 * bytes));
           part.clear();
           bytes = 0;
         }

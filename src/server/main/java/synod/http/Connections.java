@@ -132,21 +132,13 @@ final class Connections {
     }
   }
 
-  /**
-   * Answers a request that came to a port whose server counts its connections itself.
-   *
-   * @param whenEnded called when the response was passed to the socket, or the client has gone
-   */
+  /** Answers a request that came to a port whose server counts its connections itself. */
   void requestElsewhere(
-      HttpServerRequest wire,
-      Function<HttpRequest, CompletionStage<HttpResponse>> router,
-      Runnable whenEnded) {
-    if (isRefused(wire)) {
-      whenEnded.run();
-      return;
+      HttpServerRequest wire, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
+    if (!isRefused(wire)) {
+      Exchange exchange = new Exchange(loop, wire, ended -> {});
+      router.apply(exchange.request()).thenAccept(exchange::send);
     }
-    Exchange exchange = new Exchange(loop, wire, ended -> whenEnded.run());
-    router.apply(exchange.request()).thenAccept(exchange::send);
   }
 
   private boolean isRefused(HttpServerRequest wire) {

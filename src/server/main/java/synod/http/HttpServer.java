@@ -128,8 +128,8 @@ public final class HttpServer {
                   callers,
                   requests,
                   budgets.answers(),
-                  (wire, ended) -> connections.requestElsewhere(wire, routes::answer, ended),
-                  (wire, ended) -> connections.requestElsewhere(wire, routes::monitor, ended)));
+                  wire -> connections.requestElsewhere(wire, routes::answer),
+                  wire -> connections.requestElsewhere(wire, routes::monitor)));
         });
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -54,6 +55,8 @@ public final class MemoryBudget {
     /** Null while the data is being read from the store: then it can't be evicted. */
     private Runnable evict;
 
+    private LongSupplier lastProgress = () -> progressAt;
+
     private Reservation(long bytes) {
       this.bytes = bytes;
     }
@@ -83,6 +86,24 @@ public final class MemoryBudget {
     public void evictBy(Runnable task) {
       evict = task;
       progress();
+    }
+
+    /**
+     * Allows eviction of one of several responses that a client reads in order.
+     *
+     * @param progressAt the {@link System#nanoTime} at which the client last read any of them
+     */
+    public void evictBy(Runnable task, LongSupplier progressAt) {
+      evict = task;
+      lastProgress = progressAt;
+    }
+
+    /** Moves some of the bytes to a new reservation. Must be called on the event loop. */
+    public Reservation split(long moved) {
+      long taken = Math.min(moved, bytes);
+      bytes -= taken;
+      inUse -= taken;
+      return add(taken);
     }
 
     /** Releases the memory; further calls do nothing. */
@@ -192,7 +213,8 @@ public final class MemoryBudget {
     }
     long now = System.nanoTime();
     for (Reservation reservation : List.copyOf(reservations)) {
-      if (reservation.evict != null && now - reservation.progressAt > EVICTABLE_AFTER.toNanos()) {
+      if (reservation.evict != null
+          && now - reservation.lastProgress.getAsLong() > EVICTABLE_AFTER.toNanos()) {
         reservation.evict.run();
         reservation.release();
       }

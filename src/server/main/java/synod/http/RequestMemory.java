@@ -16,7 +16,8 @@ public final class RequestMemory {
   private final Map<String, Long> heldBy = new HashMap<>();
   private long held;
 
-  RequestMemory(long size) {
+  /** Creates a limit of this many bytes. */
+  public RequestMemory(long size) {
     this.size = size;
   }
 
@@ -42,7 +43,8 @@ public final class RequestMemory {
     count(client, -bytes);
   }
 
-  private void count(String client, long bytes) {
+  /** Changes the bytes that a client holds, in either direction, regardless of the limit. */
+  public void count(String client, long bytes) {
     held += bytes;
     if (heldBy.merge(client, bytes, Long::sum) == 0) {
       heldBy.remove(client);

@@ -1,7 +1,7 @@
 package synod.http;
 
 import io.vertx.core.http.HttpServerRequest;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import synod.node.ClientGateway;
 import synod.node.NodeServices;
 
@@ -14,7 +14,7 @@ import synod.node.NodeServices;
  * @param requests for the bytes of requests
  * @param answers for large answers
  * @param http answers a request of HTTP/1.1 that came to another port, as if it had come to the
- *     node's own for HTTP; then runs the task
+ *     node's own for HTTP
  * @param monitoring like {@code http}, but serves only metrics and health probes, to anyone
  */
 public record SharedResources(
@@ -24,5 +24,5 @@ public record SharedResources(
     Callers callers,
     RequestMemory requests,
     MemoryBudget answers,
-    BiConsumer<HttpServerRequest, Runnable> http,
-    BiConsumer<HttpServerRequest, Runnable> monitoring) {}
+    Consumer<HttpServerRequest> http,
+    Consumer<HttpServerRequest> monitoring) {}

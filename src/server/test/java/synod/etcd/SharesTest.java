@@ -5,20 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class SharesTest {
-  private final Shares shares = new Shares();
+  private final Shares<String> shares = new Shares<>();
 
   @Test
   void whoeverHasTheMostGivesToThoseWithLess() {
-    for (int i = 0; i < 3; i++) {
-      shares.add("greedy");
-    }
-    shares.add("other");
+    shares.add("greedy", 3);
+    shares.add("other", 1);
     assertThat(shares.giverTo("new")).contains("greedy");
     assertThat(shares.giverTo("other")).contains("greedy");
     assertThat(shares.giverTo("greedy")).isEmpty();
 
     // With two and one, a change would only turn them round.
-    shares.remove("greedy");
+    shares.add("greedy", -1);
     assertThat(shares.giverTo("other")).isEmpty();
     assertThat(shares.giverTo("new")).contains("greedy");
   }
