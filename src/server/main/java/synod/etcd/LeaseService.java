@@ -32,9 +32,15 @@ final class LeaseService {
   private static final byte[] FIRST = {};
   private static final long MAX_TTL_SECONDS = KvLimits.MAX_LEASE_TTL_MILLIS / 1_000;
 
+  /** Above this many unanswered renewals, each call has only one at a time. */
+  private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
+
   private final SharedResources resources;
   private final Identity identity;
   private final Renewals renewals;
+
+  /** The unanswered renewals of all calls. */
+  private int waitingInAll;
 
   LeaseService(SharedResources resources, Identity identity) {
     this.resources = resources;
@@ -114,18 +120,25 @@ final class LeaseService {
       @Override
       public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
         long revision = revision();
+        CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
+        waitingInAll++;
+        // The call itself limits the answers that its client has not read.
         last =
-            last.thenCombine(renewed(request.getID(), answers), (before, ttlMillis) -> ttlMillis)
-                .thenCompose(ttlMillis -> answers.send(renewed(request, revision, ttlMillis), null))
-                .thenRun(() -> waiting--);
-        last.whenComplete(
-            (sent, failure) -> {
-              if (failure != null) {
-                answers.fail(failure);
-              }
-            });
-        return waiting < KvLimits.MAX_RENEWALS ? DONE : last;
+            last.thenAcceptBoth(
+                    renewal,
+                    (before, ttlMillis) ->
+                        answers.send(renewed(request, revision, ttlMillis), null))
+                .whenComplete(
+                    (sent, failure) -> {
+                      waiting--;
+                      waitingInAll--;
+                      if (failure != null) {
+                        answers.fail(failure);
+                      }
+                    });
+        // Each call may take a fraction of what is left, so that no call starves the others.
+        return waiting < (MAX_WAITING_RENEWALS - waitingInAll) / 8 ? DONE : last;
       }
 
       @Override

@@ -108,7 +108,9 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
     if (memory != null) {
       memory.release();
     }
-    if (answer.getEventsCount() > 0 || !answer.getCancelReason().isEmpty()) {
+    if (answer.getCancelReason().equals(Refusal.TOO_MANY_REQUESTS.getMessage())) {
+      answers.fail(Refusal.TOO_MANY_REQUESTS);
+    } else if (answer.getEventsCount() > 0 || !answer.getCancelReason().isEmpty()) {
       look(); // which also fails if the client may not read the line any more
     } else if (answer.getCanceled()) {
       answers.fail(Refusal.COMPACTED);

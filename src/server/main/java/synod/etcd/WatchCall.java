@@ -16,6 +16,7 @@ import synod.etcd.messages.WatchResponse;
 import synod.http.MemoryBudget;
 import synod.kv.AccessControl;
 import synod.kv.KeyRange;
+import synod.kv.KvLimits;
 
 /** A client's call with any number of watches. Belongs to the event loop. */
 final class WatchCall implements Requests<WatchRequest> {
@@ -28,6 +29,9 @@ final class WatchCall implements Requests<WatchRequest> {
   /** Limit on an answer's size for clients that can put several together. */
   private static final int FRAGMENT_BYTES = 3 * 512 * 1024;
 
+  /** A client with more unread large events than this is sent no more until it has read them. */
+  private static final int MAX_BACKLOG_BYTES = 1 << 20;
+
   private final Watches watches;
   private final MemoryBudget memory;
   private final LongFunction<ResponseHeader> headers;
@@ -38,6 +42,11 @@ final class WatchCall implements Requests<WatchRequest> {
 
   /** Bytes of such events. */
   private long waiting;
+
+  /** Bytes of the events with reserved memory that wait for the connection. */
+  private long backlog;
+
+  private CompletionStage<Void> drained = DONE;
 
   /**
    * @param headers makes the header for a revision
@@ -58,6 +67,20 @@ final class WatchCall implements Requests<WatchRequest> {
 
   Collection<Watcher> watchers() {
     return watchers.values();
+  }
+
+  String client() {
+    return answers.client();
+  }
+
+  /** Whether the client reads too slowly. Its watches then keep only their positions. */
+  boolean isBackedUp() {
+    return backlog > MAX_BACKLOG_BYTES && !drained.toCompletableFuture().isDone();
+  }
+
+  /** Completes when the connection has taken the large events so far, or never will. */
+  CompletionStage<Void> whenDrained() {
+    return drained;
   }
 
   // Requests
@@ -97,11 +120,14 @@ final class WatchCall implements Requests<WatchRequest> {
     }
     String problem = problem(request);
     if (problem != null) {
-      return send(
-          answer(ALL, revision).setCreated(true).setCanceled(true).setCancelReason(problem));
+      return refuse(problem, revision);
     }
     long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
     long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
+    Watcher watcher = new Watcher(id, this, request, from);
+    if (from > compacted && !watches.reserve(watcher)) {
+      return refuse(Refusal.TOO_MANY_REQUESTS.getMessage(), revision);
+    }
     // A client that is cut off may go on from this revision, so it mustn't lie above what it has.
     // Revision 1 has no changes.
     CompletionStage<Void> created =
@@ -109,15 +135,18 @@ final class WatchCall implements Requests<WatchRequest> {
     if (from <= compacted) {
       return sendCompacted(id, compacted);
     }
-    Watcher watcher = new Watcher(id, this, request, from);
     watchers.put(id, watcher);
     watches.add(watcher);
     return created;
   }
 
+  private CompletionStage<Void> refuse(String reason, long revision) {
+    return send(answer(ALL, revision).setCreated(true).setCanceled(true).setCancelReason(reason));
+  }
+
   private String problem(WatchCreateRequest request) {
-    if (watches.isFull()) {
-      return Refusal.TOO_MANY_REQUESTS.getMessage();
+    if (Math.max(request.getKey().size(), request.getRangeEnd().size()) > KvLimits.MAX_KEY_BYTES) {
+      return "etcdserver: a key or range end has at most " + KvLimits.MAX_KEY_BYTES + " bytes";
     }
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
@@ -198,7 +227,7 @@ final class WatchCall implements Requests<WatchRequest> {
       sendSmall(List.of(watcher), events);
       return true;
     }
-    MemoryBudget.Reservation reserved = memory.tryReserve(2 * events.bytes());
+    MemoryBudget.Reservation reserved = isBackedUp() ? null : memory.tryReserve(2 * events.bytes());
     if (reserved == null) {
       return false;
     }
@@ -266,7 +295,13 @@ final class WatchCall implements Requests<WatchRequest> {
         bytes += Events.size(event);
       }
     }
-    return answers.send(answer(watcher.id(), revision).addAllEvents(part).build(), reserved);
+    long sent = events.bytes();
+    backlog += sent;
+    drained =
+        answers
+            .send(answer(watcher.id(), revision).addAllEvents(part).build(), reserved)
+            .thenRun(() -> backlog -= sent);
+    return drained;
   }
 
   /**

@@ -6,9 +6,14 @@ import synod.kv.KeyRange;
 
 /** One watch of a client: which changes it wants, and how far it is. Belongs to the event loop. */
 final class Watcher {
+  /** Heap size of a watch without its keys. */
+  private static final int OVERHEAD_BYTES = 600;
+
   private final WatchResponse id;
   private final WatchCall call;
-  private final WatchCreateRequest request;
+  private final long start;
+  private final boolean wantsProgress;
+  private final boolean allowsFragments;
   private final Interest interest;
   private final KeyRange range;
 
@@ -26,10 +31,17 @@ final class Watcher {
   Watcher(long id, WatchCall call, WatchCreateRequest request, long next) {
     this.id = WatchResponse.newBuilder().setWatchId(id).build();
     this.call = call;
-    this.request = request;
+    start = request.getStartRevision();
+    wantsProgress = request.getProgressNotify();
+    allowsFragments = request.getFragment();
     this.next = next;
     interest = Interest.of(request);
     range = interest.range();
+  }
+
+  /** The heap that it retains: its keys are both in its interest and in its range. */
+  long bytes() {
+    return OVERHEAD_BYTES + 2L * (range.key().length + range.end().length);
   }
 
   long id() {
@@ -63,7 +75,7 @@ final class Watcher {
   }
 
   boolean wantsProgress() {
-    return request.getProgressNotify();
+    return wantsProgress;
   }
 
   /**
@@ -71,11 +83,11 @@ final class Watcher {
    * revision, so it must not be below the watch's start or an event that was already sent.
    */
   boolean allowsProgress(long revision) {
-    return revision >= Math.max(request.getStartRevision(), next - 1);
+    return revision >= Math.max(start, next - 1);
   }
 
   boolean allowsFragments() {
-    return request.getFragment();
+    return allowsFragments;
   }
 
   void setActive(boolean active) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import synod.http.MemoryBudget;
+import synod.http.RequestMemory;
 import synod.kv.KeyChange;
 import synod.kv.KeyRange;
 import synod.kv.KvLimits;
@@ -27,8 +28,8 @@ import synod.kv.Query;
  * Belongs to the event loop.
  */
 final class Watches {
-  /** Limit on the watches of a node. */
-  static final int MAX_WATCHERS = 10_000;
+  /** Limit on the heap of all watches. One address can have 10,000 with keys of usual length. */
+  private static final long MAX_BYTES = 11 << 20;
 
   /** For a page of changes with what they have ended, and the answer that is made of it. */
   private static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
@@ -70,7 +71,7 @@ final class Watches {
   /** The store's, as of the last answer. */
   private long revision;
 
-  private int watchers;
+  private final RequestMemory retained = new RequestMemory(MAX_BYTES);
 
   /**
    * @param progressInterval the interval at which a watch without changes is told how far it is, if
@@ -100,18 +101,20 @@ final class Watches {
             });
   }
 
-  boolean isFull() {
-    return watchers >= MAX_WATCHERS;
+  /** Reserves the memory of a watch until it is removed; false if its client has no room. */
+  boolean reserve(Watcher watcher) {
+    return retained.hold(watcher.call().client(), watcher.bytes());
   }
 
-  /** Begins a watch, after a look at the store that tells that its first revision is there. */
+  /**
+   * Begins a reserved watch, after a look at the store that tells that its first revision is there.
+   */
   void add(Watcher watcher) {
-    watchers++;
     proceed(watcher);
   }
 
   void remove(Watcher watcher) {
-    watchers--;
+    retained.release(watcher.call().client(), watcher.bytes());
     watcher.close();
     leave(watcher);
   }
@@ -258,7 +261,9 @@ final class Watches {
   private void readForNext() {
     while (catchingUp < MAX_CATCHING_UP && !behind.isEmpty()) {
       Watcher watcher = behind.remove();
-      if (!watcher.isClosed()) {
+      if (watcher.call().isBackedUp()) {
+        watcher.call().whenDrained().thenRun(() -> proceed(watcher));
+      } else if (!watcher.isClosed()) {
         catchingUp++;
         memory.reserve(PAGE_MEMORY).thenAccept(reserved -> readFor(watcher, reserved));
       }
@@ -346,8 +351,7 @@ final class Watches {
 
   /** The longest prefix that all keys of a range have. */
   static byte[] commonPrefix(KeyRange range) {
-    // No key is longer.
-    byte[] key = Arrays.copyOf(range.key(), Math.min(range.key().length, KvLimits.MAX_KEY_BYTES));
+    byte[] key = range.key();
     if (range.isOneKey()) {
       return key;
     }
