@@ -443,7 +443,13 @@ public final class Gateway {
 
   private void answer(Write write, AppliedCommand applied, long now) {
     Result result = applied.result();
-    if (write.inOwnSession && result instanceof Result.SessionExpired) {
+    if (result == null) {
+      finish(
+          write,
+          new Outcome.Unknown(
+              "this node has no memory for the write's result now; a retry in the same session"
+                  + " returns it"));
+    } else if (write.inOwnSession && result instanceof Result.SessionExpired) {
       if (write.stamp.session().equals(session)) {
         session = null;
         outstanding.clear();

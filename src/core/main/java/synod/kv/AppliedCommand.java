@@ -9,10 +9,10 @@ import java.util.Objects;
  * @param incarnation the gateway's incarnation when it sent the command
  * @param tag the gateway's number for this attempt
  * @param slot the slot that holds this attempt
+ * @param result null if the replica had no memory left to report it; the session still has it
  */
 public record AppliedCommand(String origin, long incarnation, long tag, long slot, Result result) {
   public AppliedCommand {
     Objects.requireNonNull(origin, "origin");
-    Objects.requireNonNull(result, "result");
   }
 }

@@ -3,6 +3,7 @@ package synod.kv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The replicated state machine: applies the log's entries in order, each once, to the keys, leases
@@ -47,6 +48,9 @@ public final class KvStateMachine {
   /** Added to an entry's size where {@link #log} counts bytes, so that no-ops count too. */
   public static final int LOG_OVERHEAD_BYTES = 16;
 
+  /** A new result of up to this many bytes is reported even if the limit on results is reached. */
+  private static final int SMALL_RESULT_BYTES = 1024;
+
   private final OrderedStore store;
   private final int known;
   private final Changes changes;
@@ -75,6 +79,9 @@ public final class KvStateMachine {
 
   /** Those of the next epoch, if the entry being applied has replaced them; null otherwise. */
   private byte[] nextMembers;
+
+  /** The bytes of results that the current call of {@link #apply} may still return. */
+  private long resultBytesLeft;
 
   private boolean failed;
 
@@ -128,6 +135,19 @@ public final class KvStateMachine {
    *     go on: skipping it would split those that can read it from those that can't
    */
   public List<AppliedCommand> apply(long firstSlot, List<byte[]> entries) {
+    return apply(firstSlot, entries, origin -> true, Long.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #apply(long, List)}, with a limit on the memory of the results: a command of a few
+   * bytes can have a result of megabytes. The limit has no effect on the state.
+   *
+   * @param isWanted selects, by their node's name, the gateways whose commands are returned
+   * @param maxResultBytes once the results exceed this size, repeated commands and commands with
+   *     large results are returned without a result
+   */
+  public List<AppliedCommand> apply(
+      long firstSlot, List<byte[]> entries, Predicate<String> isWanted, long maxResultBytes) {
     requireUsable();
     if (firstSlot != applied + 1) {
       throw new IllegalStateException(
@@ -138,10 +158,11 @@ public final class KvStateMachine {
       return results;
     }
     failed = true;
+    resultBytesLeft = maxResultBytes;
     byte[] state = null;
     for (byte[] entry : entries) {
       applied++;
-      applyEntry(entry, results);
+      applyEntry(entry, isWanted, results);
       sessions.endEntry();
       history.endEntry();
       changes.put(StoreKeys.log(applied), entry);
@@ -399,7 +420,7 @@ public final class KvStateMachine {
     return RecordHash.of(StoreKeys.state(), state);
   }
 
-  private void applyEntry(byte[] entry, List<AppliedCommand> results) {
+  private void applyEntry(byte[] entry, Predicate<String> isWanted, List<AppliedCommand> results) {
     if (EntryCodec.isNoOp(entry)) {
       return;
     }
@@ -411,15 +432,23 @@ public final class KvStateMachine {
     leases.beginEntry(logTime, opening).forEach(this::deleteTogether);
     int index = 0;
     for (CommandCodec.Batch batch : contents.batches()) {
+      boolean isReported = isWanted.test(batch.origin());
       for (SessionCommand command : batch.commands()) {
         requireKnown(command.command().since());
-        Result result = applyOnce(command, new SessionId(opening, index++), batch.origin());
+        boolean hasRoom = isReported && resultBytesLeft > 0;
+        Result result =
+            applyOnce(command, new SessionId(opening, index++), batch.origin(), hasRoom);
         if (command.command() instanceof Command.ReportState report) {
           agreement.compare(batch.origin(), report);
         }
-        results.add(
-            new AppliedCommand(
-                batch.origin(), batch.incarnation(), command.tag(), applied, result));
+        if (isReported) {
+          int bytes = result == null ? 0 : Sessions.expectedSize(result);
+          resultBytesLeft -= bytes;
+          Result kept = hasRoom || bytes <= SMALL_RESULT_BYTES ? result : null;
+          results.add(
+              new AppliedCommand(
+                  batch.origin(), batch.incarnation(), command.tag(), applied, kept));
+        }
       }
     }
     if (EntryCodec.endsEpoch(entry, epoch.number())) {
@@ -452,8 +481,10 @@ public final class KvStateMachine {
   /**
    * @param opened the id of the session that the command opens, if it opens one
    * @param node the node whose gateway sent it
+   * @param loadsRepeat if false, a repeated command returns null instead of its stored result
    */
-  private Result applyOnce(SessionCommand sent, SessionId opened, String node) {
+  private Result applyOnce(
+      SessionCommand sent, SessionId opened, String node, boolean loadsRepeat) {
     Command command = sent.command().bare();
     if (command instanceof Command.OpenSession open) {
       Session.Holder holder =
@@ -480,6 +511,9 @@ public final class KvStateMachine {
     }
     sessions.renew(session, logTime);
     sessions.acknowledge(session, sent.acknowledged());
+    if (!loadsRepeat && session.keeps(sent.sequence())) {
+      return null;
+    }
     Optional<Result> repeated = sessions.answer(session, sent.sequence());
     if (repeated.isPresent()) {
       return repeated.get();

@@ -339,7 +339,8 @@ public final class Sessions {
     }
   }
 
-  private static int expectedSize(Result result) {
+  /** The approximate size of a result in bytes. It determines which results share a record. */
+  public static int expectedSize(Result result) {
     if (result instanceof Result.LeasesRenewed renewed) {
       return 32 + 4 * renewed.ttlsMillis().size();
     }

@@ -69,6 +69,20 @@ class GatewayTest {
   }
 
   @Test
+  void aWriteWhoseResultWasLeftOutIsAnsweredAtOnceAndNotRepeated() {
+    serving();
+    long handle = put("v", 50_000);
+    gateway.flush(now);
+
+    applied(output.commands().get(0).tag(), null);
+
+    assertThat(output.outcomes(handle)).singleElement().isInstanceOf(Outcome.Unknown.class);
+    output.clear();
+    later(millis(1_000));
+    assertThat(output.commands()).isEmpty();
+  }
+
+  @Test
   void resultsForOthersAreNotTakenForOnesOwn() {
     serving();
     long handle = put("v", 1_000);

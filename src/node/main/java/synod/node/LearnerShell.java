@@ -29,6 +29,12 @@ import synod.paxos.Snapshot;
 final class LearnerShell implements RoleShell {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerShell.class);
 
+  /**
+   * Limit on the results of one run of entries. It is twice the memory that clients can reserve for
+   * previous values, so that ordinary requests don't reach it.
+   */
+  private static final long RESULT_BYTES = Runtime.getRuntime().maxMemory() / 20;
+
   /** Approximate disk overhead of an entry. */
   private static final int ENTRY_OVERHEAD = 64;
 
@@ -227,7 +233,7 @@ final class LearnerShell implements RoleShell {
 
   private List<Effect> apply(Effect.Apply values) {
     int version = machine.version();
-    List<AppliedCommand> results = applied(values);
+    List<AppliedCommand> ours = applied(values);
     if (machine.version() > version) {
       // Else after a crash the gateway would refuse as invalid what it has taken before.
       work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
@@ -245,8 +251,6 @@ final class LearnerShell implements RoleShell {
     }
     // Responses take their revision from the status, which must not be older than any result.
     work.runOrLeave(BlockingWork.NEVER, this::settle);
-    List<AppliedCommand> ours =
-        results.stream().filter(result -> result.origin().equals(node.name())).toList();
     if (!ours.isEmpty()) {
       node.tell(Role.GATEWAY, new RoleMessage.ResultsHere(ours));
     }
@@ -293,7 +297,7 @@ final class LearnerShell implements RoleShell {
 
   private List<AppliedCommand> applied(Effect.Apply values) {
     try {
-      return machine.apply(values.firstSlot(), values.values());
+      return machine.apply(values.firstSlot(), values.values(), node.name()::equals, RESULT_BYTES);
     } catch (CodecException e) {
       // All replicas see the same bytes: if this one skipped them, it would diverge from those that
       // can read them.
