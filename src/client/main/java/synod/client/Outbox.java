@@ -14,6 +14,8 @@ final class Outbox {
   /**
    * Target size of a message; a larger request is sent alone. If it were smaller, few values of
    * some kilobytes would reach the leader at a time, which means smaller batches and more flushes.
+   * Each request and each of its parts adds to the size, so that a message of this size stays below
+   * the limits of {@link synod.gateway.ClientCodec#decodeRequests}.
    */
   static final int BATCH_BYTES = 256 * 1024;
 

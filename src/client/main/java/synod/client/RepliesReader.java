@@ -3,6 +3,7 @@ package synod.client;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Splits the response to a batch into lists of replies, each prefixed with its length in four
@@ -12,10 +13,14 @@ final class RepliesReader {
   /** Limit on the length of a list, above that of any that nodes send. */
   private static final int MAX_BYTES = 64 << 20;
 
-  private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+  private static final byte[] NOTHING = {};
 
-  /** Null until the length has arrived. */
-  private ByteBuffer list;
+  /** The part of the length, or of the list, that has arrived. It grows as bytes arrive. */
+  private byte[] buffer = NOTHING;
+
+  private int filled;
+  private int expected = Integer.BYTES;
+  private boolean isInList;
 
   /**
    * Reads further bytes.
@@ -24,31 +29,23 @@ final class RepliesReader {
    * @throws IOException if this isn't a node's response
    */
   byte[] next(ByteBuf from) throws IOException {
-    if (list == null) {
-      take(from, length);
-      if (length.hasRemaining()) {
-        return null;
-      }
-      int bytes = length.flip().getInt();
-      length.clear();
-      if (bytes <= 0 || bytes > MAX_BYTES) {
-        throw new IOException("a list of replies of " + bytes + " bytes");
-      }
-      list = ByteBuffer.allocate(bytes);
+    int bytes = Math.min(from.readableBytes(), expected - filled);
+    if (filled + bytes > buffer.length) {
+      buffer = Arrays.copyOf(buffer, Math.min(expected, 4 * (filled + bytes)));
     }
-    take(from, list);
-    if (list.hasRemaining()) {
+    from.readBytes(buffer, filled, bytes);
+    filled += bytes;
+    if (filled < expected) {
       return null;
     }
-    byte[] whole = list.array();
-    list = null;
-    return whole;
-  }
-
-  private static void take(ByteBuf from, ByteBuffer to) {
-    int bytes = Math.min(from.readableBytes(), to.remaining());
-    to.limit(to.position() + bytes);
-    from.readBytes(to);
-    to.limit(to.capacity());
+    byte[] whole = buffer;
+    buffer = NOTHING;
+    filled = 0;
+    isInList = !isInList;
+    expected = isInList ? ByteBuffer.wrap(whole).getInt() : Integer.BYTES;
+    if (expected <= 0 || expected > MAX_BYTES) {
+      throw new IOException("a list of replies of " + expected + " bytes");
+    }
+    return isInList ? next(from) : whole;
   }
 }

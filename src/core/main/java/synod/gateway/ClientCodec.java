@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 import synod.kv.ByteReader;
 import synod.kv.ByteWriter;
+import synod.kv.CodecException;
+import synod.kv.Command;
 import synod.kv.KeyRange;
 import synod.kv.KvCodec;
 import synod.kv.Query;
@@ -15,6 +17,15 @@ import synod.kv.Query;
  * store's limits.
  */
 public final class ClientCodec {
+  /** Limit on the requests in a list. */
+  public static final int MAX_REQUESTS = 4_096;
+
+  /** Limit on the requests of a list and their {@linkplain #parts parts} together. */
+  public static final int MAX_PARTS = 32_768;
+
+  /** An upper bound on the size of all numbers in a step or a comparison of a transaction. */
+  public static final int STEP_BYTES = 64;
+
   private static final int VERSION = 1;
 
   // The numbers are part of the format: never give one a new meaning.
@@ -47,10 +58,17 @@ public final class ClientCodec {
   }
 
   /**
-   * @throws synod.kv.CodecException if the bytes are not those of a list of requests
+   * @throws CodecException if the bytes are not those of a list of requests, or the list exceeds
+   *     {@link #MAX_REQUESTS} or {@link #MAX_PARTS}
    */
   public static List<Request> decodeRequests(byte[] bytes) {
-    return decode(bytes, "a list of requests", ClientCodec::readRequest);
+    List<Request> requests =
+        decode(new ByteReader(bytes, MAX_PARTS), "a list of requests", ClientCodec::readRequest);
+    if (requests.size() > MAX_REQUESTS) {
+      throw new CodecException(
+          "it has " + requests.size() + " requests; at most " + MAX_REQUESTS + " are allowed");
+    }
+    return requests;
   }
 
   public static byte[] encodeReplies(List<Reply> replies) {
@@ -62,16 +80,17 @@ public final class ClientCodec {
    * @throws synod.kv.CodecException if the bytes are not those of a list of replies
    */
   public static List<Reply> decodeReplies(byte[] bytes) {
-    return decode(bytes, "a list of replies", ClientCodec::readReply);
+    return decode(new ByteReader(bytes), "a list of replies", ClientCodec::readReply);
   }
 
   /**
-   * At least the bytes that a request for this operation adds to an encoded list, and at most a
-   * hundred more: for senders that fill a message up to a size.
+   * An upper bound on the bytes that a request for this operation adds to an encoded list, for
+   * senders that fill a message up to a size.
    */
   public static int sizeOf(Operation operation) {
     if (operation instanceof Operation.Write write) {
-      return NUMBERS_BYTES + write.command().payloadBytes();
+      int steps = write.command() instanceof Command.Transact ? parts(operation) : 0;
+      return NUMBERS_BYTES + steps * STEP_BYTES + write.command().payloadBytes();
     }
     if (operation instanceof Operation.LinearizableRead read) {
       return NUMBERS_BYTES + sizeOf(read.query());
@@ -82,7 +101,19 @@ public final class ClientCodec {
     throw unknown(operation);
   }
 
+  /** The number of steps, comparisons or leases in an operation. */
+  public static int parts(Operation operation) {
+    Command command = operation instanceof Operation.Write write ? write.command() : null;
+    if (command instanceof Command.Transact transact) {
+      return transact.transaction().size();
+    }
+    return command instanceof Command.RenewLeases renewal ? renewal.ids().size() : 0;
+  }
+
   private static int sizeOf(Query query) {
+    if (query instanceof Query.ListChanges list) {
+      return list.prefix().length;
+    }
     if (query instanceof Query.ListKeys list) {
       return list.prefix().length + list.after().length;
     }
@@ -96,8 +127,7 @@ public final class ClientCodec {
     return query instanceof Query.Get get ? get.key().length : 0;
   }
 
-  private static <T> List<T> decode(byte[] bytes, String what, Function<ByteReader, T> read) {
-    ByteReader from = new ByteReader(bytes);
+  private static <T> List<T> decode(ByteReader from, String what, Function<ByteReader, T> read) {
     from.version(VERSION, what);
     List<T> values = from.list(read);
     from.end();

@@ -95,9 +95,7 @@ public record AccessControl(
   public record Role(List<Grant> grants, Spans readable, Spans writable) {
     public Role(List<Grant> grants) {
       this(
-          List.copyOf(grants),
-          Spans.of(grants.stream().filter(Grant::mayRead).map(Grant::range).toList()),
-          Spans.of(grants.stream().filter(Grant::mayWrite).map(Grant::range).toList()));
+          List.copyOf(grants), Spans.of(grants, Grant::mayRead), Spans.of(grants, Grant::mayWrite));
     }
   }
 

@@ -1,7 +1,5 @@
 package synod.kv;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,13 +14,24 @@ import java.util.function.Function;
 public final class ByteReader {
   private final byte[] bytes;
   private final int end;
+  private final int maxElements;
   private int position;
+  private long elements;
 
   public ByteReader(byte[] bytes) {
-    this(bytes, 0, bytes.length);
+    this(bytes, Integer.MAX_VALUE);
   }
 
-  private ByteReader(byte[] bytes, int from, int end) {
+  /**
+   * @param maxElements limit on the elements of all lists together, nested lists included; each
+   *     {@link #part} has the limit for itself
+   */
+  public ByteReader(byte[] bytes, int maxElements) {
+    this(bytes, 0, bytes.length, maxElements);
+  }
+
+  private ByteReader(byte[] bytes, int from, int end, int maxElements) {
+    this.maxElements = maxElements;
     this.bytes = bytes;
     this.position = from;
     this.end = end;
@@ -125,7 +134,7 @@ public final class ByteReader {
   public ByteReader part() {
     int length = length();
     position += length;
-    return new ByteReader(bytes, position - length, position);
+    return new ByteReader(bytes, position - length, position, maxElements);
   }
 
   /** The remaining bytes; a copy. */
@@ -136,16 +145,13 @@ public final class ByteReader {
   }
 
   public String string() {
-    int length = length();
-    position += length;
-    try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes, position - length, length))
-          .toString();
-    } catch (CharacterCodingException e) {
+    byte[] utf8 = bytes();
+    String text = new String(utf8, StandardCharsets.UTF_8);
+    // Decoding replaces invalid sequences, so only valid bytes are encoded to the same again.
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8)) {
       throw malformed("not UTF-8");
     }
+    return text;
   }
 
   /** Null if there is no value. */
@@ -158,7 +164,12 @@ public final class ByteReader {
    */
   public <T> List<T> list(Function<ByteReader, ? extends T> read) {
     int size = length();
-    List<T> values = new ArrayList<>(size);
+    elements += size;
+    if (elements > maxElements) {
+      throw malformed("its lists have more than " + maxElements + " elements together");
+    }
+    // The list grows with what is read: nested lists can each announce all the remaining bytes.
+    List<T> values = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       values.add(read.apply(this));
     }

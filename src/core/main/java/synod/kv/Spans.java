@@ -4,28 +4,37 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A set of keys, as the fewest ranges that have all of them. They are in order, apart from each
  * other, and none is {@link KeyRange#isOneKey}.
  */
 record Spans(List<KeyRange> ranges) {
-  /** The set of all keys that are in one of these ranges. */
-  static Spans of(List<KeyRange> ranges) {
+  private static final Spans NONE = new Spans(List.of());
+
+  /** The set of all keys that the selected grants cover. */
+  static Spans of(List<AccessControl.Grant> grants, Predicate<AccessControl.Grant> isSelected) {
+    // Runs for each role that is decoded, where streams would allocate far more than its bytes.
+    List<KeyRange> sorted = new ArrayList<>();
+    for (AccessControl.Grant grant : grants) {
+      if (isSelected.test(grant) && !grant.range().isEmpty()) {
+        sorted.add(withEnd(grant.range()));
+      }
+    }
+    if (sorted.isEmpty()) {
+      return NONE;
+    }
+    sorted.sort(Comparator.comparing(KeyRange::key, Arrays::compareUnsigned));
     List<KeyRange> merged = new ArrayList<>();
-    ranges.stream()
-        .filter(range -> !range.isEmpty())
-        .map(Spans::withEnd)
-        .sorted(Comparator.comparing(KeyRange::key, Arrays::compareUnsigned))
-        .forEach(
-            next -> {
-              KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
-              if (last == null || !reaches(last.end(), next.key())) {
-                merged.add(next);
-              } else if (isBehind(next.end(), last.end())) {
-                merged.set(merged.size() - 1, new KeyRange(last.key(), next.end()));
-              }
-            });
+    for (KeyRange next : sorted) {
+      KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+      if (last == null || !reaches(last.end(), next.key())) {
+        merged.add(next);
+      } else if (isBehind(next.end(), last.end())) {
+        merged.set(merged.size() - 1, new KeyRange(last.key(), next.end()));
+      }
+    }
     return new Spans(List.copyOf(merged));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import net.jqwik.api.Arbitraries;
@@ -15,14 +16,19 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import synod.Allocation;
+import synod.kv.ByteWriter;
 import synod.kv.CodecException;
 import synod.kv.Command;
 import synod.kv.Command.Condition;
+import synod.kv.KeyRange;
 import synod.kv.KeyValue;
 import synod.kv.KvLimits;
 import synod.kv.Query;
 import synod.kv.Result;
+import synod.kv.Selection;
 import synod.kv.SessionId;
+import synod.kv.Transaction;
 
 /** Requests and replies come out of the codec as they went in, and nothing else comes out. */
 class ClientCodecTest {
@@ -83,6 +89,45 @@ class ClientCodecTest {
       @ForAll("requests") List<Request> requests) {
     int estimate = 16 + requests.stream().mapToInt(r -> ClientCodec.sizeOf(r.operation())).sum();
     assertThat(ClientCodec.encodeRequests(requests)).hasSizeLessThanOrEqualTo(estimate);
+  }
+
+  @Example
+  void theSizeOfATransactionIncludesItsSteps() {
+    Transaction.Step read = new Transaction.Read(Selection.all(KeyRange.of(new byte[1])), -1);
+    Transaction reads = new Transaction(List.of(), Collections.nCopies(128, read), List.of());
+    Operation write = new Operation.Write(new Command.Transact(reads));
+    assertThat(ClientCodec.encodeRequests(List.of(new Request(1, write, null, 1))))
+        .hasSizeLessThan(ClientCodec.sizeOf(write));
+  }
+
+  @Example
+  void announcedListSizesAllocateNothing() {
+    ByteWriter to = new ByteWriter().raw(new byte[] {1, 1, 1, 1, 0, 1, 10});
+    for (int level = 0; level < 100; level++) {
+      to.varint(0).varint(300).oneByte(4); // No comparisons; the first step is a transaction.
+    }
+    byte[] nested = to.raw(new byte[300]).toBytes();
+    Runnable decode = () -> assertReadOrRefused(nested, ClientCodec::decodeRequests);
+    decode.run(); // Loads the classes.
+
+    assertThat(Allocation.of(decode)).isLessThan(100 * 300 * Integer.BYTES / 2);
+  }
+
+  @Example
+  void theRequestsOfAListAndTheirPartsAreLimited() {
+    Request one = new Request(1, new Operation.Write(new Command.KeepAlive()), null, 1);
+    Command renew = new Command.RenewLeases(Collections.nCopies(1_000, 1L));
+    List<Request> most = Collections.nCopies(ClientCodec.MAX_REQUESTS, one);
+    assertThat(ClientCodec.decodeRequests(ClientCodec.encodeRequests(most))).isEqualTo(most);
+
+    for (List<Request> tooMany :
+        List.of(
+            Collections.nCopies(ClientCodec.MAX_REQUESTS + 1, one),
+            Collections.nCopies(33, one.with(new Operation.Write(renew))))) {
+      assertThatThrownBy(() -> ClientCodec.decodeRequests(ClientCodec.encodeRequests(tooMany)))
+          .isInstanceOf(CodecException.class)
+          .hasMessageMatching(".*(at most 4096|more than 32768).*");
+    }
   }
 
   @Example

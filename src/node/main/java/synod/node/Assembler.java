@@ -23,6 +23,9 @@ public final class Assembler {
   /** Limit on the parts of a message; a part that claims more is dropped. */
   private static final int MAX_COUNT = 4_096;
 
+  /** Approximate memory for a part in addition to its bytes. */
+  private static final int PART_BYTES = 24;
+
   private final Serialization serialization;
   private final Map<Key, Partial> partials = new LinkedHashMap<>();
   private long heldBytes;
@@ -33,6 +36,9 @@ public final class Assembler {
     final byte[][] pieces;
     int missing;
     int bytes;
+
+    /** The memory held, including the fixed cost of a message whose parts are empty. */
+    long held;
 
     Partial(int count) {
       pieces = new byte[count][];
@@ -62,13 +68,15 @@ public final class Assembler {
     }
     partial.pieces[part.index()] = part.bytes();
     partial.bytes += part.bytes().length;
-    heldBytes += part.bytes().length;
+    long added = part.bytes().length + (partial.held == 0 ? PART_BYTES * (8 + part.count()) : 0);
+    partial.held += added;
+    heldBytes += added;
     if (--partial.missing > 0) {
       giveUpOldest(key);
       return Optional.empty();
     }
     partials.remove(key);
-    heldBytes -= partial.bytes;
+    heldBytes -= partial.held;
     Try<Object> whole =
         serialization.deserialize(join(partial), part.serializer(), part.manifest());
     if (whole.isFailure()) {
@@ -84,7 +92,7 @@ public final class Assembler {
     while (heldBytes > MAX_HELD_BYTES && oldest.hasNext()) {
       Map.Entry<Key, Partial> victim = oldest.next();
       if (!victim.getKey().equals(newest)) {
-        heldBytes -= victim.getValue().bytes;
+        heldBytes -= victim.getValue().held;
         oldest.remove();
       }
     }

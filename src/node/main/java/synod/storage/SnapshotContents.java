@@ -221,6 +221,7 @@ record SnapshotContents(
     List<Part> files() {
       List<Part> files = new ArrayList<>();
       Set<String> names = new HashSet<>();
+      long total = 0;
       while (next < lines.length) {
         String[] fields = take("file=").split(" ", -1);
         if (fields.length != 3
@@ -232,6 +233,10 @@ record SnapshotContents(
         long bytes = number("file=", fields[1]);
         if (bytes == 0) {
           throw damaged("line " + next + " names an empty file");
+        }
+        total += bytes;
+        if (total > Long.MAX_VALUE / 2) {
+          throw damaged("the files up to line " + next + " are larger than any disk");
         }
         files.add(new Part(fields[0], bytes, fields[2]));
       }

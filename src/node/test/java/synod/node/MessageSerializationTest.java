@@ -141,6 +141,25 @@ class MessageSerializationTest {
     assertThat(assembler.add(part(0, Integer.MAX_VALUE))).isEmpty();
   }
 
+  @Test
+  void emptyPartsCountTowardsTheLimitOfIncompleteMessages() {
+    TestProbe<CborSerializable> wire = KIT.createTestProbe();
+    Message submit = new Message.Submit(1, 1, new byte[PART_BYTES]);
+    new Parts(KIT.system(), PART_BYTES)
+        .send(
+            wire.getRef(),
+            new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
+            PART_BYTES + 1);
+    Assembler assembler = new Assembler(KIT.system());
+    assembler.add((Part) wire.receiveMessage());
+
+    for (int id = 0; id < 1_000; id++) {
+      assembler.add(new Part("flood", id, 0, 4_096, 1, "", new byte[0]));
+    }
+
+    assertThat(assembler.add((Part) wire.receiveMessage())).as("the oldest was dropped").isEmpty();
+  }
+
   private static Part part(int index, int count) {
     return new Part("s", 1, index, count, 1, "", new byte[] {1});
   }
