@@ -1,5 +1,6 @@
 package synod.http;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -62,8 +63,10 @@ final class Exchange implements HttpRequest.Body {
     request =
         new HttpRequest(
             wire.method().name(), wire.uri(), headers, this, wire.remoteAddress().hostAddress());
-    announced = announced(headers);
-    if (announced != 0) {
+    // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
+    announced = announced(headers, isHttp2() ? -1 : 0);
+    hasArrived = announced == 0 && !isHttp2();
+    if (!hasArrived) {
       awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
       wire.handler(this::receive);
       wire.endHandler(end -> bodyEnded());
@@ -72,16 +75,32 @@ final class Exchange implements HttpRequest.Body {
     response.exceptionHandler(failure -> abandoned());
   }
 
-  private static long announced(MultiMap headers) {
+  private static long announced(MultiMap headers, long withoutLength) {
     if (headers.contains("Transfer-Encoding")) {
       return -1;
     }
     String length = headers.get("Content-Length");
     try {
-      return length == null ? 0 : Long.parseLong(length);
+      return length == null ? withoutLength : Long.parseLong(length);
     } catch (NumberFormatException e) {
       // The request was refused already.
       return -1;
+    }
+  }
+
+  private boolean isHttp2() {
+    return wire.version() == HttpVersion.HTTP_2;
+  }
+
+  /**
+   * Closes the connection, or in HTTP/2 only this stream: other requests may share the connection.
+   */
+  private void cutOff() {
+    if (isHttp2()) {
+      response.reset(ended ? Http2Error.NO_ERROR.code() : Http2Error.CANCEL.code());
+      abandoned();
+    } else {
+      wire.connection().close();
     }
   }
 
@@ -101,7 +120,7 @@ final class Exchange implements HttpRequest.Body {
 
   /** Whether the server only waits, either for the client's body or for an event. */
   boolean isWaiting() {
-    return request.isWaiting() || announced != 0 && !hasArrived;
+    return request.isWaiting() || !hasArrived;
   }
 
   // Request body
@@ -113,12 +132,10 @@ final class Exchange implements HttpRequest.Body {
 
   @Override
   public void read(HttpRequest.Reader to) {
-    if (announced == 0) {
-      to.end();
-      return;
-    }
     reader = to;
-    if (awaitsContinue) {
+    if (hasArrived) {
+      bodyEnded();
+    } else if (awaitsContinue) {
       awaitsContinue = false;
       response.writeContinue();
     }
@@ -129,13 +146,15 @@ final class Exchange implements HttpRequest.Body {
     if (reader != null) {
       reader.take(bytes.getBytes());
     } else if (received > Bodies.MAX_DISCARDED_BYTES) {
-      wire.connection().close();
+      cutOff();
     }
   }
 
   private void bodyEnded() {
     hasArrived = true;
-    if (reader != null) {
+    if (announced >= 0 && received != announced) {
+      bodyBroken();
+    } else if (reader != null) {
       reader.end();
     }
   }
@@ -164,7 +183,7 @@ final class Exchange implements HttpRequest.Body {
   private void begin(HttpResponse answer) {
     stream = answer.stream();
     afterStream = answer.afterStream();
-    keep(answer.reservation(), wire.connection()::close);
+    keep(answer.reservation(), this::cutOff);
     if (ended) {
       closeStream();
       return;
@@ -181,6 +200,10 @@ final class Exchange implements HttpRequest.Body {
       headers.set("Connection", "close");
     }
     isLast = "close".equals(headers.get("Connection"));
+    if (isHttp2()) {
+      isLast &= !hasArrived;
+      headers.remove("Connection"); // RFC 9113 forbids it, and clients discard such a response.
+    }
     boolean hasLength = answer.length() != HttpResponse.UNKNOWN;
     if (answer.status() == 204) {
       response.headersEndHandler(complete -> headers.remove("Content-Length"));
@@ -208,7 +231,13 @@ final class Exchange implements HttpRequest.Body {
 
   private void nextPiece() {
     sent = 0;
-    take(stream.next());
+    // Pieces that are ready at once would otherwise nest until the stack overflows.
+    loop.next(
+        () -> {
+          if (!ended) {
+            take(stream.next());
+          }
+        });
   }
 
   private void take(CompletionStage<ResponseStream.Piece> coming) {
@@ -217,7 +246,7 @@ final class Exchange implements HttpRequest.Body {
 
   private void taken(ResponseStream.Piece next, Throwable failure) {
     if (failure != null) {
-      wire.connection().close();
+      cutOff();
     } else if (next == null) {
       if (!ended) {
         end(response.end());
@@ -306,7 +335,7 @@ final class Exchange implements HttpRequest.Body {
   private void end(Future<Void> written) {
     finish();
     if (isLast) {
-      written.onComplete(done -> wire.connection().close());
+      written.onComplete(done -> cutOff());
     } else if (whenSent != null) {
       written.onComplete(done -> whenSent.run());
     }
