@@ -21,6 +21,7 @@ import synod.kv.CodecException;
 import synod.kv.Command;
 import synod.kv.KvLimits;
 import synod.kv.Query;
+import synod.kv.Sessions;
 import synod.node.ClientGateway;
 import synod.node.Hosts;
 import synod.node.Members;
@@ -36,7 +37,15 @@ import synod.paxos.Role;
  */
 final class BatchHandler {
   /** The client sends more than 256 KiB only if a single value is larger. */
-  private static final int MAX_BYTES = KvLimits.MAX_VALUE_BYTES + KvLimits.MAX_KEY_BYTES + 1024;
+  private static final int MAX_BYTES =
+      KvLimits.MAX_TRANSACTION_BYTES + KvLimits.MAX_NESTED_STEPS * ClientCodec.STEP_BYTES + 1024;
+
+  /** Approximate memory for a request while it is served, and for a small reply. */
+  private static final int REQUEST_MEMORY = 1024;
+
+  private static final Outcome SEQUENCE_REUSED =
+      new Outcome.Refused(
+          Reason.INVALID, "the session used this sequence for another command: use a new sequence");
 
   /** A client that sends this header is told the nodes to which it may go. */
   private static final String NODES = "Synod-Nodes";
@@ -78,7 +87,20 @@ final class BatchHandler {
    */
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     authorization.requireUser(request);
-    return bodies.read(request, MAX_BYTES, "the batch", body -> answer(request, decode(body)));
+    return bodies.read(
+        request,
+        MAX_BYTES,
+        "the batch",
+        BatchHandler::decode,
+        BatchHandler::memory,
+        requests -> answer(request, requests));
+  }
+
+  private static long memory(List<Request> requests) {
+    return requests.stream()
+        .mapToLong(
+            each -> REQUEST_MEMORY + ClientCodec.parts(each.operation()) * Bodies.STEP_MEMORY)
+        .sum();
   }
 
   private static List<Request> decode(byte[] body) {
@@ -107,7 +129,8 @@ final class BatchHandler {
     List<CompletableFuture<?>> soon = new ArrayList<>();
     for (Request each : requests) {
       if (each.operation() instanceof Operation.Write write
-          && write.command() instanceof Command.Upkeep) {
+          && (write.command() instanceof Command.Upkeep
+              || write.command() instanceof Command.Authorized)) {
         String why = "this command is for the cluster's nodes alone";
         replies.add(new Reply(each.id(), new Outcome.Refused(Reason.INVALID, why)));
         continue;
@@ -129,7 +152,8 @@ final class BatchHandler {
                     if (isTooLarge(outcome)) {
                       later.add(each);
                     } else {
-                      replies.add(new Reply(each.id(), outcome));
+                      replies.add(
+                          new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED));
                     }
                   })
               .toCompletableFuture());
@@ -211,6 +235,15 @@ final class BatchHandler {
   private static boolean isTooLarge(Outcome outcome) {
     return outcome instanceof Outcome.Answered answered
         && answered.answer() instanceof Query.LargeValue;
+  }
+
+  /**
+   * Whether a result is no larger than the request can have caused. A repeated sequence gets the
+   * result of the first command with that sequence, and no memory is reserved here for a large one.
+   */
+  private static boolean fits(Request request, Outcome outcome) {
+    return !(outcome instanceof Outcome.Written written)
+        || Sessions.expectedSize(written.result()) <= ClientCodec.sizeOf(request.operation());
   }
 
   private Duration timeout(Request request) {

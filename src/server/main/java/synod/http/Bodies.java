@@ -1,13 +1,14 @@
 package synod.http;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads request bodies within three limits: the size of one body, the size of all together, and the
@@ -21,6 +22,12 @@ final class Bodies {
   /** Limit on a JSON document. */
   static final int MAX_JSON_BYTES = 64 << 10;
 
+  /** Approximate memory for a parsed step of a transaction, in addition to its keys and value. */
+  static final int STEP_MEMORY = 256;
+
+  /** Smaller chunks are joined, since each array costs memory in addition to its bytes. */
+  private static final int SMALL_CHUNK_BYTES = 512;
+
   /** Interval of the checks for bodies that are overdue; none run while no body is awaited. */
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -28,8 +35,10 @@ final class Bodies {
   private final RequestMemory memory;
   private final Duration readWithin;
 
-  /** Bodies in the order of their deadlines; some of them may be complete. */
-  private final Deque<Incoming> incoming = new ArrayDeque<>();
+  /** Incomplete bodies, in the order of their deadlines. */
+  private final Set<Incoming> incoming = new LinkedHashSet<>();
+
+  private boolean isTicking;
 
   /**
    * @param memory for the bodies whose requests aren't answered yet
@@ -47,6 +56,22 @@ final class Bodies {
       int limit,
       String what,
       Function<byte[], CompletionStage<HttpResponse>> use) {
+    return read(request, limit, what, bytes -> bytes, bytes -> 0, use);
+  }
+
+  /**
+   * Reads and parses the body, and passes the result on.
+   *
+   * @param overhead the bytes that the parsed request and its small replies need in addition to the
+   *     body's size; they also count as held
+   */
+  <T> CompletionStage<HttpResponse> read(
+      HttpRequest request,
+      int limit,
+      String what,
+      Function<byte[], T> parse,
+      ToLongFunction<T> overhead,
+      Function<T, CompletionStage<HttpResponse>> use) {
     if (request.body().announced() > MAX_DISCARDED_BYTES) {
       throw farTooLarge(limit);
     }
@@ -56,7 +81,14 @@ final class Bodies {
       await(body);
     }
     return body.whole
-        .thenCompose(use)
+        .thenCompose(
+            arrived -> {
+              T parsed = parse.apply(body.takeAll());
+              if (!body.hold(overhead.applyAsLong(parsed))) {
+                throw noRoom();
+              }
+              return use.apply(parsed);
+            })
         .whenComplete(
             (response, failure) -> {
               if (failure == null && response.stream() != null) {
@@ -68,21 +100,25 @@ final class Bodies {
   }
 
   private void await(Incoming body) {
-    if (incoming.isEmpty()) {
-      loop.after(TICK, this::tick);
+    incoming.add(body);
+    body.whole.whenComplete((arrived, failure) -> incoming.remove(body));
+    if (!isTicking) {
+      tick();
     }
-    incoming.addLast(body);
   }
 
   private void tick() {
     long now = System.nanoTime();
-    while (!incoming.isEmpty()
-        && (incoming.peekFirst().whole.isDone() || incoming.peekFirst().deadline - now <= 0)) {
-      incoming.removeFirst().late();
-    }
-    if (!incoming.isEmpty()) {
+    incoming.stream().takeWhile(body -> body.deadline - now <= 0).toList().forEach(Incoming::late);
+    isTicking = !incoming.isEmpty();
+    if (isTicking) {
       loop.after(TICK, this::tick);
     }
+  }
+
+  private static Problem noRoom() {
+    return new Problem(
+        Problem.Type.OVERLOADED, "this node has no room for more requests of this client now");
   }
 
   private static Problem farTooLarge(int limit) {
@@ -99,7 +135,7 @@ final class Bodies {
     private final int limit;
     private final String what;
     private final long deadline = System.nanoTime() + readWithin.toNanos();
-    private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
+    private final CompletableFuture<Void> whole = new CompletableFuture<>();
     private List<byte[]> parts = new ArrayList<>(1);
     private long size;
     private long holds;
@@ -119,9 +155,10 @@ final class Bodies {
       size += bytes.length;
       if (size > MAX_DISCARDED_BYTES) {
         fail(farTooLarge(limit));
-      } else if (!dropped && size <= limit && memory.hold(client, bytes.length)) {
-        holds += bytes.length;
-        parts.add(bytes);
+      } else if (!dropped && size <= limit && hold(bytes.length)) {
+        int last = parts.size() - 1;
+        boolean joins = last >= 0 && parts.get(last).length < SMALL_CHUNK_BYTES;
+        parts.add(joins ? join(List.of(parts.remove(last), bytes)) : bytes);
       } else {
         dropped = true;
         release();
@@ -137,15 +174,23 @@ final class Bodies {
                     what + " is larger than the " + limit + " bytes that are allowed")
                 .with("limit", limit));
       } else if (dropped) {
-        fail(
-            new Problem(
-                Problem.Type.OVERLOADED,
-                "this node has no room for more requests of this client now"));
+        fail(noRoom());
       } else {
-        List<byte[]> all = parts;
-        parts = List.of();
-        whole.complete(all.size() == 1 ? all.get(0) : join(all));
+        whole.complete(null);
       }
+    }
+
+    private boolean hold(long bytes) {
+      boolean hasRoom = bytes == 0 || memory.hold(client, bytes);
+      holds += hasRoom ? bytes : 0;
+      return hasRoom;
+    }
+
+    /** Returns the body without keeping a reference, so that only its parsed form stays. */
+    private byte[] takeAll() {
+      List<byte[]> all = parts;
+      parts = List.of();
+      return all.size() == 1 ? all.get(0) : join(all);
     }
 
     @Override
@@ -173,8 +218,8 @@ final class Bodies {
       parts = List.of();
     }
 
-    private byte[] join(List<byte[]> all) {
-      byte[] joined = new byte[(int) size];
+    private static byte[] join(List<byte[]> all) {
+      byte[] joined = new byte[all.stream().mapToInt(part -> part.length).sum()];
       int at = 0;
       for (byte[] part : all) {
         System.arraycopy(part, 0, joined, at, part.length);

@@ -1,7 +1,10 @@
 package synod.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -20,10 +23,13 @@ import java.io.UncheckedIOException;
 final class Json {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .build();
+
+  /** A token of two bytes can become an object. The largest transaction has about 8,000. */
+  private static final StreamReadConstraints LIMITS =
+      StreamReadConstraints.builder().maxTokenCount(16_384).maxNestingDepth(16).build();
 
   private Json() {}
 
@@ -46,8 +52,15 @@ final class Json {
           Problem.Type.UNSUPPORTED_MEDIA_TYPE,
           "the content type must be application/json, not " + (type.isEmpty() ? "none" : type));
     }
-    try {
-      T value = MAPPER.readValue(json, as);
+    // A shared factory would keep the field names of all requests in its symbol table.
+    JsonFactory factory =
+        JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(LIMITS)
+            .build();
+    try (JsonParser parser = factory.createParser(json)) {
+      T value = MAPPER.readValue(parser, as);
       if (value == null) {
         throw Problem.invalid("the body must be a JSON object, not null");
       }
@@ -55,7 +68,7 @@ final class Json {
     } catch (JsonProcessingException e) {
       throw Problem.invalid("the body is not the JSON that is expected here: " + explain(e));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw Problem.invalid("the body is not valid text: " + e.getMessage());
     }
   }
 
@@ -99,6 +112,7 @@ final class Json {
   private static String firstLine(JsonProcessingException e) {
     String message = e.getOriginalMessage().lines().findFirst().orElse("malformed");
     return message
+        .replaceAll(", from `StreamReadConstraints[^`]*`", "")
         .replaceAll("`?java\\.(?:lang|util)\\.([A-Za-z.<>]+)`?", "$1")
         .replaceAll("`?synod\\.[A-Za-z.$]+`?", "object");
   }

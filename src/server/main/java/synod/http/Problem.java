@@ -59,6 +59,9 @@ final class Problem extends RuntimeException {
     }
   }
 
+  /** A detail may quote the request, and no memory is reserved for the response. */
+  private static final int MAX_DETAIL_LENGTH = 2_000;
+
   private final Type type;
   private final transient Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -116,7 +119,11 @@ final class Problem extends RuntimeException {
     body.put("type", type);
     body.put("title", title);
     body.put("status", status);
-    body.put("detail", detail);
+    body.put(
+        "detail",
+        detail.length() <= MAX_DETAIL_LENGTH
+            ? detail
+            : detail.substring(0, MAX_DETAIL_LENGTH) + "... (shortened)");
     body.putAll(fields);
     return HttpResponse.create()
         .withStatus(status)

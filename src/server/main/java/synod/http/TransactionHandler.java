@@ -28,6 +28,9 @@ final class TransactionHandler {
   /** Base64 in JSON needs a third more than the bytes. */
   private static final int MAX_BYTES = 2 * KvLimits.MAX_TRANSACTION_BYTES;
 
+  /** Approximate size of an entry in the response, in addition to its key and value. */
+  private static final int ENTRY_BYTES = 100;
+
   /** For what can't be read any more, though the transaction is applied. */
   private static final Found MISSING = new Found(List.of(), true);
 
@@ -51,8 +54,9 @@ final class TransactionHandler {
         request,
         MAX_BYTES,
         "the transaction",
-        body -> {
-          Transaction transaction = Json.read(request, body, TransactionJson.class).read();
+        body -> Json.read(request, body, TransactionJson.class).read(),
+        transaction -> (long) transaction.size() * Bodies.STEP_MEMORY,
+        transaction -> {
           Command command = new Command.Transact(transaction);
           RequestOptions.check(KvLimits.check(command));
           return gateway
@@ -194,7 +198,7 @@ final class TransactionHandler {
         return CompletableFuture.completedFuture(null);
       } else if (answer instanceof Query.RangeAnswer range) {
         for (KeyValue entry : range.entries()) {
-          bytes += entry.key().length + entry.value().length;
+          bytes += ENTRY_BYTES + entry.key().length + entry.value().length;
         }
         found.add(new Found(range.entries(), range.next() != null));
       } else {

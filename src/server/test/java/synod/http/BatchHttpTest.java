@@ -9,8 +9,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +30,19 @@ import synod.client.WriteResult;
 import synod.gateway.ClientCodec;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
+import synod.gateway.Reply;
 import synod.gateway.Request;
 import synod.kv.Command;
+import synod.kv.KeyRange;
 import synod.kv.KvLimits;
+import synod.kv.Principal;
 import synod.kv.Query;
 import synod.kv.Query.KeyAnswer;
+import synod.kv.Result;
+import synod.kv.Selection;
+import synod.kv.SessionId;
+import synod.kv.Transaction;
+import synod.node.NodeControls;
 
 /** The Java client with a node's HTTP server. */
 class BatchHttpTest {
@@ -159,18 +168,79 @@ class BatchHttpTest {
 
   @Test
   void commandsOfNodesAreRefusedFromClients() {
-    Operation raise = new Operation.Write(new Command.RaiseVersion(2));
-    byte[] answer =
-        post(ClientCodec.encodeRequests(List.of(new Request(7, raise, null, 1_000)))).bytes();
-    assertThat(ClientCodec.decodeReplies(Arrays.copyOfRange(answer, Integer.BYTES, answer.length)))
-        .singleElement()
-        .satisfies(
-            reply ->
-                assertThat(reply.outcome())
-                    .isEqualTo(
-                        new Outcome.Refused(
-                            Outcome.Reason.INVALID,
-                            "this command is for the cluster's nodes alone")));
+    Command forged = new Command.Authorized(Principal.NODE, false, new Command.Compact(1));
+    for (Command command : List.of(new Command.RaiseVersion(2), forged)) {
+      assertThat(outcomes(List.of(write(command, null))))
+          .containsExactly(
+              new Outcome.Refused(
+                  Outcome.Reason.INVALID, "this command is for the cluster's nodes alone"));
+    }
+  }
+
+  @Test
+  void onlyARequestThatAsksForAPreviousValueGetsOne() throws Exception {
+    byte[] key = {1};
+    get(client.put(key, large(1)));
+    Outcome opened = outcomes(List.of(write(new Command.OpenSession(60_000), null))).get(0);
+    SessionId session = ((Result.SessionOpened) ((Outcome.Written) opened).result()).session();
+    Request.Stamp first = new Request.Stamp(session, 1, 0);
+    Request delete = write(new Command.Delete(key, Command.Condition.NONE, true), first);
+    Result result = ((Outcome.Written) outcomes(List.of(delete)).get(0)).result();
+
+    assertThat(outcomes(List.of(write(new Command.KeepAlive(), first))).get(0))
+        .isInstanceOf(Outcome.Refused.class);
+    assertThat(((Outcome.Written) outcomes(List.of(delete)).get(0)).result()).isEqualTo(result);
+  }
+
+  @Test
+  void theRequestsOfABatchCountAsHeldWithTheMemoryThatTheyTake() {
+    server.gateway.silent = true;
+    Request tiny = new Request(1, new Operation.Write(new Command.Compact(1)), null, 20_000);
+    byte[] batch = ClientCodec.encodeRequests(Collections.nCopies(1_000, tiny));
+
+    CompletableFuture.runAsync(() -> post(batch));
+
+    ServerFixture.await(() -> server.gateway.requests == 1_000);
+    assertThat(heldBytes()).isGreaterThan(1_000 * 500);
+  }
+
+  @Test
+  void theLongestBatchOfImmediateRefusalsIsAnsweredInFull() {
+    NodeControls.update(server.status, NodeControls::removed);
+    Request late = new Request(1, new Operation.StaleRead(new Query.ListLeases(0, 1), 0), null, 1);
+    assertThat(outcomes(Collections.nCopies(ClientCodec.MAX_REQUESTS, late)))
+        .hasSize(ClientCodec.MAX_REQUESTS);
+  }
+
+  @Test
+  void aTransactionWithTheMostBytesAndManyStepsFitsInABatch() {
+    Transaction.Step read = new Transaction.Read(Selection.all(KeyRange.of(new byte[1])), 0);
+    List<Transaction.Step> reads = Collections.nCopies(100, read);
+    Transaction.Step nested = new Transaction.Nested(new Transaction(List.of(), reads, reads));
+    byte[] value = new byte[KvLimits.MAX_TRANSACTION_BYTES - 801];
+    Transaction.Step put = new Transaction.Put(new byte[] {1}, value, 0, false);
+    Command largest =
+        new Command.Transact(
+            new Transaction(List.of(), List.of(put), Collections.nCopies(4, nested)));
+    assertThat(KvLimits.check(largest)).isEmpty();
+
+    assertThat(outcomes(List.of(write(largest, null))).get(0)).isInstanceOf(Outcome.Written.class);
+  }
+
+  private static Request write(Command command, Request.Stamp stamp) {
+    return new Request(1, new Operation.Write(command), stamp, 20_000);
+  }
+
+  private List<Outcome> outcomes(List<Request> requests) {
+    ServerFixture.Answer answer = post(ClientCodec.encodeRequests(requests));
+    assertThat(answer.status()).isEqualTo(200);
+    List<Outcome> outcomes = new ArrayList<>();
+    for (ByteBuffer lists = ByteBuffer.wrap(answer.bytes()); lists.hasRemaining(); ) {
+      byte[] list = new byte[lists.getInt()];
+      lists.get(list);
+      ClientCodec.decodeReplies(list).stream().map(Reply::outcome).forEach(outcomes::add);
+    }
+    return outcomes;
   }
 
   @Test

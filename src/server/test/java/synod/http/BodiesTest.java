@@ -3,6 +3,7 @@ package synod.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.MultiMap;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -80,6 +81,35 @@ class BodiesTest {
 
     assertThat(problem(read(small, CLIENT, inChunks(1000, 5000), body -> done())))
         .isEqualTo(Problem.Type.TOO_LARGE);
+  }
+
+  @Test
+  void neitherTinyChunksNorAnsweredBodiesStayInMemory() throws Exception {
+    Bodies patient = new Bodies(LOOP, new RequestMemory(10_000), Duration.ofHours(1));
+    CompletableFuture<HttpRequest.Reader> unfinished = new CompletableFuture<>();
+    CompletableFuture<HttpRequest.Reader> later = new CompletableFuture<>();
+    read(patient, CLIENT, body(unfinished::complete), bytes -> done());
+    CompletableFuture<HttpResponse> answer =
+        read(patient, CLIENT, body(later::complete), bytes -> done());
+
+    WeakReference<byte[]> whole = send(later.get(), 1_000);
+    LOOP.execute(later.get()::end);
+    assertThat(answer.get().status()).isEqualTo(200);
+    WeakReference<byte[]> chunk = send(unfinished.get(), 1);
+    send(unfinished.get(), 1);
+
+    ServerFixture.await(
+        () -> {
+          System.gc();
+          return whole.get() == null && chunk.get() == null;
+        });
+    LOOP.execute(unfinished.get()::broken);
+  }
+
+  private static WeakReference<byte[]> send(HttpRequest.Reader to, int bytes) {
+    byte[] chunk = new byte[bytes];
+    LOOP.execute(() -> to.take(chunk));
+    return new WeakReference<>(chunk);
   }
 
   @Test

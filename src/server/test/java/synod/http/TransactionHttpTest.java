@@ -33,6 +33,22 @@ class TransactionHttpTest {
   }
 
   @Test
+  void aFloodOfEmptyStepsIsRefusedWhileItIsParsed() {
+    Answer refused = transact("{\"then\":[" + "{},".repeat(900_000) + "{}]}");
+    assertThat(refused.status()).isEqualTo(400);
+    assertThat(refused.detail()).contains("exceeds the maximum allowed (16384)");
+  }
+
+  @Test
+  void aRefusalQuotesOnlyTheBeginningOfALongField() {
+    Answer refused = transact("{\"then\":[{\"op\":\"" + "x".repeat(1_000_000) + "\"}]}");
+    assertThat(refused.detail())
+        .contains("op must be")
+        .endsWith("(shortened)")
+        .hasSizeLessThan(3_000);
+  }
+
+  @Test
   void allStepsTakePlaceInOneRevisionIfTheComparisonsHold() {
     long before = put("/v1/kv/stock", "5");
     String sell =
