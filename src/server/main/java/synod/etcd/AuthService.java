@@ -317,6 +317,9 @@ final class AuthService {
       throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "permission not given");
     }
     Permission wanted = request.getPerm();
+    if (wanted.getPermType() == Permission.Type.UNRECOGNIZED) {
+      throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "unknown type of a permission");
+    }
     KeyRange range = range(wanted.getKey(), wanted.getRangeEnd());
     if (range.key().length == 0 || range.isEmpty()) {
       throw AuthDraft.INVALID_MANAGEMENT;

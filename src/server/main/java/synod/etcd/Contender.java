@@ -86,6 +86,7 @@ final class Contender {
    * is the first.
    *
    * @param lease its end gives the place up
+   * @param value null to keep the value of a key that exists
    * @param expired what to tell the client if that happens while it waits
    */
   CompletionStage<Contender> enter(ByteString name, long lease, ByteString value, Refusal expired) {
@@ -95,7 +96,7 @@ final class Contender {
     TxnRequest enter =
         TxnRequest.newBuilder()
             .addCompare(created(key, 0))
-            .addSuccess(put(key, value, lease))
+            .addSuccess(put(key, value == null ? ByteString.EMPTY : value, lease))
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build();
@@ -110,7 +111,7 @@ final class Contender {
               }
               KeyValue present = entered.getResponses(0).getResponseRange().getKvs(0);
               revision = present.getCreateRevision();
-              return present.getValue().equals(value)
+              return value == null || present.getValue().equals(value)
                   ? CompletableFuture.completedFuture(null)
                   : keys.transact(change(put(key, value, lease)), call).thenApply(Contender::read);
             })

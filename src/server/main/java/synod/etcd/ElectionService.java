@@ -77,12 +77,11 @@ final class ElectionService {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
     LeaderKey leader = request.getLeader();
-    return keys.transact(
-            Contender.ifCreated(
-                leader.getKey(),
-                leader.getRev(),
-                Contender.put(leader.getKey(), request.getValue(), leader.getLease())),
-            call)
+    // Without a lease the key would never expire.
+    return LockService.leaseOf(leader.getLease(), leases, call)
+        .thenApply(lease -> Contender.put(leader.getKey(), request.getValue(), lease))
+        .thenCompose(
+            put -> keys.transact(Contender.ifCreated(leader.getKey(), leader.getRev(), put), call))
         .thenApply(
             answer -> {
               TxnResponse done = answer.message();

@@ -1,6 +1,5 @@
 package synod.etcd;
 
-import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.Method.Answer;
@@ -35,8 +34,7 @@ final class LockService {
       @Override
       public CompletionStage<Void> take(LockRequest request) {
         return leaseOf(request.getLease(), leases, answers)
-            .thenCompose(
-                lease -> contender.enter(request.getName(), lease, ByteString.EMPTY, EXPIRED))
+            .thenCompose(lease -> contender.enter(request.getName(), lease, null, EXPIRED))
             .thenAccept(
                 first ->
                     answers.end(

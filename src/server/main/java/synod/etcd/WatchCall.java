@@ -148,11 +148,17 @@ final class WatchCall implements Requests<WatchRequest> {
     if (Math.max(request.getKey().size(), request.getRangeEnd().size()) > KvLimits.MAX_KEY_BYTES) {
       return "etcdserver: a key or range end has at most " + KvLimits.MAX_KEY_BYTES + " bytes";
     }
+    if (request.getStartRevision() < 0) {
+      return Refusal.COMPACTED.getMessage();
+    }
+    KeyRange range = Interest.of(request).range();
+    if (range.isEmpty()) {
+      return "mvcc: watcher range is empty";
+    }
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    KeyRange range = Interest.of(request).range();
-    return range.isEmpty() ? "mvcc: watcher range is empty" : whyForbidden(range);
+    return whyForbidden(range);
   }
 
   /** Why the client may not read a range now; null if it may. */

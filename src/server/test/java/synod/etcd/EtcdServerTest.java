@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
@@ -55,6 +56,7 @@ import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
 import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.Member;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
@@ -825,6 +827,16 @@ class EtcdServerTest {
     ask("lock/unlock", "{\"key\":\"" + first + "\"}");
     assertThat(second.get(10, TimeUnit.SECONDS).path("key").asText()).isNotEmpty();
     assertThat(range(all("lock/", "lock0")).getCount()).isEqualTo(1);
+  }
+
+  @Test
+  void aProclamationWithoutALeaseLeavesNoPermanentKey() {
+    ObjectNode won =
+        (ObjectNode) ask("election/campaign", "{\"name\":\"dGVybQ==\"}").path("leader");
+    ask("election/proclaim", "{\"leader\":" + won.without("lease") + "}");
+    KeyValue leader = range(all("term/", "term0")).getKvs(0);
+    assertThat(leader.getVersion()).isEqualTo(2);
+    assertThat(leader.getLease()).isNotZero();
   }
 
   @Test
