@@ -1,0 +1,182 @@
+package synod.etcd.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.etcd.differential.Rpc.AUTH_STATUS;
+import static synod.etcd.differential.Rpc.CAMPAIGN;
+import static synod.etcd.differential.Rpc.COMPACT;
+import static synod.etcd.differential.Rpc.DELETE;
+import static synod.etcd.differential.Rpc.GRANT;
+import static synod.etcd.differential.Rpc.LEASES;
+import static synod.etcd.differential.Rpc.LOCK;
+import static synod.etcd.differential.Rpc.PUT;
+import static synod.etcd.differential.Rpc.RANGE;
+import static synod.etcd.differential.Rpc.REVOKE;
+import static synod.etcd.differential.Rpc.ROLE_ADD;
+import static synod.etcd.differential.Rpc.ROLE_GET;
+import static synod.etcd.differential.Rpc.ROLE_GRANT;
+import static synod.etcd.differential.Rpc.TXN;
+import static synod.etcd.differential.Rpc.UNLOCK;
+import static synod.etcd.differential.Rpc.WATCH;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Demonstrates listed differences that the random requests avoid or that {@link Tolerances}
+ * disregards. An example that stops differing fails the test, so that its entry gets removed.
+ */
+final class Examples {
+  private final ServerPair servers;
+  private final List<String> listed =
+      ListedDifference.all().stream().map(ListedDifference::name).toList();
+
+  Examples(ServerPair servers) {
+    this.servers = servers;
+  }
+
+  /** Needs empty stores, and leaves both in the same state. */
+  void atTheStart() {
+    keys();
+    leases();
+    differs("lock-errors", call(LOCK, "name: 'lock' lease: 9"), "/code", "UNKNOWN", "NOT_FOUND");
+    servers.call(CAMPAIGN, "name: 'lock' lease: 1");
+    differs(
+        "campaign-revision",
+        call(CAMPAIGN, "name: 'lock' lease: 1 value: 'x'"),
+        "/header/revision",
+        "6",
+        "7");
+    servers.call(UNLOCK, "key: 'lock/1'");
+
+    differs("auth-revision", call(AUTH_STATUS, ""), "/authRevision", "1", "");
+    servers.call(ROLE_ADD, "name: 'order'");
+    servers.call(ROLE_GRANT, "name: 'order' perm { key: 'a' range_end: 'b' }");
+    servers.call(ROLE_GRANT, "name: 'order' perm { key: 'a' }");
+    String unknown = "name: 'order' perm { key: 'b' permType: 9 }";
+    differs("unknown-enums", call(ROLE_GRANT, unknown), "/code", "", "INVALID_ARGUMENT");
+    differs("permission-order", call(ROLE_GET, "role: 'order'"), "/perm/0/range_end", "Yg==", "");
+  }
+
+  private void keys() {
+    differs("first-revisions", call(COMPACT, "revision: 0"), "/code", "", "OUT_OF_RANGE");
+    List.of("a", "b", "c", "c").forEach(key -> servers.call(PUT, "key: '%s'", key));
+    String invalid = "INVALID_ARGUMENT";
+    differs("key-size", call(RANGE, "key: '%s'", "k".repeat(4_097)), "/code", "", invalid);
+    differs("unknown-enums", call(TXN, "compare { key: 'a' result: 9 }"), "/code", "", invalid);
+    String both =
+        "failure { request_put { key: 'b' } } failure { request_delete_range { key: 'a' %s } }";
+    differs("put-and-delete", call(TXN, both, "range_end: '\\0'"), "/code", "", invalid);
+    differs(
+        "error-order",
+        call(PUT, "key: 'none' ignore_value: true lease: 9"),
+        "/code",
+        "NOT_FOUND",
+        invalid);
+    differs("watch-created", watch("key: 'a' start_revision: 3", 1), "/header/revision", "5", "2");
+    servers.call(COMPACT, "revision: 5");
+    String read = "success { request_range { key: 'a' revision: %d } }";
+    differs("negative-revision", call(TXN, read, -1), "/code", "OUT_OF_RANGE", "");
+    differs("transaction-below-compaction", call(TXN, read, 4), "/code", "OUT_OF_RANGE", "");
+    differs("compacted-watch", watch("key: 'a' start_revision: 3", 2), "/header/revision", "", "5");
+    differs(
+        "compacted-revision",
+        watch("key: 'c' start_revision: 5 prev_kv: true", 2),
+        "/events/0/prev_kv/version",
+        "",
+        "1");
+  }
+
+  private void leases() {
+    differs("lease-ids", call(GRANT, "ID: -1 TTL: 100"), "/code", "", "INVALID_ARGUMENT");
+    servers.etcd.call(REVOKE, REVOKE.request("ID: -1"));
+    servers.call(GRANT, "ID: 1 TTL: %d", 2 * RandomRequests.TTL);
+    servers.call(GRANT, "ID: 2 TTL: %d", RandomRequests.TTL);
+    differs("lease-order", call(LEASES, ""), "/leases/0/ID", "2", "1");
+    for (int ttl : List.of(-1, 0, 1)) {
+      differs("lease-minimum", call(GRANT, "ID: 9 TTL: %d", ttl), "/TTL", "2", "1");
+      // The lease may have expired already, so the responses are not compared.
+      List.of(servers.etcd, servers.synod).forEach(call(REVOKE, "ID: 9")::apply);
+    }
+  }
+
+  /** Needs 10 MB of values with the prefix "large/". The stores differ afterwards. */
+  void atTheEnd() {
+    String large = "key: 'large/' range_end: 'large0'";
+    differs(
+        "large-responses", server -> server.post(RANGE, RANGE.request(large)), "/code", "", "8");
+    long deleted = ServerPair.revision(servers.call(DELETE, large));
+    differs(
+        "large-prev-kv",
+        watch(large + " prev_kv: true start_revision: " + deleted, 2),
+        "/events/19/prev_kv/version",
+        "1",
+        "");
+    servers.call(TXN, puts(List.of("many/1", "many/2", "many/3")));
+    servers.call(TXN, puts(List.of("many/1", "many/2")));
+    differs(
+        "sort-without-order",
+        call(RANGE, "key: 'many/' range_end: 'many0' sort_target: VERSION limit: 1"),
+        "/kvs/0/version",
+        "2",
+        "1");
+    for (int first = 0; first <= 10_000; first += 128) {
+      servers.call(
+          TXN, puts(IntStream.range(first, first + 128).mapToObj(i -> "many/" + i).toList()));
+    }
+    differs(
+        "delete-limit",
+        call(DELETE, "key: 'many/' range_end: 'many0'"),
+        "/code",
+        "",
+        "RESOURCE_EXHAUSTED");
+  }
+
+  private static String puts(List<String> keys) {
+    return keys.stream()
+        .map("success { request_put { key: '%s' } }"::formatted)
+        .collect(Collectors.joining());
+  }
+
+  private static Function<ComparedServer, JsonNode> call(
+      Rpc rpc, String format, Object... arguments) {
+    return server -> server.call(rpc, rpc.request(format, arguments));
+  }
+
+  /**
+   * @param number which response to return, counted from 1
+   */
+  private static Function<ComparedServer, JsonNode> watch(String create, int number) {
+    return server -> {
+      try (ComparedServer.OpenCall call = server.new OpenCall(WATCH)) {
+        call.send(WATCH.request("create_request { %s }", create).toByteArray());
+        for (int skipped = 1; skipped < number; skipped++) {
+          call.next();
+        }
+        return call.next();
+      }
+    };
+  }
+
+  /** Checks one field of each server's response; the empty text stands for an absent field. */
+  private void differs(
+      String name,
+      Function<ComparedServer, JsonNode> request,
+      String field,
+      String ofEtcd,
+      String ofSynod) {
+    assertThat(listed).as("the entries of %s", ListedDifference.FILE).contains(name);
+    List<String> observed =
+        Stream.of(servers.etcd, servers.synod)
+            .map(server -> request.apply(server).at(field).asText())
+            .toList();
+    if (!observed.equals(List.of(ofEtcd, ofSynod))) {
+      servers.fail(
+          "The example of \"%s\" expects %s to be %s at etcd and Synod, but it is %s"
+              .formatted(name, field, List.of(ofEtcd, ofSynod), observed));
+    }
+  }
+}
