@@ -142,6 +142,6 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     if (query instanceof Query.ListChanges list) {
       return mayRead(KeyRange.withPrefix(list.prefix()));
     }
-    return true;
+    return query instanceof Query.GetLease || query instanceof Query.ListLeases;
   }
 }

@@ -41,6 +41,9 @@ public record AccessControl(
   /** Limit on the length of the name of a user or a role. */
   public static final int MAX_NAME_LENGTH = 256;
 
+  /** Maximum number of sessions, and of leases, for a user who may not write any key. */
+  static final int MAX_HELD_BY_READER = 100;
+
   private static final int VERSION = 1;
 
   /**
@@ -163,6 +166,20 @@ public record AccessControl(
       return Verdict.OUTDATED;
     }
     return user.roles().contains(ROOT) || isAllowed.test(user) ? Verdict.ALLOWED : Verdict.DENIED;
+  }
+
+  /**
+   * Whether a restricted user may take another entry of a table that all users share. A user never
+   * gets more than half of what the others have left.
+   *
+   * @param held the number of entries that the user has
+   * @param free the number of unused entries
+   */
+  boolean mayHoldMore(Principal user, int held, int free) {
+    boolean writes =
+        users.get(user.user()).roles().stream()
+            .anyMatch(role -> !roles.get(role).writable().ranges().isEmpty());
+    return held < free && (writes || held < MAX_HELD_BY_READER);
   }
 
   /** Whether the roles of a user together have all keys of a range. */

@@ -212,11 +212,12 @@ final class DiskForecast {
 
     @Override
     public Boolean authorized(Command.Authorized authorized) {
-      // Adding a key to a lease takes rights to the keys that it has already.
+      // Renewing a lease or adding a key to it takes rights to the keys that it has already.
       boolean readsLease =
           !authorized.principal().equals(Principal.NODE)
-              && authorized.command() instanceof Command.Transact transact
-              && transact.transaction().mayJoinLease();
+              && (authorized.command() instanceof Command.RenewLeases
+                  || (authorized.command() instanceof Command.Transact transact
+                      && transact.transaction().mayJoinLease()));
       return readsLease || authorized.command().accept(this);
     }
 

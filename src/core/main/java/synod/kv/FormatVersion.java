@@ -22,13 +22,15 @@ package synod.kv;
  *   <tr><td>7</td><td>users and roles: {@link Command.SetAccess}, {@link Command.Authorized};
  *       {@link Command.Configure}; values above 1 MiB; a session
  *       is only for those who opened it</td></tr>
+ *   <tr><td>8</td><td>no new command; only root compacts, only users open sessions, renewing a lease
+ *       needs the right to write its keys, and each user's sessions and leases are limited</td></tr>
  * </table>
  */
 public final class FormatVersion {
   public static final int INITIAL = 1;
 
   /** The highest that this program supports. */
-  public static final int LATEST = 7;
+  public static final int LATEST = 8;
 
   /** From here on the history is compacted, and replicas compare their states. */
   static final int COMPACTION = 2;
@@ -59,6 +61,9 @@ public final class FormatVersion {
 
   /** From here on the members can change. */
   public static final int EPOCHS = 7;
+
+  /** From here on users are limited in more than their keys; the table lists how. */
+  public static final int USER_LIMITS = 8;
 
   private FormatVersion() {}
 

@@ -39,9 +39,9 @@ public final class KvStateMachine {
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
 
   /**
-   * The number of a lease's keys that a client must be allowed to write to add another one. Whoever
-   * can't end a lease mustn't fill it, either; that some of its keys are looked at is enough, since
-   * each of them was added in this way.
+   * The number of a lease's keys that a client must be allowed to write to renew it or to add
+   * another key. Whoever can't end a lease mustn't fill it, either; that some of its keys are
+   * looked at is enough, since each of them was added in this way.
    */
   private static final int JOINED = 16;
 
@@ -491,7 +491,11 @@ public final class KvStateMachine {
           version < FormatVersion.HOLDERS
               ? Session.Holder.UNKNOWN
               : new Session.Holder(open.client(), node, sender(sent.command()));
-      return sessions.open(opened, open.ttlMillis(), holder, logTime);
+      Result refusal =
+          version >= FormatVersion.USER_LIMITS && holder.isClient()
+              ? sessions.refusal(holder.user(), access)
+              : null;
+      return refusal != null ? refusal : sessions.open(opened, open.ttlMillis(), holder, logTime);
     }
     if (!Sessions.inWindow(sent.sequence(), sent.acknowledged())) {
       return new Result.OutsideWindow();
@@ -586,22 +590,35 @@ public final class KvStateMachine {
 
     @Override
     public Result compact(Command.Compact compact) {
-      return KvStateMachine.this.compact(compact.revision());
+      return isLimited()
+          ? new Result.NotPermitted(AccessControl.Verdict.DENIED)
+          : KvStateMachine.this.compact(compact.revision());
     }
 
     @Override
     public Result grantLease(Command.GrantLease grant) {
+      // A user's leases are counted together, from whichever addresses they are requested.
+      String client = isLimited() ? "user " + principal.user() : grant.client();
+      if (isLimited() && !access.mayHoldMore(principal, leases.heldBy(client), leases.free())) {
+        return new Result.TooManyLeases();
+      }
       if (leases.isEnding(grant.id())) {
         if (!budget.take(leases.size(grant.id()))) {
           return new Result.RangeTooLarge();
         }
         deleteTogether(leases.end(grant.id()));
       }
-      return leases.grant(grant.id(), grant.ttlMillis(), grant.client());
+      return leases.grant(grant.id(), grant.ttlMillis(), client);
     }
 
     @Override
     public Result renewLeases(Command.RenewLeases renewal) {
+      for (long id : isLimited() ? renewal.ids() : List.<Long>of()) {
+        Result refusal = leases.isOpen(id) ? whyNotWrite(id, JOINED) : null;
+        if (refusal != null) {
+          return refusal;
+        }
+      }
       return leases.renew(renewal.ids());
     }
 
@@ -668,6 +685,11 @@ public final class KvStateMachine {
       nextMembers = change.members();
       return new Result.Configured(next);
     }
+  }
+
+  /** Whether the present principal is subject to {@link FormatVersion#USER_LIMITS}. */
+  private boolean isLimited() {
+    return version >= FormatVersion.USER_LIMITS && !access.isUnrestricted(principal);
   }
 
   /** Why the present principal may not write the first keys of a lease; null if it may. */

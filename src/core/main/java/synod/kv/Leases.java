@@ -145,6 +145,16 @@ final class Leases {
     return get(id) != null;
   }
 
+  /** The number of leases that are counted for a client. */
+  int heldBy(String client) {
+    return clients.getOrDefault(client, 0);
+  }
+
+  /** The number of further leases that all clients together may get. */
+  int free() {
+    return MAX_OPEN - open.size();
+  }
+
   /**
    * @param id if it isn't positive, one is chosen; not that of a lease that {@link #isEnding}
    */

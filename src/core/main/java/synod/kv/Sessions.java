@@ -49,6 +49,9 @@ public final class Sessions {
   /** The number of open sessions per client, without those whose client isn't known. */
   private final Map<String, Integer> clients = new HashMap<>();
 
+  /** The number of open sessions of clients, by user name. */
+  private final Map<String, Integer> users = new HashMap<>();
+
   private final TreeSet<Session> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Session::deadline).thenComparing(Session::id));
   private final List<Session> unsaved = new ArrayList<>();
@@ -122,6 +125,19 @@ public final class Sessions {
     return new Result.SessionOpened(id, ttl);
   }
 
+  /** Why users and roles don't let a client open a session; null if they do. */
+  Result refusal(Principal client, AccessControl access) {
+    AccessControl.Verdict verdict = access.judge(client);
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return new Result.NotPermitted(verdict);
+    }
+    int held = users.getOrDefault(client.user(), 0);
+    return access.isUnrestricted(client)
+            || access.mayHoldMore(client, held, MAX_OPEN - RESERVED - open.size())
+        ? null
+        : new Result.TooManySessions();
+  }
+
   private boolean hasRoom(Session.Holder holder) {
     return holder.isClient()
         ? open.size() < MAX_OPEN - RESERVED
@@ -134,6 +150,7 @@ public final class Sessions {
     byDeadline.add(session);
     if (session.holder().isClient()) {
       clients.merge(session.holder().client(), 1, Integer::sum);
+      users.merge(session.holder().user().user(), 1, Integer::sum);
     }
   }
 
@@ -296,6 +313,8 @@ public final class Sessions {
     if (session.holder().isClient()) {
       clients.computeIfPresent(
           session.holder().client(), (client, held) -> held == 1 ? null : held - 1);
+      users.computeIfPresent(
+          session.holder().user().user(), (user, held) -> held == 1 ? null : held - 1);
     }
     if (session.stored() != null) {
       records.delete(StoreKeys.session(session.id()), session.stored());

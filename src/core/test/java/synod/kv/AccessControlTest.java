@@ -7,6 +7,7 @@ import static synod.kv.Replica.bytes;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.kv.AccessControl.Grant;
 import synod.kv.AccessControl.Role;
@@ -37,7 +38,7 @@ class AccessControlTest {
   }
 
   private void begin(Grant... grants) {
-    client.apply(new Command.RaiseVersion(FormatVersion.USERS));
+    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
     assertThat(client.apply(new Command.SetAccess(access(1, grants)))).isEqualTo(new Result.Done());
   }
 
@@ -149,6 +150,68 @@ class AccessControlTest {
     by(Principal.NODE, putWithLease("b"));
     assertThat(by(ANN, putWithLease("a2"))).isEqualTo(denied(Verdict.DENIED));
     assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
+  }
+
+  @Test
+  void aLeaseIsRenewedOnlyByUsersWhoMayWriteItsKeys() {
+    begin(all("a", "b"));
+    Command renew = new Command.RenewLeases(List.of(6L, 7L));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, putWithLease("a1"));
+    assertThat(by(ANN, renew)).isEqualTo(new Result.LeasesRenewed(List.of(0L, 60_000L)));
+    by(Principal.NODE, putWithLease("b"));
+    assertThat(by(ANN, renew)).isEqualTo(denied(Verdict.DENIED));
+  }
+
+  /** Replicas must apply the log of an older version as the older program did. */
+  @Test
+  void onlyRootCompactsOnceTheFormatVersionHasBeenRaised() {
+    client.apply(new Command.RaiseVersion(FormatVersion.USERS));
+    client.apply(new Command.SetAccess(access(1)));
+    assertThat(by(ANN, new Command.Compact(1))).isInstanceOf(Result.Compacted.class);
+    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
+    assertThat(by(ANN, new Command.Compact(1))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(by(new Principal("root", 1), new Command.Compact(1)))
+        .isInstanceOf(Result.Compacted.class);
+  }
+
+  /** The number of leases that ann gets when she asks from a new address each time. */
+  private long leasesOfAnn(int requests) {
+    return client
+        .applyMany(
+            requests,
+            i -> new Command.Authorized(ANN, new Command.GrantLease(0, 600_000, "host" + i)))
+        .stream()
+        .filter(Result.LeaseGranted.class::isInstance)
+        .count();
+  }
+
+  private Result open(Principal user, String address) {
+    Command open = new Command.Authorized(user, new Command.OpenSession(600_000, address));
+    return replica.applyOne(new SessionCommand(0, null, 0, 0, open));
+  }
+
+  private long sessionsOfAnn(int requests) {
+    return IntStream.range(0, requests)
+        .filter(i -> open(ANN, "host" + i) instanceof Result.SessionOpened)
+        .count();
+  }
+
+  @Test
+  void aUserWhoMayNotWriteGetsFewLeasesAndSessions() {
+    begin();
+    assertThat(leasesOfAnn(200)).isEqualTo(AccessControl.MAX_HELD_BY_READER);
+    assertThat(sessionsOfAnn(200)).isEqualTo(AccessControl.MAX_HELD_BY_READER);
+    replica.restart();
+    assertThat(leasesOfAnn(1) + sessionsOfAnn(1)).isZero();
+    assertThat(open(Principal.NOBODY, "host")).isEqualTo(denied(Verdict.NO_USER));
+  }
+
+  @Test
+  void aUserLeavesHalfOfTheLeasesAndSessionsToOthers() {
+    begin(all("a", "b"));
+    assertThat(sessionsOfAnn(5_000)).isEqualTo((Sessions.MAX_OPEN - Sessions.RESERVED) / 2);
+    assertThat(leasesOfAnn(61_000)).isEqualTo(Leases.MAX_OPEN / 2);
   }
 
   private static Command putWithLease(String key) {

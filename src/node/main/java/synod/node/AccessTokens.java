@@ -29,9 +29,11 @@ public final class AccessTokens {
   }
 
   private final Path file;
+  private final boolean areRequired;
   private volatile List<Entry> entries;
 
-  private AccessTokens(Path file, List<Entry> entries) {
+  private AccessTokens(Path file, List<Entry> entries, boolean areRequired) {
+    this.areRequired = areRequired;
     this.file = file.toAbsolutePath();
     this.entries = entries;
   }
@@ -44,7 +46,17 @@ public final class AccessTokens {
    *     names file and line, never a token
    */
   public static AccessTokens read(Path file) throws IOException {
-    return new AccessTokens(file, entries(file));
+    return new AccessTokens(file, entries(file), true);
+  }
+
+  /** The same tokens, for a node that also serves clients without a token. */
+  AccessTokens optional() {
+    return new AccessTokens(file, entries, false);
+  }
+
+  /** Whether a client without any credentials is refused even while users are disabled. */
+  public boolean areRequired() {
+    return areRequired;
   }
 
   /**
@@ -137,17 +149,20 @@ public final class AccessTokens {
   private static Set<Permission> permissions(String words, String place) throws IOException {
     Set<Permission> permissions = EnumSet.of(Permission.READ);
     for (String word : words.split(",")) {
+      if (word.equals("root")) {
+        permissions.addAll(EnumSet.allOf(Permission.class));
+        continue;
+      }
       Optional<Permission> permission =
           Stream.of(Permission.values()).filter(known -> known.label().equals(word)).findAny();
       permissions.add(
           permission.orElseThrow(
               () ->
                   new IOException(
-                      place + ": permissions are read, write, admin, chaos, members and backup")));
+                      place
+                          + ": permissions are read, write, admin, chaos, members, backup and root")));
     }
-    if (permissions.contains(Permission.WRITE)) {
-      permissions.add(Permission.ADMIN);
-    }
+
     return Set.copyOf(permissions);
   }
 

@@ -23,6 +23,9 @@ import synod.kv.Result;
  * where they are applied: see {@link AccessControl}.
  */
 public final class ClientGateway {
+  /** The number of keys of each lease that a user must be allowed to read to list the leases. */
+  private static final int KEYS_CHECKED = 16;
+
   private final LocalGateway gateway;
   private final NodeStatus status;
 
@@ -47,7 +50,7 @@ public final class ClientGateway {
       return verdict == AccessControl.Verdict.ALLOWED
           ? gateway
               .submit(operation, session, timeout)
-              .thenApply(outcome -> checked(client, query, outcome))
+              .thenCompose(outcome -> checked(client, query, outcome, timeout))
           : CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
     AccessControl.Verdict verdict = access.judge(client, write.command());
@@ -61,14 +64,41 @@ public final class ClientGateway {
         .thenApply(outcome -> checked(client, outcome));
   }
 
-  private Outcome checked(Principal client, Query query, Outcome outcome) {
+  private CompletionStage<Outcome> checked(
+      Principal client, Query query, Outcome outcome, Duration timeout) {
+    boolean isKnown = status.knowsAccess() || client.equals(Principal.NODE);
     AccessControl access = status.access();
     NotPermittedException.require(access.judge(client, query));
-    if (outcome instanceof Outcome.Answered answered
-        && answered.answer() instanceof Query.LeaseAnswer lease) {
-      requireReadable(client, lease.keys());
+    if (outcome instanceof Outcome.Answered answered) {
+      if (!isKnown) {
+        return CompletableFuture.completedFuture(
+            new Outcome.Refused(Outcome.Reason.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN));
+      }
+      if (answered.answer() instanceof Query.LeaseAnswer lease) {
+        requireReadable(client, lease.keys());
+      }
+      if (answered.answer() instanceof Query.LeasesAnswer page && !access.isUnrestricted(client)) {
+        return ifAllReadable(client, page.leases(), outcome, timeout);
+      }
     }
-    return outcome;
+    return CompletableFuture.completedFuture(outcome);
+  }
+
+  /** As in etcd, a user may list the leases only if none of them has keys of other users. */
+  private CompletionStage<Outcome> ifAllReadable(
+      Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
+    CompletionStage<Outcome> last = CompletableFuture.completedFuture(list);
+    for (Query.OpenLease lease : leases) {
+      Operation read =
+          new Operation.StaleRead(new Query.GetLease(lease.id(), new byte[0], KEYS_CHECKED), 0);
+      last =
+          last.thenCompose(
+              before ->
+                  before instanceof Outcome.Answered
+                      ? submit(client, read, null, timeout)
+                      : CompletableFuture.completedFuture(before));
+    }
+    return last.thenApply(outcome -> outcome instanceof Outcome.Answered ? list : outcome);
   }
 
   private Outcome checked(Principal client, Outcome outcome) {

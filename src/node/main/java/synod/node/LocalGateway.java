@@ -84,7 +84,17 @@ public final class LocalGateway implements AutoCloseable {
     }
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     gather(new GatewayBridge.Submit(operation, session, timeout.toMillis(), outcome));
-    return outcome;
+    // A repeated command of a client's session may be answered by a replica that is behind.
+    if (status.knowsAccess() || operation instanceof Operation.StaleRead || session != null) {
+      return outcome;
+    }
+    return outcome.thenApply(
+        done -> {
+          if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
+            status.accessIsCurrent(true);
+          }
+          return done;
+        });
   }
 
   private static CompletionStage<Outcome> refused(String why) {

@@ -24,6 +24,10 @@ import synod.storage.DiskUse;
  * by any thread; each read is one consistent {@link View}.
  */
 public final class NodeStatus {
+  /** The reason given to clients while {@link #knowsAccess} is false. */
+  public static final String ACCESS_UNKNOWN =
+      "this node does not know yet who may do this; retry, or use another node";
+
   /** The state of a role. */
   public enum RoleState {
     /** Starting, or reading its state back from disk. */
@@ -368,6 +372,8 @@ public final class NodeStatus {
   /** Null until the replica has opened its state; so it stays on a node without one. */
   private volatile AccessControl access;
 
+  private volatile boolean isAccessCurrent;
+
   private final NodeLoad load = new NodeLoad();
 
   public NodeStatus(String node, Set<Role> roles) {
@@ -437,9 +443,17 @@ public final class NodeStatus {
     return known == null ? AccessControl.NONE : known;
   }
 
-  /** Whether this node has a replica that says whether there are users. */
+  /**
+   * Whether clients may be judged by {@link #access}. A replica without users may only be behind,
+   * so it counts only after it has been up to date once since this node started.
+   */
   public boolean knowsAccess() {
-    return access != null;
+    return isAccessCurrent || access().isEnabled();
+  }
+
+  /** Sets whether {@link #access} has been confirmed by a quorum, or by a node that knows. */
+  void accessIsCurrent(boolean isCurrent) {
+    isAccessCurrent = isCurrent;
   }
 
   void access(AccessControl present) {

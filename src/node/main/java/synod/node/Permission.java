@@ -8,7 +8,7 @@ public enum Permission {
   READ,
   /** To change keys and to use sessions. */
   WRITE,
-  /** To move leadership, to set log levels, to change users and roles. {@link #WRITE} has it. */
+  /** To move leadership, to set log levels, and to list users and roles. */
   ADMIN,
   /** To stop roles of the node, and to see what is stopped. */
   CHAOS,

@@ -19,6 +19,7 @@ final class SecurityReader {
   private static final String SECURITY = "synod.security";
   private static final String INSECURE = SECURITY + ".allow-insecure";
   private static final String TOKENS = SECURITY + ".tokens-file";
+  private static final String OPERATOR_TOKENS = SECURITY + ".operator-tokens-file";
   private static final String TLS = SECURITY + ".tls";
 
   /** In a path, stands for the node's name. */
@@ -51,6 +52,7 @@ final class SecurityReader {
     boolean allowInsecure = settings.flag(INSECURE);
     List<String> tlsFiles = Stream.of("certificate", "key", "ca").map(this::tlsFile).toList();
     String tokensFile = text(TOKENS);
+    String operatorFile = text(OPERATOR_TOKENS);
     List<String> hostNames = settings.words(SECURITY + ".host-names");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
     if (self == null) {
@@ -59,13 +61,18 @@ final class SecurityReader {
     if (!allowInsecure && settings.valid(INSECURE)) {
       refuseInsecure(listening, tlsFiles.stream().allMatch(String::isEmpty), tokensFile.isEmpty());
     }
+    Optional<AccessTokens> tokens =
+        tokensFile.isEmpty()
+            ? tokens(OPERATOR_TOKENS, operatorFile).map(AccessTokens::optional)
+            : tokens(TOKENS, tokensFile);
     return new NodeConfig.Security(
-        tls(tlsFiles), tokens(tokensFile), chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
+        tls(tlsFiles), tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
   }
 
   /** The files for HTTP access to the node; they aren't read here. */
   LocalAccess localAccess() {
-    return new LocalAccess(path(tlsFile("ca")), path(text(TOKENS)));
+    return new LocalAccess(
+        path(tlsFile("ca")), path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
   }
 
   private static Optional<Path> path(String text) {
@@ -120,14 +127,14 @@ final class SecurityReader {
     }
   }
 
-  private Optional<AccessTokens> tokens(String file) {
+  private Optional<AccessTokens> tokens(String setting, String file) {
     if (file.isEmpty()) {
       return Optional.empty();
     }
     try {
       return Optional.of(AccessTokens.read(Path.of(file)));
     } catch (IOException e) {
-      settings.problem(TOKENS, e.getMessage());
+      settings.problem(setting, e.getMessage());
       return Optional.empty();
     }
   }

@@ -110,7 +110,8 @@ public final class Synod implements AutoCloseable {
   public boolean awaitReady() {
     boolean servesClients = services().config().has(Role.GATEWAY);
     while (!hasEnded() && !Thread.currentThread().isInterrupted()) {
-      if (!servesClients || services().status().view().ready()) {
+      NodeStatus status = services().status();
+      if (!servesClients || (status.view().ready() && status.knowsAccess())) {
         return true;
       }
       LockSupport.parkNanos(POLL.toNanos());

@@ -15,10 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import synod.gateway.Operation;
+import synod.gateway.Outcome;
 import synod.gateway.Reply;
 import synod.gateway.Request;
+import synod.kv.AccessControl;
 import synod.kv.Command;
+import synod.kv.FormatVersion;
 import synod.kv.Principal;
+import synod.kv.Query;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
@@ -47,6 +51,9 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
   /** How long a node's report that it is over its quota counts. */
   private static final Duration QUOTA_REMEMBERED = INTERVAL.multipliedBy(5);
 
+  /** The id of the read that shows that the replica is up to date. */
+  private static final long CATCH_UP = -1;
+
   interface Message {}
 
   /** Asks for the format version that the receiver's program supports. */
@@ -57,6 +64,10 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
 
   /** The sender's disk quota is used up. Repeated for as long as it is. */
   record OverQuota(String fingerprint, String from) implements Message, CborSerializable {}
+
+  /** Informs a node without a gateway, which cannot find out itself, whether users are enabled. */
+  record UsersState(String fingerprint, long revision, boolean enabled)
+      implements Message, CborSerializable {}
 
   private record Report(Command.ReportState report, long revision) implements Message {}
 
@@ -84,6 +95,9 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
   private final ReclaimSchedule reclaiming = new ReclaimSchedule();
 
   private long lastId;
+
+  /** The highest revision of users and roles that another node has reported. */
+  private long usersRevision;
 
   /** The time until which a command of this actor may be in flight. */
   private long busyUntil;
@@ -118,6 +132,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
                     self.tell(Internal.GATEWAY_RESUMED);
                   }
                 });
+    shareAccess();
   }
 
   static Behavior<Message> create(NodeContext node) {
@@ -135,6 +150,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
         .onMessage(OverQuota.class, this::onOverQuota)
+        .onMessage(UsersState.class, this::onUsersState)
         .onMessage(Report.class, this::onReport)
         .onMessage(Answered.class, this::onAnswered)
         .onSignal(PostStop.class, stopped -> onEnd())
@@ -158,6 +174,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     if (node.status().diskUse().overQuota()) {
       tellOthers(new OverQuota(node.config().fingerprint(), node.name()));
     }
+    shareAccess();
     showOverQuota();
     showAnnounced();
     announced.clear();
@@ -264,6 +281,37 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
     }
   }
 
+  // Whether users are enabled
+
+  /** Finds out with a linearizable read, and then informs the nodes that cannot read. */
+  private void shareAccess() {
+    if (!node.config().has(Role.GATEWAY)) {
+      return;
+    }
+    if (!node.status().knowsAccess()) {
+      Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0));
+      Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
+      node.tell(Role.GATEWAY, new GatewayMessage.Requests(List.of(request), answers));
+    } else if (node.status().replica().clusterVersion() >= FormatVersion.USER_LIMITS) {
+      AccessControl access = node.status().access();
+      Message state =
+          new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
+      node.members().nodes().stream()
+          .filter(other -> !other.roles().contains(Role.GATEWAY))
+          .forEach(other -> peer(other).tell(state));
+    }
+  }
+
+  private Behavior<Message> onUsersState(UsersState state) {
+    if (state.fingerprint().equals(node.config().fingerprint())
+        && state.revision() >= usersRevision
+        && !node.config().has(Role.GATEWAY)) {
+      usersRevision = state.revision();
+      node.status().accessIsCurrent(!state.enabled());
+    }
+    return this;
+  }
+
   // Disk quotas
 
   private Behavior<Message> onOverQuota(OverQuota said) {
@@ -349,7 +397,10 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
   private Behavior<Message> onAnswered(Answered answer) {
     for (Reply reply : answer.replies().replies()) {
       getContext().getLog().debug("upkeep command {}: {}", reply.id(), reply.outcome());
-      if (reply.id() == lastId) {
+      if (reply.id() == CATCH_UP && reply.outcome() instanceof Outcome.Answered) {
+        node.status().accessIsCurrent(true);
+        shareAccess();
+      } else if (reply.id() == lastId) {
         busyUntil = node.now();
         ReplicaView replica = node.status().replica();
         if (reclaiming.isAtWork() && replica.sweeping() && isCoordinator()) {

@@ -2,7 +2,6 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static synod.node.Permission.ADMIN;
 import static synod.node.Permission.CHAOS;
 import static synod.node.Permission.READ;
 import static synod.node.Permission.WRITE;
@@ -37,8 +36,10 @@ class AccessTokensTest {
             file("# the lab\n\nread %s\nwrite  %s\nchaos,write\t%s\n".formatted(A, B, C)));
 
     assertThat(tokens.of(A)).containsExactly(READ);
-    assertThat(tokens.of(B)).containsExactlyInAnyOrder(READ, WRITE, ADMIN);
-    assertThat(tokens.of(C)).containsExactlyInAnyOrder(READ, WRITE, ADMIN, CHAOS);
+    assertThat(tokens.of(B)).containsExactlyInAnyOrder(READ, WRITE);
+    assertThat(tokens.of(C)).containsExactlyInAnyOrder(READ, WRITE, CHAOS);
+    assertThat(AccessTokens.read(file("root " + A)).of(A))
+        .containsExactlyInAnyOrder(Permission.values());
   }
 
   @Test
@@ -66,7 +67,7 @@ class AccessTokensTest {
         "''                                              | holds no token",
         "secret-secret-secret                            | line 1 must hold permissions and a token",
         "read secret-secret-secret twice                 | line 1 must hold permissions and a token",
-        "owner secret-secret-secret                      | line 1: permissions are read, write, admin, chaos, members and backup",
+        "owner secret-secret-secret                      | line 1: permissions are read, write, admin, chaos, members, backup and root",
         "read secret                                     | line 1: a token has 16 to 500",
         "read secret-secret-secret!                      | line 1: a token has 16 to 500",
       })

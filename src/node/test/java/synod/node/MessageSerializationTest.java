@@ -173,6 +173,7 @@ class MessageSerializationTest {
             new FormationActor.Ask("f", "n1", 1, "cluster", disks),
             new FormationActor.Answer("f", "n2", 1, Standing.UNFORMED, null, "", Map.of()),
             new FormationActor.Answer("f", "n2", 1, Standing.MEMBER, "cluster", "ab", disks),
+            new UpkeepActor.UsersState("f", 3, true),
             new UpkeepActor.OverQuota("f", "n1"))
         .forEach(sent -> assertSame(transported(sent), sent));
   }

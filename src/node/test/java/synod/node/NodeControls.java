@@ -35,6 +35,7 @@ public final class NodeControls {
   /** What the replica says of users and roles. */
   public static void access(NodeStatus status, AccessControl present) {
     status.access(present);
+    status.accessIsCurrent(present != null);
   }
 
   /** A member with a leader; every role of it is up. */

@@ -122,7 +122,15 @@ public final class LocalCluster {
       throw new CommandFailedException("there is no cluster in " + files.directory());
     }
     Config config = new ConfigFiles(files.settings(), files.cluster(), Map.of()).load();
-    LocalAccess access = ConfigReader.localAccess(config);
+    LocalAccess configured = ConfigReader.localAccess(config);
+    LocalAccess access;
+    try {
+      access =
+          new LocalAccess(
+              configured.ca(), Optional.of(configured.tokensFile().orElse(files.createTokens())));
+    } catch (IOException e) {
+      throw new CommandFailedException("can't write " + files.tokens() + ": " + e, e);
+    }
     boolean tls = access.ca().isPresent();
     return new LocalCluster(
         files,

@@ -1,7 +1,11 @@
 package synod.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Layout of a local cluster's directory.
@@ -13,6 +17,7 @@ import java.util.List;
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
  * run/joining        the name of a new node, until the command that brings it has succeeded
+ * run/tokens         the token with which commands check the nodes if no tokens are configured
  * run/lock           held by a command that starts or stops nodes
  * </pre>
  */
@@ -47,6 +52,20 @@ record LocalFiles(Path directory) {
 
   Path joining() {
     return run().resolve("joining");
+  }
+
+  Path tokens() {
+    return run().resolve("tokens");
+  }
+
+  /** Creates {@link #tokens} unless it exists, readable only by this user. */
+  Path createTokens() throws IOException {
+    if (!Files.exists(tokens())) {
+      Path temporary = Files.createTempFile(Files.createDirectories(run()), "tokens", null);
+      Files.writeString(temporary, "write " + UUID.randomUUID() + "\n");
+      Files.move(temporary, tokens(), StandardCopyOption.ATOMIC_MOVE);
+    }
+    return tokens();
   }
 
   Path lock() {

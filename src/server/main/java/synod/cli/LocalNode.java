@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -113,7 +114,10 @@ public final class LocalNode implements Endpoint {
     }
     try {
       Files.createDirectories(log().getParent());
-      Process process = launcher.start(name(), files.nodeArguments(), log());
+      // A variable rather than a setting, which nodes of an older build would refuse.
+      Map<String, String> environment =
+          Map.of("SYNOD_OPERATOR_TOKENS_FILE", files.tokens().toString());
+      Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
       StartedProcess.of(process.toHandle()).write(files.pid(name()));
       return true;
     } catch (IOException e) {

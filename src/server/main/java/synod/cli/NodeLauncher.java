@@ -80,9 +80,13 @@ public record NodeLauncher(
    * Starts a process that outlives this one and gets no signals from the terminal.
    *
    * @param log file to which its output is appended
+   * @param environment additional variables
    */
-  Process start(String node, List<String> arguments, Path log) throws IOException {
-    return new ProcessBuilder(command(node, arguments))
+  Process start(String node, List<String> arguments, Path log, Map<String, String> environment)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command(node, arguments));
+    builder.environment().putAll(environment);
+    return builder
         .redirectInput(new File("/dev/null"))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .redirectErrorStream(true)

@@ -49,7 +49,7 @@ final class NodeProbe {
   /**
    * Why the node can't serve reads and writes now; empty if it can. Tests this by closing a session
    * that doesn't exist, which goes through the log like every write, even if the disk quota is used
-   * up. Users and roles don't restrict it.
+   * up.
    */
   Optional<String> whyNotServing(LocalNode node) {
     Optional<String> notReady = whyNotReady(node);

@@ -2,23 +2,33 @@ package synod.etcd;
 
 import io.vertx.core.http.HttpServerRequest;
 import java.security.cert.X509Certificate;
-import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import synod.http.Caller;
 import synod.http.Callers;
-import synod.http.Callers.Caller;
-import synod.node.Permission;
+import synod.http.Requirement;
 
 /**
- * Finds out who makes a call, and checks that he has the permission that it needs. Where nobody
- * needs a token, calls of web pages are refused: a page of any site could make its readers'
- * browsers send some.
+ * Enforces the {@link Requirement} of each call, with the errors of etcd 3.5. Where no token is
+ * needed, calls from web pages are refused, because any site can make a browser send them.
  */
 final class Access {
   private static final String SCHEME = "Bearer ";
+
+  private static final Set<Refusal> REFUSALS =
+      Set.of(Refusal.NO_USER, Refusal.INVALID_TOKEN, Refusal.OLD_AUTH, Refusal.PERMISSION_DENIED);
+
+  /** For these calls etcd reports refusals with the code UNKNOWN, and some with another prefix. */
+  private static final Pattern LOCKS =
+      Pattern.compile("/v3(lockpb|electionpb|(beta)?/(lock|election)/).*");
+
+  private static final Pattern MAINTENANCE =
+      Pattern.compile("(?i).*maintenance/(defragment|hash|hashkv|snapshot)");
 
   private final Callers callers;
   private final boolean certificatesNameUsers;
@@ -29,58 +39,66 @@ final class Access {
   }
 
   /**
-   * @param maySendCertificate whether the name in the client's certificate counts, if it shows no
-   *     token. As with etcd it doesn't for JSON, which others may hand on for their own clients
-   * @param needed see {@link #require}. A client that wants a new token may still show the old one
-   * @throws Refusal if the call shows a token that nobody has, or comes from a web page
+   * Identifies the caller from the call's headers.
+   *
+   * @param maySendCertificate whether the name in the client's certificate counts if the call has
+   *     no token. As in etcd it does not count for JSON, which proxies forward for their own
+   *     clients
    */
-  Caller caller(HttpServerRequest call, boolean maySendCertificate, Permission needed) {
-    String token = token(call);
-    boolean isNamed = maySendCertificate && certificatesNameUsers && callers.hasUsers();
-    Caller caller =
-        token.isEmpty()
-            ? Optional.of(isNamed ? name(call) : "")
-                .flatMap(callers::withName)
-                .orElseGet(callers::stranger)
-            : callers
-                .withToken(token)
-                .or(() -> Optional.ofNullable(needed == null ? callers.stranger() : null))
-                .orElseThrow(() -> Refusal.INVALID_TOKEN);
-    if (caller.equals(callers.stranger())
-        && !caller.permissions().isEmpty()
-        && call.getHeader("Origin") != null) {
-      throw Refusal.PERMISSION_DENIED;
-    }
-    return caller;
+  Caller caller(HttpServerRequest call, boolean maySendCertificate) {
+    boolean isNamed = maySendCertificate && certificatesNameUsers;
+    SSLSession session = isNamed ? call.connection().sslSession() : null;
+    return callers.identify(token(call), () -> name(session));
   }
 
   /** Whether a request has valid credentials, or the node requires none. */
   boolean isKnown(HttpServerRequest call) {
-    try {
-      Caller caller = caller(call, true, null);
-      return !caller.equals(callers.stranger())
-          || !(caller.permissions().isEmpty() || callers.hasUsers());
-    } catch (Refusal fromWebPage) {
-      return false;
+    Caller caller = caller(call, true);
+    return caller.check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED
+        && !isWebPage(caller, call);
+  }
+
+  private static boolean isWebPage(Caller caller, HttpServerRequest call) {
+    return call.getHeader("Origin") != null && caller.isAnonymous();
+  }
+
+  /**
+   * @throws Refusal if the caller does not meet the requirement, or is a web page
+   */
+  void require(Requirement needed, Caller caller, HttpServerRequest call) {
+    switch (caller.check(needed)) {
+      case NO_USER -> throw Refusal.NO_USER;
+      case INVALID_TOKEN -> throw Refusal.INVALID_TOKEN;
+      case DENIED -> throw Refusal.PERMISSION_DENIED;
+      case NOT_KNOWN -> throw Refusal.ACCESS_UNKNOWN;
+      case ALLOWED -> {
+        if (isWebPage(caller, call)) {
+          throw Refusal.PERMISSION_DENIED;
+        }
+      }
     }
   }
 
   /**
-   * @param needed null if everybody may make the call
-   * @throws Refusal if the caller lacks the permission
+   * Records an error in the audit log if it is about credentials or permissions.
+   *
+   * @param caller null if the credentials have not been read
+   * @return the error as etcd reports it for this call
    */
-  void require(Permission needed, Caller caller) {
-    if (needed != null && !caller.permissions().contains(needed)) {
-      if (!caller.permissions().isEmpty()) {
-        throw Refusal.PERMISSION_DENIED;
-      }
-      throw callers.hasUsers() ? Refusal.NO_USER : Refusal.INVALID_TOKEN;
+  Refusal reported(Refusal error, Caller caller, HttpServerRequest call) {
+    if (!REFUSALS.contains(error)) {
+      return error;
     }
+    String text = error.getMessage();
+    callers.audit().refused(caller, call.remoteAddress().hostAddress(), call.path(), text);
+    if (MAINTENANCE.matcher(call.path()).matches()) {
+      return new Refusal(Refusal.Code.UNKNOWN, text.replace("etcdserver:", "auth:"));
+    }
+    return LOCKS.matcher(call.path()).matches() ? new Refusal(Refusal.Code.UNKNOWN, text) : error;
   }
 
   /** The common name of the client's certificate; empty if there is none. */
-  private static String name(HttpServerRequest call) {
-    SSLSession session = call.connection().sslSession();
+  private static String name(SSLSession session) {
     try {
       if (session != null) {
         X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];

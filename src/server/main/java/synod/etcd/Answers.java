@@ -70,6 +70,9 @@ interface Answers<A extends Message> {
   /** Ends the call with an error; answers that wait to be sent are dropped. */
   void fail(Throwable failure);
 
+  /** Records that one request of a stream was refused, although the stream continues. */
+  default void refused(Refusal refusal) {}
+
   /** Whether nobody waits for an answer any more. */
   boolean isOver();
 

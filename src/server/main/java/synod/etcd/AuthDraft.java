@@ -1,7 +1,9 @@
 package synod.etcd;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static synod.etcd.Refusal.Code.FAILED_PRECONDITION;
 import static synod.etcd.Refusal.Code.INVALID_ARGUMENT;
+import static synod.http.AuditLog.quoted;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +38,7 @@ final class AuthDraft {
   private final TreeMap<String, Role> roles;
   private boolean isEnabled;
   private byte[] tokenKey;
+  private String summary = "changed nothing";
 
   AuthDraft(AccessControl before) {
     this.before = before;
@@ -48,6 +51,11 @@ final class AuthDraft {
   /** The changed state, to replace the one that this draft began with. */
   AccessControl toAccess() {
     return new AccessControl(nextRevision(), isEnabled, tokenKey, users, roles);
+  }
+
+  /** Describes the change for the audit log. */
+  String summary() {
+    return summary;
   }
 
   private long nextRevision() {
@@ -69,9 +77,11 @@ final class AuthDraft {
     }
     isEnabled = true;
     tokenKey = newKey;
+    summary = "enabled authentication";
   }
 
   void disable() {
+    summary = "disabled authentication";
     isEnabled = false;
   }
 
@@ -86,6 +96,7 @@ final class AuthDraft {
   }
 
   void addUser(String name, String passwordHash) {
+    summary = "added user " + quoted(name);
     requireName(name, "user name is empty");
     if (users.containsKey(name)) {
       throw Refusal.of(FAILED_PRECONDITION, "user name already exists");
@@ -94,6 +105,7 @@ final class AuthDraft {
   }
 
   void deleteUser(String name) {
+    summary = "deleted user " + quoted(name);
     if (isEnabled && name.equals(ROOT)) {
       throw INVALID_MANAGEMENT;
     }
@@ -102,10 +114,12 @@ final class AuthDraft {
   }
 
   void setPassword(String name, String passwordHash) {
+    summary = "changed the password of user " + quoted(name);
     users.put(name, new User(passwordHash, nextRevision(), user(name).roles()));
   }
 
   void grantRole(String name, String role) {
+    summary = "granted role " + quoted(role) + " to user " + quoted(name);
     User user = user(name);
     if (!role.equals(ROOT)) {
       role(role);
@@ -116,6 +130,7 @@ final class AuthDraft {
   }
 
   void revokeRole(String name, String role) {
+    summary = "revoked role " + quoted(role) + " from user " + quoted(name);
     if (isEnabled && name.equals(ROOT) && role.equals(ROOT)) {
       throw INVALID_MANAGEMENT;
     }
@@ -138,6 +153,7 @@ final class AuthDraft {
   }
 
   void addRole(String name) {
+    summary = "added role " + quoted(name);
     requireName(name, "role name is empty");
     if (roles.containsKey(name)) {
       throw Refusal.of(FAILED_PRECONDITION, "role name already exists");
@@ -146,6 +162,7 @@ final class AuthDraft {
   }
 
   void deleteRole(String name) {
+    summary = "deleted role " + quoted(name);
     if (isEnabled && name.equals(ROOT)) {
       throw INVALID_MANAGEMENT;
     }
@@ -160,6 +177,13 @@ final class AuthDraft {
 
   /** Replaces what the role might do with the same range before. */
   void grant(String name, Grant grant) {
+    summary =
+        "granted role "
+            + quoted(name)
+            + (grant.mayRead() ? " read" : "")
+            + (grant.mayWrite() ? " write" : "")
+            + " on "
+            + text(grant.range());
     List<Grant> grants = without(role(name), grant.range());
     grants.add(grant);
     grants.sort(BY_KEY);
@@ -167,12 +191,18 @@ final class AuthDraft {
   }
 
   void revoke(String name, KeyRange range) {
+    summary = "revoked from role " + quoted(name) + " the permission on " + text(range);
     Role role = role(name);
     List<Grant> left = without(role, range);
     if (left.size() == role.grants().size()) {
       throw Refusal.of(FAILED_PRECONDITION, "permission is not granted to the role");
     }
     roles.put(name, new Role(left));
+  }
+
+  private static String text(KeyRange range) {
+    return quoted(new String(range.key(), ISO_8859_1))
+        + (range.isOneKey() ? "" : " to " + quoted(new String(range.end(), ISO_8859_1)));
   }
 
   private static List<Grant> without(Role role, KeyRange range) {

@@ -29,7 +29,7 @@ import synod.etcd.messages.AuthUserListRequest;
 import synod.etcd.messages.AuthUserRevokeRoleRequest;
 import synod.etcd.messages.AuthUserRevokeRoleResponse;
 import synod.etcd.messages.AuthenticateRequest;
-import synod.node.Permission;
+import synod.http.Requirement;
 
 /** The calls for users and roles. */
 final class AuthMethods {
@@ -51,14 +51,14 @@ final class AuthMethods {
     methods.addRoles(auth);
   }
 
-  /** Adds a call that changes something, or tells about others. */
+  /** Adds a call that changes users or roles. */
   private <Q extends Message, A extends Message> void add(
       String name, String path, Q example, Method.Single<Q, A> service) {
-    add(name, path, example, Permission.ADMIN, service);
+    add(name, path, example, Requirement.CHANGE_USERS, service);
   }
 
   private <Q extends Message, A extends Message> void add(
-      String name, String path, Q example, Permission needed, Method.Single<Q, A> service) {
+      String name, String path, Q example, Requirement needed, Method.Single<Q, A> service) {
     table.add(
         "etcdserverpb.Auth/" + name,
         "auth/" + path,
@@ -70,13 +70,13 @@ final class AuthMethods {
         "Authenticate",
         "authenticate",
         AuthenticateRequest.getDefaultInstance(),
-        null,
+        Requirement.NONE,
         auth::authenticate);
     add(
         "AuthStatus",
         "status",
         AuthStatusRequest.getDefaultInstance(),
-        Permission.READ,
+        Requirement.INSPECT,
         auth::status);
     add(
         "AuthEnable",
@@ -109,9 +109,14 @@ final class AuthMethods {
         "UserGet",
         "user/get",
         AuthUserGetRequest.getDefaultInstance(),
-        Permission.READ,
+        Requirement.DISCOVER,
         auth::user);
-    add("UserList", "user/list", AuthUserListRequest.getDefaultInstance(), auth::users);
+    add(
+        "UserList",
+        "user/list",
+        AuthUserListRequest.getDefaultInstance(),
+        Requirement.ADMIN,
+        auth::users);
     add(
         "UserDelete",
         "user/delete",
@@ -164,9 +169,14 @@ final class AuthMethods {
         "RoleGet",
         "role/get",
         AuthRoleGetRequest.getDefaultInstance(),
-        Permission.READ,
+        Requirement.DISCOVER,
         auth::role);
-    add("RoleList", "role/list", AuthRoleListRequest.getDefaultInstance(), auth::roles);
+    add(
+        "RoleList",
+        "role/list",
+        AuthRoleListRequest.getDefaultInstance(),
+        Requirement.ADMIN,
+        auth::roles);
     add(
         "RoleDelete",
         "role/delete",

@@ -29,6 +29,8 @@ import synod.etcd.messages.AuthenticateResponse;
 import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
 import synod.gateway.Operation;
+import synod.gateway.Outcome;
+import synod.http.AuditLog;
 import synod.http.Passwords;
 import synod.http.SharedResources;
 import synod.kv.AccessControl;
@@ -117,15 +119,8 @@ final class AuthService {
             access -> {
               AuthDraft draft = new AuthDraft(access);
               change.accept(draft);
-              return resources
-                  .gateway()
-                  .submit(
-                      Principal.NODE,
-                      new Operation.Write(new Command.SetAccess(draft.toAccess())),
-                      null,
-                      call.timeout());
+              return submit(draft, call);
             })
-        .thenApply(Outcomes::result)
         .thenCompose(
             result -> {
               if (result instanceof Result.ConditionFailed) {
@@ -135,6 +130,26 @@ final class AuthService {
                 return CompletableFuture.completedFuture(new Answer<>(answer.apply(header())));
               }
               throw Outcomes.refusal(result);
+            });
+  }
+
+  private CompletionStage<Result> submit(AuthDraft draft, Answers<?> call) {
+    String user = call.principal().user();
+    Operation write = new Operation.Write(new Command.SetAccess(draft.toAccess()));
+    return resources
+        .gateway()
+        .submit(Principal.NODE, write, null, call.timeout())
+        .thenApply(
+            outcome -> {
+              AuditLog audit = resources.callers().audit();
+              if (outcome instanceof Outcome.Written written) {
+                if (written.result() instanceof Result.Done) {
+                  audit.changed(user, call.client(), draft.summary());
+                }
+              } else if (!(outcome instanceof Outcome.Refused)) {
+                audit.changed(user, call.client(), draft.summary() + " (the outcome is unknown)");
+              }
+              return Outcomes.result(outcome);
             });
   }
 

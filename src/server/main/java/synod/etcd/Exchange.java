@@ -18,12 +18,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.http.Callers;
+import synod.http.Caller;
 import synod.http.MemoryBudget;
 import synod.http.RequestMemory;
+import synod.http.Requirement;
 import synod.kv.Principal;
 import synod.node.NotPermittedException;
-import synod.node.Permission;
 
 /**
  * One call of a client. The caller is authenticated by the headers, before any of the body is kept.
@@ -63,8 +63,8 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   private boolean hasEndedRequests;
   private boolean isFirst = true;
 
-  /** Known from the headers on, and as long as the call goes on: no token ends it. */
-  private Callers.Caller caller;
+  /** Identified by the headers, and checked again for as long as the call lasts. */
+  private Caller caller;
 
   private boolean isReading;
 
@@ -151,9 +151,8 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   void begin() {
     stream.setRepeatable(true);
     try {
-      Permission least = method.needed().apply(method.example());
-      caller = calls.access().caller(wire, format instanceof GrpcFormat, least);
-      calls.access().require(least, caller);
+      caller = calls.access().caller(wire, format instanceof GrpcFormat);
+      calls.access().require(method.least(), caller, wire);
     } catch (RuntimeException e) {
       fail(e);
     }
@@ -232,9 +231,12 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
   }
 
   private void take(Q request) {
-    Permission needed = method.needed().apply(request);
-    calls.access().require(needed, caller);
-    stream.setRepeatable(method.isStream() || needed == Permission.READ);
+    if (requests.isLasting() && !caller.mayContinue(method.least())) {
+      throw Refusal.RECONNECT;
+    }
+    Requirement needed = method.needed().apply(request);
+    calls.access().require(needed, caller, wire);
+    stream.setRepeatable(method.isStream() || needed.isReadOnly());
     long retained = ParseBudget.retainedBy(request);
     hold(retained);
     working = retained;
@@ -386,6 +388,7 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
           .next(
               () -> {
                 isPushing = false;
+                checkCaller();
                 push();
               });
     }
@@ -471,16 +474,30 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
 
   @Override
   public void fail(Throwable failure) {
-    push(); // What was answered before may still wait to be passed together.
+    if (failure != Refusal.RECONNECT) {
+      push(); // What was answered before may still wait to be passed together.
+    }
     Outgoing begun = answers.peek();
     while (!isOver && begun != null && begun.passed > 0 && begun == answers.peek()) {
       pass(); // The status must not cut a message short.
     }
     if (!isOver) {
-      Refusal refusal = refusal(failure);
+      Refusal refusal = calls.access().reported(refusal(failure), caller, wire);
       boolean isResumable = method.isStream() && refusal == Refusal.TOO_MANY_REQUESTS;
       format.fail(response, hasBegun, isResumable ? Refusal.OVERLOADED : refusal);
       over();
+    }
+  }
+
+  @Override
+  public void refused(Refusal refusal) {
+    calls.access().reported(refusal, caller, wire);
+  }
+
+  /** Ends a lasting call whose caller would no longer be admitted, and drops its queued answers. */
+  void checkCaller() {
+    if (requests.isLasting() && !caller.mayContinue(method.least())) {
+      fail(Refusal.RECONNECT);
     }
   }
 

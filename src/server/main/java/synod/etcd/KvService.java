@@ -21,6 +21,7 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.gateway.Operation;
+import synod.http.Requirement;
 import synod.http.SharedResources;
 import synod.kv.Command;
 import synod.kv.KeyRange;
@@ -30,7 +31,6 @@ import synod.kv.Query;
 import synod.kv.Result;
 import synod.kv.Selection;
 import synod.kv.Transaction;
-import synod.node.Permission;
 
 /**
  * Keys: reads, writes, transactions and compaction. A write is carried out once, whatever becomes
@@ -326,14 +326,14 @@ final class KvService {
   }
 
   /** The permission that a transaction needs. */
-  static Permission needed(TxnRequest request) {
+  static Requirement needed(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
             .allMatch(
                 operation ->
                     operation.hasRequestRange()
                         || (operation.hasRequestTxn()
-                            && needed(operation.getRequestTxn()) == Permission.READ))
-        ? Permission.READ
-        : Permission.WRITE;
+                            && needed(operation.getRequestTxn()) == Requirement.READ_KEYS))
+        ? Requirement.READ_KEYS
+        : Requirement.WRITE_KEYS;
   }
 }

@@ -26,6 +26,7 @@ import synod.kv.KvLimits;
 import synod.kv.Principal;
 import synod.kv.Query;
 import synod.kv.Result;
+import synod.node.NodeStatus;
 
 /** Leases: keys that are deleted unless their client renews them. Belongs to the event loop. */
 final class LeaseService {
@@ -153,7 +154,8 @@ final class LeaseService {
 
   /** Renews a lease, together with others unless its client must be allowed to. */
   private CompletionStage<Long> renewed(long lease, Answers<?> call) {
-    if (resources.services().status().access().isUnrestricted(call.principal())) {
+    NodeStatus status = resources.services().status();
+    if (status.knowsAccess() && status.access().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }
     return write(new Command.RenewLeases(List.of(lease)), call)

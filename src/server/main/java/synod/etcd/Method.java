@@ -1,24 +1,33 @@
 package synod.etcd;
 
 import com.google.protobuf.Message;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.http.MemoryBudget;
-import synod.node.Permission;
+import synod.http.Requirement;
 
 /**
  * A call that clients can make.
  *
  * @param example an empty request
- * @param needed the permission for a request, where the node has tokens; null for everybody
+ * @param needed the requirement for a request; for the empty request, the least that any needs
  * @param isStream whether there may be any number of answers
  * @param service takes the requests of one call
  */
 record Method<Q extends Message, A extends Message>(
     Q example,
-    Function<Q, Permission> needed,
+    Function<Q, Requirement> needed,
     boolean isStream,
     Function<Answers<A>, Requests<Q>> service) {
+  Method {
+    Objects.requireNonNull(needed.apply(example), "every call must declare its requirement");
+  }
+
+  /** The requirement that can be checked before any request has been read. */
+  Requirement least() {
+    return needed.apply(example);
+  }
 
   /**
    * An answer.
@@ -48,7 +57,7 @@ record Method<Q extends Message, A extends Message>(
 
   /** A call with one request and one answer. */
   static <Q extends Message, A extends Message> Method<Q, A> single(
-      Q example, Function<Q, Permission> needed, Single<Q, A> service) {
+      Q example, Function<Q, Requirement> needed, Single<Q, A> service) {
     return new Method<>(example, needed, false, answers -> new SingleRequest<>(service, answers));
   }
 
@@ -67,6 +76,11 @@ record Method<Q extends Message, A extends Message>(
                   answers.end(answer.message(), answer.memory());
                 }
               });
+    }
+
+    @Override
+    public boolean isLasting() {
+      return false;
     }
 
     @Override

@@ -1,15 +1,21 @@
 package synod.etcd;
 
-import static synod.node.Permission.ADMIN;
-import static synod.node.Permission.BACKUP;
-import static synod.node.Permission.MEMBERS;
-import static synod.node.Permission.READ;
-import static synod.node.Permission.WRITE;
+import static synod.http.Requirement.ADMIN;
+import static synod.http.Requirement.BACKUP;
+import static synod.http.Requirement.COMPACT;
+import static synod.http.Requirement.DISCOVER;
+import static synod.http.Requirement.INSPECT;
+import static synod.http.Requirement.MEMBERS;
+import static synod.http.Requirement.NONE;
+import static synod.http.Requirement.READ_KEYS;
+import static synod.http.Requirement.WATCH;
+import static synod.http.Requirement.WRITE_KEYS;
 
 import com.google.protobuf.Message;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import synod.etcd.Method.Answer;
@@ -50,8 +56,8 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
+import synod.http.Requirement;
 import synod.http.SharedResources;
-import synod.node.Permission;
 
 /** The calls that clients can make, by their names in gRPC and by their paths in JSON. */
 final class Methods {
@@ -85,7 +91,7 @@ final class Methods {
     add(
         "etcdserverpb.Cluster/MemberList",
         "cluster/member/list",
-        Method.single(MemberListRequest.getDefaultInstance(), request -> READ, cluster::list));
+        Method.single(MemberListRequest.getDefaultInstance(), request -> DISCOVER, cluster::list));
     add(
         "etcdserverpb.Cluster/MemberAdd",
         "cluster/member/add",
@@ -110,7 +116,7 @@ final class Methods {
         "grpc.health.v1.Health/Check",
         local(
             HealthCheckRequest.getDefaultInstance(),
-            READ,
+            NONE,
             request -> health(resources.services().status().view().ready())));
   }
 
@@ -119,32 +125,37 @@ final class Methods {
         "etcdserverpb.Watch/Watch",
         "watch",
         new Method<WatchRequest, WatchResponse>(
-            WatchRequest.getDefaultInstance(), request -> READ, true, watching::begin));
+            WatchRequest.getDefaultInstance(), request -> WATCH, true, watching::begin));
   }
 
   private void addLeases(LeaseService leases) {
     add(
         "etcdserverpb.Lease/LeaseGrant",
         "lease/grant",
-        Method.single(LeaseGrantRequest.getDefaultInstance(), request -> WRITE, leases::grant));
+        Method.single(
+            LeaseGrantRequest.getDefaultInstance(), request -> WRITE_KEYS, leases::grant));
     addLease(
         "Revoke",
         "revoke",
-        Method.single(LeaseRevokeRequest.getDefaultInstance(), request -> WRITE, leases::revoke));
+        Method.single(
+            LeaseRevokeRequest.getDefaultInstance(), request -> WRITE_KEYS, leases::revoke));
     add(
         "etcdserverpb.Lease/LeaseKeepAlive",
         "lease/keepalive",
         new Method<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
-            LeaseKeepAliveRequest.getDefaultInstance(), request -> WRITE, true, leases::renew));
+            LeaseKeepAliveRequest.getDefaultInstance(),
+            request -> WRITE_KEYS,
+            true,
+            leases::renew));
     addLease(
         "TimeToLive",
         "timetolive",
         Method.single(
-            LeaseTimeToLiveRequest.getDefaultInstance(), request -> READ, leases::timeToLive));
+            LeaseTimeToLiveRequest.getDefaultInstance(), request -> READ_KEYS, leases::timeToLive));
     addLease(
         "Leases",
         "leases",
-        Method.single(LeaseLeasesRequest.getDefaultInstance(), request -> READ, leases::list));
+        Method.single(LeaseLeasesRequest.getDefaultInstance(), request -> READ_KEYS, leases::list));
   }
 
   /** Some clients still use the path that these calls had at first. */
@@ -158,11 +169,11 @@ final class Methods {
         "v3lockpb.Lock/Lock",
         "lock/lock",
         new Method<LockRequest, LockResponse>(
-            LockRequest.getDefaultInstance(), request -> WRITE, false, locks::lock));
+            LockRequest.getDefaultInstance(), request -> WRITE_KEYS, false, locks::lock));
     add(
         "v3lockpb.Lock/Unlock",
         "lock/unlock",
-        Method.single(UnlockRequest.getDefaultInstance(), request -> WRITE, locks::unlock));
+        Method.single(UnlockRequest.getDefaultInstance(), request -> WRITE_KEYS, locks::unlock));
   }
 
   private void addElections(ElectionService elections) {
@@ -170,24 +181,34 @@ final class Methods {
         "v3electionpb.Election/Campaign",
         "election/campaign",
         new Method<CampaignRequest, CampaignResponse>(
-            CampaignRequest.getDefaultInstance(), request -> WRITE, false, elections::campaign));
+            CampaignRequest.getDefaultInstance(),
+            request -> WRITE_KEYS,
+            false,
+            elections::campaign));
     add(
         "v3electionpb.Election/Proclaim",
         "election/proclaim",
-        Method.single(ProclaimRequest.getDefaultInstance(), request -> WRITE, elections::proclaim));
+        Method.single(
+            ProclaimRequest.getDefaultInstance(), request -> WRITE_KEYS, elections::proclaim));
     add(
         "v3electionpb.Election/Leader",
         "election/leader",
-        Method.single(LeaderRequest.getDefaultInstance(), request -> READ, elections::leader));
+        Method.single(LeaderRequest.getDefaultInstance(), request -> READ_KEYS, elections::leader));
     add(
         "v3electionpb.Election/Observe",
         "election/observe",
         new Method<LeaderRequest, LeaderResponse>(
-            LeaderRequest.getDefaultInstance(), request -> READ, true, elections::observe));
+            LeaderRequest.getDefaultInstance(), request -> READ_KEYS, true, elections::observe));
     add(
         "v3electionpb.Election/Resign",
         "election/resign",
-        Method.single(ResignRequest.getDefaultInstance(), request -> WRITE, elections::resign));
+        Method.single(
+            ResignRequest.getDefaultInstance(), request -> WRITE_KEYS, elections::resign));
+  }
+
+  /** The names of all calls. */
+  Set<String> names() {
+    return byName.keySet();
   }
 
   /** The call with this name, as in {@code etcdserverpb.KV/Range}. */
@@ -204,15 +225,16 @@ final class Methods {
     add(
         "etcdserverpb.KV/Range",
         "kv/range",
-        Method.single(RangeRequest.getDefaultInstance(), request -> READ, keys::range));
+        Method.single(RangeRequest.getDefaultInstance(), request -> READ_KEYS, keys::range));
     add(
         "etcdserverpb.KV/Put",
         "kv/put",
-        Method.single(PutRequest.getDefaultInstance(), request -> WRITE, keys::put));
+        Method.single(PutRequest.getDefaultInstance(), request -> WRITE_KEYS, keys::put));
     add(
         "etcdserverpb.KV/DeleteRange",
         "kv/deleterange",
-        Method.single(DeleteRangeRequest.getDefaultInstance(), request -> WRITE, keys::delete));
+        Method.single(
+            DeleteRangeRequest.getDefaultInstance(), request -> WRITE_KEYS, keys::delete));
     add(
         "etcdserverpb.KV/Txn",
         "kv/txn",
@@ -220,7 +242,7 @@ final class Methods {
     add(
         "etcdserverpb.KV/Compact",
         "kv/compaction",
-        Method.single(CompactionRequest.getDefaultInstance(), request -> WRITE, keys::compact));
+        Method.single(CompactionRequest.getDefaultInstance(), request -> COMPACT, keys::compact));
   }
 
   private void addMaintenance(
@@ -229,11 +251,15 @@ final class Methods {
     add(
         "etcdserverpb.Maintenance/Status",
         "maintenance/status",
-        local(StatusRequest.getDefaultInstance(), READ, request -> node.status()));
+        local(StatusRequest.getDefaultInstance(), INSPECT, request -> node.status()));
     add(
         "etcdserverpb.Maintenance/Alarm",
         "maintenance/alarm",
-        local(AlarmRequest.getDefaultInstance(), READ, node::alarm));
+        Method.single(
+            AlarmRequest.getDefaultInstance(),
+            request -> request.getAction() == AlarmRequest.AlarmAction.GET ? DISCOVER : ADMIN,
+            (request, call) ->
+                CompletableFuture.completedFuture(new Answer<>(node.alarm(request)))));
     add(
         "etcdserverpb.Maintenance/Defragment",
         "maintenance/defragment",
@@ -241,11 +267,11 @@ final class Methods {
     add(
         "etcdserverpb.Maintenance/HashKV",
         "maintenance/hashkv",
-        Method.single(HashKVRequest.getDefaultInstance(), request -> READ, node::hashAt));
+        Method.single(HashKVRequest.getDefaultInstance(), request -> INSPECT, node::hashAt));
     add(
         "etcdserverpb.Maintenance/Hash",
         "maintenance/hash",
-        Method.single(HashRequest.getDefaultInstance(), request -> READ, node::hash));
+        Method.single(HashRequest.getDefaultInstance(), request -> INSPECT, node::hash));
     add(
         "etcdserverpb.Maintenance/Snapshot",
         "maintenance/snapshot",
@@ -264,7 +290,7 @@ final class Methods {
 
   /** A call that this node answers from what it knows. */
   private static <Q extends Message, A extends Message> Method<Q, A> local(
-      Q example, Permission needed, Function<Q, A> answer) {
+      Q example, Requirement needed, Function<Q, A> answer) {
     return Method.single(
         example,
         request -> needed,

@@ -158,6 +158,7 @@ final class OpenCalls {
   }
 
   private void tick() {
+    List.copyOf(open).forEach(Exchange::checkCaller);
     leaderlessTicks = hearsLeader() ? 0 : leaderlessTicks + 1;
     if (leaderlessTicks >= LEADERLESS_TICKS) {
       List.copyOf(open).forEach(Exchange::endWithoutLeader);

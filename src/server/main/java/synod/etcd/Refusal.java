@@ -1,6 +1,7 @@
 package synod.etcd;
 
 import synod.kv.AccessControl;
+import synod.node.NodeStatus;
 
 /**
  * Why a call fails, as clients of etcd are told. They decide by the code and by the text, word for
@@ -85,6 +86,11 @@ final class Refusal extends RuntimeException {
   static final Refusal NO_USER = of(Code.INVALID_ARGUMENT, "user name is empty");
   static final Refusal OLD_AUTH = of(Code.INVALID_ARGUMENT, "revision of auth store is old");
   static final Refusal INVALID_TOKEN = of(Code.UNAUTHENTICATED, "invalid auth token");
+  static final Refusal ACCESS_UNKNOWN = of(Code.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN);
+
+  /** Ends a stream. etcd's clients then authenticate again and resume it, if they still may. */
+  static final Refusal RECONNECT =
+      of(Code.UNAVAILABLE, "the credentials of this stream are no longer valid");
 
   private final Code code;
 
@@ -105,6 +111,17 @@ final class Refusal extends RuntimeException {
       case OUTDATED -> OLD_AUTH;
       default -> PERMISSION_DENIED;
     };
+  }
+
+  /** The text that etcd sends as the reason for refusing a watch. */
+  String asCancelReason() {
+    String name =
+        switch (code) {
+          case INVALID_ARGUMENT -> "InvalidArgument";
+          case PERMISSION_DENIED -> "PermissionDenied";
+          default -> "Unknown";
+        };
+    return "rpc error: code = " + name + " desc = " + getMessage();
   }
 
   Code code() {

@@ -17,6 +17,11 @@ interface Requests<Q> {
    */
   CompletionStage<Void> take(Q request);
 
+  /** Whether the call may stay open indefinitely, so that its caller is checked periodically. */
+  default boolean isLasting() {
+    return true;
+  }
+
   /** The client will send no more. */
   void end();
 

@@ -158,23 +158,35 @@ final class WatchCall implements Requests<WatchRequest> {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    return whyForbidden(range);
+    Refusal refusal = whyForbidden(range);
+    if (refusal == null) {
+      return null;
+    }
+    answers.refused(refusal);
+    return refusal.asCancelReason();
   }
 
   /** Why the client may not read a range now; null if it may. */
-  private String whyForbidden(KeyRange range) {
+  private Refusal whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
-    return verdict == AccessControl.Verdict.ALLOWED ? null : Refusal.of(verdict).getMessage();
+    return verdict == AccessControl.Verdict.ALLOWED ? null : Refusal.of(verdict);
   }
 
   /**
    * Ends a watch whose client may not read its keys any more. Invariant: no event is sent that the
    * client may not read by the users and roles as of the event's revision, or a later one.
    */
-  private void endForbidden(Watcher watcher, String reason) {
-    if (watchers.remove(watcher.id()) != null) {
+  private void endForbidden(Watcher watcher, Refusal reason) {
+    if (reason != Refusal.PERMISSION_DENIED) {
+      // Users were enabled, or the password has changed: the client may have valid credentials.
+      answers.fail(Refusal.RECONNECT);
+    } else if (watchers.remove(watcher.id()) != null) {
+      answers.refused(reason);
       watches.remove(watcher);
-      send(answer(watcher.id(), watches.revision()).setCanceled(true).setCancelReason(reason));
+      send(
+          answer(watcher.id(), watches.revision())
+              .setCanceled(true)
+              .setCancelReason(reason.asCancelReason()));
     }
   }
 
@@ -205,7 +217,7 @@ final class WatchCall implements Requests<WatchRequest> {
    * @return those for which it doesn't; they are sent nothing
    */
   List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
-    String reason = whyForbidden(alike.get(0).range());
+    Refusal reason = whyForbidden(alike.get(0).range());
     if (reason != null) {
       alike.forEach(watcher -> endForbidden(watcher, reason));
       return List.of();
@@ -269,7 +281,7 @@ final class WatchCall implements Requests<WatchRequest> {
    */
   CompletionStage<Void> catchUp(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
-    String reason = whyForbidden(watcher.range());
+    Refusal reason = whyForbidden(watcher.range());
     if (reason != null) {
       endForbidden(watcher, reason);
       reserved.release();

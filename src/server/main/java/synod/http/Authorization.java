@@ -4,17 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import synod.node.NodeConfig;
+import synod.node.NodeStatus;
 import synod.node.NotPermittedException;
 import synod.node.Permission;
 
 /**
- * Checks that the sender of a request has the permission that the request needs, and notes who he
- * is. He shows a bearer token (RFC 6750): see {@link Callers}. Where no token is needed, pages of
- * other web sites are refused. Chaos must be enabled as well. Tokens never appear in answers or
- * logs.
+ * Enforces the {@link Requirement} of each request to the HTTP interface. Callers present a bearer
+ * token (RFC 6750). Where no token is needed, pages of other web sites are refused. Tokens never
+ * appear in responses or logs.
  */
 final class Authorization {
   private static final String SCHEME = "Bearer ";
@@ -24,69 +24,94 @@ final class Authorization {
   private final NodeConfig.Security security;
   private final Origins origins;
   private final Callers callers;
+  private final NodeStatus status;
 
-  Authorization(NodeConfig.Security security, Origins origins, Callers callers) {
+  Authorization(NodeConfig.Security security, Origins origins, Callers callers, NodeStatus status) {
+    this.status = status;
     this.origins = origins;
     this.security = security;
     this.callers = callers;
   }
 
-  /** The permission for a request on a key. */
-  static Permission forKey(HttpRequest request) {
-    return request.isRead() ? Permission.READ : Permission.WRITE;
-  }
-
   /**
-   * @throws Problem if the request lacks the permission
+   * Identifies the sender, if that has not happened yet, and checks the requirement.
+   *
+   * @throws Problem if the request does not meet it
    */
-  void require(Permission needed, HttpRequest request) {
-    Callers.Caller caller = caller(request);
-    if (!caller.permissions().contains(needed)) {
-      throw new Problem(
-              Problem.Type.FORBIDDEN,
-              "this needs a token with the permission " + needed.label() + ", which this one lacks")
-          .withHeader("WWW-Authenticate", error("insufficient_scope"));
+  void require(Requirement needed, HttpRequest request) {
+    if (needed == Requirement.NONE) {
+      return;
     }
-    if (needed == Permission.CHAOS && !security.chaosOverHttp()) {
+    Caller caller = caller(request);
+    Caller.Decision decision = caller.check(needed);
+    if (decision != Caller.Decision.ALLOWED) {
+      throw problem(decision, needed, request);
+    }
+    if (caller.isAnonymous()) {
+      origins.refuseForeignPages(request);
+    }
+    if (needed == Requirement.CHAOS && !security.chaosOverHttp()) {
       throw chaosOff();
     }
-    request.setPrincipal(caller.principal());
-    if (needed == Permission.BACKUP) {
-      requireAllKeys(request);
-    }
   }
 
-  /**
-   * What the sender may do at this node, as far as roles of users allow it.
-   *
-   * @throws Problem if he must show another token
-   */
+  private Caller caller(HttpRequest request) {
+    if (request.caller() == null) {
+      request.setCaller(callers.identify(credentials(request, SCHEME), () -> ""));
+    }
+    return request.caller();
+  }
+
+  /** The value of the header Authorization after this scheme; empty for any other scheme. */
+  private static String credentials(HttpRequest request, String scheme) {
+    String header = request.getHeader("Authorization").orElse("");
+    return header.regionMatches(true, 0, scheme, 0, scheme.length())
+        ? header.substring(scheme.length()).strip()
+        : "";
+  }
+
+  private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
+    if (decision == Caller.Decision.NOT_KNOWN) {
+      String why = StatusJson.notReady(status.view());
+      return new Problem(
+          Problem.Type.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN + (why == null ? "" : ": " + why));
+    }
+    if (decision == Caller.Decision.DENIED) {
+      String missing =
+          request.principal().user().isEmpty()
+              ? "a token with the permission "
+                  + needed.permissions().stream()
+                      .map(Permission::label)
+                      .collect(Collectors.joining(","))
+                  + ", which this one lacks"
+              : "a user with the role root";
+      return new Problem(Problem.Type.FORBIDDEN, "this needs " + missing)
+          .withHeader("WWW-Authenticate", error("insufficient_scope"));
+    }
+    return credentials(request, SCHEME).isEmpty()
+        ? unauthorized("this node asks for a token, as in Authorization: Bearer TOKEN", CHALLENGE)
+        : unauthorized("this node doesn't know the token", error("invalid_token"));
+  }
+
+  /** Records a refusal in the audit log. */
+  void refused(HttpRequest request, String reason) {
+    callers
+        .audit()
+        .refused(
+            request.caller(),
+            request.client(),
+            request.method() + " " + Target.path(request),
+            reason);
+  }
+
+  /** The permissions of a caller who may read the status, for the live page. */
   Set<Permission> permissions(HttpRequest request) {
-    Set<Permission> permissions = EnumSet.copyOf(caller(request).permissions());
+    Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+    permissions.addAll(request.caller().permissions());
     if (!security.chaosOverHttp()) {
       permissions.remove(Permission.CHAOS);
     }
     return permissions;
-  }
-
-  private Callers.Caller caller(HttpRequest request) {
-    String header = request.getHeader("Authorization").orElse("");
-    if (header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-      Optional<Callers.Caller> known = callers.withToken(header.substring(SCHEME.length()).strip());
-      if (known.isEmpty()) {
-        throw unauthorized("this node doesn't know the token", error("invalid_token"));
-      }
-      if (!known.get().equals(callers.stranger())) {
-        return known.get();
-      }
-    }
-    Callers.Caller stranger = callers.stranger();
-    if (stranger.permissions().isEmpty()) {
-      throw unauthorized(
-          "this node asks for a token, as in Authorization: Bearer TOKEN", CHALLENGE);
-    }
-    origins.refuseForeignPages(request);
-    return stranger;
   }
 
   /**
@@ -95,15 +120,12 @@ final class Authorization {
    * @throws Problem if the request has none, or comes from a foreign page
    */
   Credentials credentials(HttpRequest request) {
-    if (!callers.stranger().permissions().isEmpty()) {
+    if (caller(request).isAnonymous()) {
       origins.refuseForeignPages(request);
     }
-    String header = request.getHeader("Authorization").orElse("");
-    if (header.regionMatches(true, 0, PASSWORD_SCHEME, 0, PASSWORD_SCHEME.length())) {
-      String[] parts = decoded(header.substring(PASSWORD_SCHEME.length()).strip()).split(":", 2);
-      if (parts.length == 2) {
-        return new Credentials(parts[0], parts[1]);
-      }
+    String[] parts = decoded(credentials(request, PASSWORD_SCHEME)).split(":", 2);
+    if (parts.length == 2) {
+      return new Credentials(parts[0], parts[1]);
     }
     throw wrongPassword("this needs a user's name and password, as curl -u NAME sends them");
   }
@@ -121,35 +143,6 @@ final class Authorization {
 
   static Problem wrongPassword(String detail) {
     return unauthorized(detail, "Basic realm=\"synod\", charset=\"UTF-8\"");
-  }
-
-  /**
-   * Checks that the sender is a user, if users and roles are enabled.
-   *
-   * @throws NotPermittedException if he isn't
-   */
-  void requireUser(HttpRequest request) {
-    NotPermittedException.require(callers.judge(request.principal()));
-  }
-
-  /**
-   * Checks that users and roles don't restrict the sender: for what tells about all keys.
-   *
-   * @throws Problem if they do
-   * @throws NotPermittedException if he must be a user
-   */
-  void requireAllKeys(HttpRequest request) {
-    requireUser(request);
-    if (!mayReadAllKeys(request)) {
-      throw new Problem(
-          Problem.Type.FORBIDDEN,
-          "this tells about all keys: it needs a user with the role root, or a token of the node's"
-              + " configuration");
-    }
-  }
-
-  boolean mayReadAllKeys(HttpRequest request) {
-    return callers.isUnrestricted(request.principal());
   }
 
   static Problem chaosOff() {

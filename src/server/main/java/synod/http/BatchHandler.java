@@ -17,6 +17,7 @@ import synod.gateway.Outcome;
 import synod.gateway.Outcome.Reason;
 import synod.gateway.Reply;
 import synod.gateway.Request;
+import synod.kv.AccessControl;
 import synod.kv.CodecException;
 import synod.kv.Command;
 import synod.kv.KvLimits;
@@ -27,7 +28,6 @@ import synod.node.Hosts;
 import synod.node.Members;
 import synod.node.NodeStatus;
 import synod.node.NotPermittedException;
-import synod.node.Permission;
 import synod.paxos.Role;
 
 /**
@@ -81,12 +81,9 @@ final class BatchHandler {
     this.maxTimeout = maxTimeout;
   }
 
-  /**
-   * The caller has checked the permission to read; writes are checked here. If only users may do
-   * anything, a client without a valid token learns it from the status, so that it can log in.
-   */
+  /** The route has checked the permission to read; writes are checked here. */
   CompletionStage<HttpResponse> handle(HttpRequest request) {
-    authorization.requireUser(request);
+
     return bodies.read(
         request,
         MAX_BYTES,
@@ -113,7 +110,7 @@ final class BatchHandler {
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, List<Request> requests) {
     if (requests.stream().anyMatch(each -> each.operation() instanceof Operation.Write)) {
-      authorization.require(Permission.WRITE, request);
+      authorization.require(Requirement.WRITE_KEYS, request);
     }
     long gets = requests.stream().filter(each -> query(each.operation()) != null).count();
     return gets <= 1
@@ -146,7 +143,7 @@ final class BatchHandler {
                   small(each.operation(), request),
                   each.session(),
                   timeout(each))
-              .exceptionally(BatchHandler::refused)
+              .exceptionally(failure -> refused(request, each, failure))
               .thenAccept(
                   outcome -> {
                     if (isTooLarge(outcome)) {
@@ -260,10 +257,16 @@ final class BatchHandler {
    * The outcome of an operation that failed: users and roles don't allow it, or the memory budget
    * was used up until the timeout.
    */
-  private static Outcome refused(Throwable failure) {
+  private Outcome refused(HttpRequest request, Request each, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof NotPermittedException) {
-      return new Outcome.Refused(Reason.INVALID, cause.getMessage());
+    if (cause instanceof NotPermittedException refusal) {
+      authorization.refused(request, cause.getMessage());
+      // The users have changed while this read waited. The client logs in when it retries, so that
+      // its watches survive.
+      boolean mayRetry =
+          refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
+      return new Outcome.Refused(
+          mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, cause.getMessage());
     }
     if (cause instanceof Problem) {
       return new Outcome.Refused(Reason.OVERLOADED, cause.getMessage());
@@ -302,7 +305,7 @@ final class BatchHandler {
       return each == null
           ? CompletableFuture.completedFuture(null)
           : answer(each)
-              .exceptionally(failure -> response(each, refused(failure)))
+              .exceptionally(failure -> response(each, refused(request, each, failure)))
               .thenApply(response -> new Piece(response.body(), response.reservation()));
     }
 

@@ -1,56 +1,35 @@
 package synod.http;
 
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import synod.kv.AccessControl;
 import synod.kv.Principal;
 import synod.node.AccessTokens;
 import synod.node.NodeServices;
 import synod.node.NodeStatus;
-import synod.node.Permission;
 
 /**
- * Finds out who sends a request and what he may do: the one place that all interfaces ask. Belongs
- * to the event loop.
+ * Authenticates callers for all interfaces. Belongs to the event loop.
  *
- * <p>There are two kinds of tokens. Those of the node's configuration have permissions, and users
- * and roles don't restrict them. Users get theirs for a password; what they may do with keys is
- * decided by their roles.
+ * <p>There are two kinds of tokens. Tokens from the node's configuration carry permissions and are
+ * not restricted by roles. Users get a token for their password, and their roles decide what they
+ * may do.
  */
 public final class Callers {
-  private static final Set<Permission> ALL = Set.of(Permission.values());
-
-  /**
-   * For others than the root user, once there are users: who is a member is no business of theirs.
-   */
-  private static final Set<Permission> ALL_BUT_MEMBERS =
-      Stream.of(Permission.values())
-          .filter(permission -> permission != Permission.MEMBERS)
-          .collect(Collectors.toUnmodifiableSet());
-
-  /** What plain users may do at a node that has tokens, if their roles allow it. */
-  private static final Set<Permission> OF_USERS = Set.of(Permission.READ, Permission.WRITE);
-
   private final Optional<AccessTokens> tokens;
   private final NodeStatus status;
   private final UserTokens userTokens;
   private final Passwords passwords;
+  private final AuditLog audit;
 
   /**
-   * @param permissions what he may do with the node; none if he must show a token first
-   * @param principal decides what he may do with keys
+   * @param loop queues a task on the event loop
    */
-  public record Caller(Set<Permission> permissions, Principal principal) {}
-
-  /**
-   * @param loop the event loop
-   */
-  Callers(NodeServices services, Executor loop) {
+  Callers(NodeServices services, Executor loop, AuditLog audit) {
+    this.audit = audit;
     passwords = new Passwords(loop);
     tokens = services.config().security().tokens();
     status = services.status();
@@ -61,54 +40,33 @@ public final class Callers {
             () -> status.view().clusterId());
   }
 
-  /** Somebody who shows nothing. */
-  public Caller stranger() {
-    Set<Permission> open = status.access().isEnabled() ? ALL_BUT_MEMBERS : ALL;
-    return new Caller(tokens.isPresent() ? Set.of() : open, Principal.NOBODY);
-  }
-
   /**
-   * Somebody who shows a token.
+   * Identifies the sender of a request. Invalid credentials are reported by {@link Caller#check}.
    *
-   * @return empty if nobody has that token
+   * @param token empty if the request has none
+   * @param certificateName supplies the common name of the client's certificate, or an empty
+   *     string. It counts only without a token
    */
-  public Optional<Caller> withToken(String token) {
-    Set<Permission> configured = tokens.map(known -> known.of(token)).orElse(Set.of());
-    if (!configured.isEmpty()) {
-      return Optional.of(new Caller(configured, Principal.NODE));
-    }
+  public Caller identify(String token, Supplier<String> certificateName) {
     AccessControl access = status.access();
-    if (!access.isEnabled()) {
-      // Without tokens of either kind it doesn't matter what is shown.
-      return tokens.isPresent() ? Optional.empty() : Optional.of(stranger());
+    Principal owner = Principal.NOBODY;
+    if (!token.isEmpty() && tokens.isPresent() && !tokens.get().of(token).isEmpty()) {
+      owner = Principal.NODE;
+    } else if (!token.isEmpty() && access.isEnabled()) {
+      owner = userTokens.of(token, access);
     }
-    return Optional.of(userTokens.of(token, access))
-        .filter(user -> access.judge(user) == AccessControl.Verdict.ALLOWED)
-        .map(this::user);
-  }
-
-  /** Somebody whose certificate has this name; empty if there is no such user. */
-  public Optional<Caller> withName(String name) {
-    AccessControl access = status.access();
-    return access.isEnabled() && access.users().containsKey(name)
-        ? Optional.of(user(new Principal(name, access.users().get(name).since())))
-        : Optional.empty();
-  }
-
-  private Caller user(Principal user) {
-    Set<Permission> plain = tokens.isPresent() ? OF_USERS : ALL_BUT_MEMBERS;
-    return new Caller(status.access().isUnrestricted(user) ? ALL : plain, user);
+    return new Caller(status, access, tokens, token, owner, certificateName);
   }
 
   /**
-   * How somebody's try to log in ended.
+   * The result of a login.
    *
    * @param token null without {@link Result#WELCOME}
    */
   public record Login(Result result, String token) {
     public enum Result {
       WELCOME,
-      /** There is no such user, or the password is not his. */
+      /** There is no such user, or the password is wrong. */
       WRONG,
       /** Too many passwords are being compared already. */
       BUSY,
@@ -122,10 +80,10 @@ public final class Callers {
   }
 
   /**
-   * Compares the password of somebody who claims to be a user, by the users that this node knows
-   * now. All interfaces share the limits on that.
+   * Checks a password against the users that this node knows now. All interfaces share the limits
+   * of {@link Passwords}.
    *
-   * @param client the address that asks
+   * @param client the client's IP address
    */
   public CompletionStage<Login> login(String name, String password, String client) {
     AccessControl before = status.access();
@@ -139,12 +97,15 @@ public final class Callers {
         .thenApply(
             matches -> {
               AccessControl access = status.access();
-              if (matches.isEmpty()) {
-                return Login.failed(Login.Result.BUSY);
+              if (matches.orElse(false) && access.judge(claimed) == AccessControl.Verdict.ALLOWED) {
+                return new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));
               }
-              return matches.get() && access.judge(claimed) == AccessControl.Verdict.ALLOWED
-                  ? new Login(Login.Result.WELCOME, userTokens.issue(claimed, access))
-                  : Login.failed(Login.Result.WRONG);
+              // An unknown name is not logged: it may be a password in the wrong field.
+              audit.loginFailed(
+                  user == null ? "an unknown user" : "user " + AuditLog.quoted(name),
+                  client,
+                  matches.isEmpty() ? "too many logins are waiting" : "invalid credentials");
+              return Login.failed(matches.isEmpty() ? Login.Result.BUSY : Login.Result.WRONG);
             });
   }
 
@@ -153,18 +114,7 @@ public final class Callers {
     return passwords;
   }
 
-  /** Whether users and roles are enabled. */
-  public boolean hasUsers() {
-    return status.access().isEnabled();
-  }
-
-  /** Whether somebody may do what every user may. */
-  AccessControl.Verdict judge(Principal principal) {
-    return status.access().judge(principal);
-  }
-
-  /** Whether neither users nor roles restrict somebody. */
-  boolean isUnrestricted(Principal principal) {
-    return status.access().isUnrestricted(principal);
+  public AuditLog audit() {
+    return audit;
   }
 }

@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * Events of the whole cluster as server-sent events: {@code GET /v1/events}. A client that
@@ -24,11 +23,7 @@ final class EventsHandler {
     this.node = node;
   }
 
-  /**
-   * @param mayRead whether the client may still read all keys
-   */
-  CompletionStage<HttpResponse> handle(
-      HttpRequest request, Target target, BooleanSupplier mayRead) {
+  CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
     EventFilter filter = EventFilter.of(target);
     String last = request.getHeader("Last-Event-ID").orElse("");
     if (view.readers() >= MAX_READERS) {
@@ -36,15 +31,14 @@ final class EventsHandler {
           Problem.Type.OVERLOADED,
           "this node serves " + MAX_READERS + " readers of events already");
     }
-    return CompletableFuture.completedFuture(
-        EventStreams.respond(new Reader(filter, last, mayRead)));
+    return CompletableFuture.completedFuture(EventStreams.respond(new Reader(filter, last)));
   }
 
   /** One reader and its position; joins the cluster view when its response begins. */
   private final class Reader implements ResponseStream {
     private final EventFilter filter;
     private final String last;
-    private final BooleanSupplier mayRead;
+
     private String name;
 
     /** Number of the next event to read; 0 at the start. */
@@ -55,8 +49,7 @@ final class EventsHandler {
      */
     private boolean isNew;
 
-    Reader(EventFilter filter, String last, BooleanSupplier mayRead) {
-      this.mayRead = mayRead;
+    Reader(EventFilter filter, String last) {
       this.filter = filter;
       this.last = last;
     }
@@ -84,7 +77,7 @@ final class EventsHandler {
     }
 
     private Piece text(ClusterFeed.Chunk chunk) {
-      if (chunk == null || !mayRead.getAsBoolean()) {
+      if (chunk == null) {
         return null;
       }
       long gone = isNew ? 0 : chunk.lost();

@@ -32,8 +32,8 @@ final class HttpRequest {
 
   private volatile boolean waits;
 
-  /** Nobody until somebody has been authorized. */
-  private Principal principal = Principal.NOBODY;
+  /** Null until the credentials have been read. */
+  private Caller caller;
 
   /** Runs if the client disconnects before the response. */
   private Runnable whenDisconnected = () -> {};
@@ -66,11 +66,16 @@ final class HttpRequest {
 
   /** The sender, whom users and roles may restrict. */
   Principal principal() {
-    return principal;
+    return caller == null ? Principal.NOBODY : caller.principal();
   }
 
-  void setPrincipal(Principal sender) {
-    principal = sender;
+  /** Null until the credentials have been read. */
+  Caller caller() {
+    return caller;
+  }
+
+  void setCaller(Caller sender) {
+    caller = sender;
   }
 
   Optional<String> getHeader(String name) {

@@ -2,6 +2,7 @@ package synod.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A response under construction. Belongs to one thread at a time, and is sent once. */
 final class HttpResponse {
@@ -62,6 +63,14 @@ final class HttpResponse {
     stream = source;
     length = bytes;
     return addHeader("Content-Type", contentType);
+  }
+
+  /** Makes the stream, if there is one, end as soon as the condition no longer holds. */
+  HttpResponse guardedBy(BooleanSupplier isAllowed) {
+    if (stream != null) {
+      stream = new GuardedStream(stream, isAllowed, length != UNKNOWN);
+    }
+    return this;
   }
 
   /** Attaches the memory reserved for the response, which is released once the response is sent. */

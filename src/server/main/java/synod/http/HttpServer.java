@@ -80,7 +80,7 @@ public final class HttpServer {
     RemoteChaos remoteChaos = new RemoteChaos(services.config());
     ClusterView view = new ClusterView(services, remoteChaos::receive);
     ClientGateway clients = new ClientGateway(gateway, services.status());
-    Callers callers = new Callers(services, loop);
+    Callers callers = new Callers(services, loop::next, metrics.audit(loop));
     Routes routes =
         new Routes(
             services,

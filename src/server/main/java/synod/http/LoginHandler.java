@@ -12,6 +12,7 @@ import synod.node.ClientGateway;
 
 /** Tokens for users who show their password: {@code /v1/token}. */
 final class LoginHandler {
+  static final String PATH = "/v1/token";
   static final Set<String> PARAMETERS = Set.of("timeout");
 
   /** Only tells how far the replica must be. */

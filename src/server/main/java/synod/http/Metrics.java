@@ -69,6 +69,11 @@ public final class Metrics implements AutoCloseable {
     status = new StatusMetrics(registry, services.status(), services.config());
   }
 
+  /** Creates the audit log, whose counters are part of these metrics. */
+  AuditLog audit(EventLoop loop) {
+    return new AuditLog(registry, loop::after);
+  }
+
   /**
    * Counts an answered request.
    *

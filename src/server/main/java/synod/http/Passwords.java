@@ -2,19 +2,19 @@ package synod.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -23,27 +23,37 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.kv.AccessControl;
 import synod.kv.Principal;
 
 /**
- * Hashes passwords by bcrypt, and compares them with hashes. That is slow on purpose, so it has one
- * thread that rests for as long as it has worked, and few may wait for it: neither the node nor
- * other clients suffer from those who guess. A password that was right is remembered, by a hash
- * that is quick and never leaves this object, so that many clients may come at once. Belongs to the
- * event loop.
+ * Hashes and checks passwords with bcrypt, on one thread. Belongs to the event loop.
+ *
+ * <p>The last correct password of each user is cached as a keyed hash, so that many clients can log
+ * in at once. Invariant: a password is compared with the cache only when no other check for that
+ * user is running, and every miss is followed by bcrypt. The cache therefore cannot speed up
+ * guessing, and whether a request is rejected as busy never depends on its password.
+ *
+ * <p>Client addresses take turns, and so do the users of one address. After a wrong password the
+ * thread rests for as long as it has worked, so that guessing takes at most half a core.
  */
 public final class Passwords {
-  /** bcrypt ignores what is behind. */
+  /** bcrypt ignores any further bytes. */
   public static final int MAX_BYTES = 72;
 
-  /** Limit on hashes that wait to be computed; each takes some 50 ms. */
-  private static final int MAX_WAITING = 64;
+  /** Maximum number of queued checks per client address and user. */
+  static final int MAX_OF_USER = 256;
 
-  /** Limit on those that one client has waiting. */
-  private static final int MAX_OF_CLIENT = 8;
+  /** Maximum number of queued checks per client address. */
+  private static final int MAX_OF_CLIENT = 512;
 
-  /** Limit on those that one client has waiting for one user. */
-  private static final int MAX_OF_USER = 4;
+  /** Maximum number of queued checks. Three quarters are reserved for addresses with few checks. */
+  private static final int MAX_WAITING = 4096;
+
+  private static final int FEW = 8;
+
+  /** A check that has waited this long is dropped, because its client has probably given up. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   /** etcd's, too. */
   private static final int COST = 10;
@@ -52,7 +62,7 @@ public final class Passwords {
   private static final Pattern HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
-  /** Compared for users that don't exist, so that the time doesn't tell them. */
+  /** Dummy hash for unknown users, so that response time does not reveal which users exist. */
   private static final String NOBODYS = "$2a$10$" + ".".repeat(53);
 
   private final Executor loop;
@@ -62,28 +72,38 @@ public final class Passwords {
           1,
           10,
           TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_WAITING),
+          new LinkedBlockingQueue<>(),
           task -> {
             Thread worker = new Thread(task, "passwords");
             worker.setDaemon(true);
             return worker;
           });
 
-  /** The number of waiting hashes, by client, and by client and user. */
-  private final Map<List<String>, Integer> waiting = new HashMap<>();
+  private final Map<List<String>, Turns> byClientAndUser = new HashMap<>();
+  private final Map<String, Turns> byClient = new HashMap<>();
+  private final Map<String, Turns> byUser = new HashMap<>();
 
-  /** The comparisons that wait: clients that connect together share one. */
-  private final Map<Attempt, CompletionStage<Optional<Boolean>>> attempts = new HashMap<>();
+  /** The number of queued checks per client address, and their sum. */
+  private final Map<String, Integer> ofClient = new HashMap<>();
+
+  private int waiting;
 
   private final SecretKeySpec quickKey;
 
-  /** The quick hash of the last right password, by user. */
-  private final Map<String, Right> right = new HashMap<>();
+  /** The last correct password, by user name. */
+  private final Map<String, Correct> correct = new HashMap<>();
 
-  private record Right(Principal user, byte[] quickHash) {}
+  private record Correct(Principal user, byte[] quickHash) {}
 
-  private record Attempt(Principal user, ByteBuffer quickHash) {}
+  /** Tasks that run one after the other. */
+  private static final class Turns {
+    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
+    private int size;
+  }
 
+  /**
+   * @param loop must queue tasks, not run them at once: long queues would overflow the stack
+   */
   public Passwords(Executor loop) {
     this.loop = loop;
     byte[] key = new byte[32];
@@ -101,7 +121,7 @@ public final class Passwords {
    * @return empty if too many wait already
    */
   public CompletionStage<Optional<String>> hash(String password, String client) {
-    return compute(client, "", () -> BCrypt.hashpw(password, BCrypt.gensalt(COST)));
+    return enqueue(client, "", () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
   }
 
   /**
@@ -112,82 +132,91 @@ public final class Passwords {
    */
   public CompletionStage<Optional<Boolean>> matches(
       String password, Principal user, String hash, String client) {
+    byte[] all = password.getBytes(UTF_8);
+    // Names and passwords may be megabytes long, and must not be kept while the check waits.
+    byte[] bytes = Arrays.copyOf(all, Math.min(all.length, MAX_BYTES));
+    Principal claimed =
+        user.user().length() > AccessControl.MAX_NAME_LENGTH ? Principal.NOBODY : user;
+    return enqueue(client, claimed.user(), () -> check(bytes, claimed, hash));
+  }
+
+  private CompletionStage<Boolean> check(byte[] password, Principal user, String hash) {
     byte[] quickHash = quickHash(password);
-    Right last = right.get(user.user());
+    Correct last = correct.get(user.user());
     if (last != null
         && last.user().equals(user)
         && MessageDigest.isEqual(last.quickHash(), quickHash)) {
-      return CompletableFuture.completedFuture(Optional.of(true));
+      return CompletableFuture.completedFuture(true);
     }
-    Attempt attempt = new Attempt(user, ByteBuffer.wrap(quickHash));
-    CompletionStage<Optional<Boolean>> same = attempts.get(attempt);
-    if (same != null) {
-      return same;
-    }
-    CompletionStage<Optional<Boolean>> comparison =
-        compute(
-                client,
-                user.user(),
-                () -> BCrypt.checkpw(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty())
-            .whenComplete(
-                (matches, failure) -> {
-                  attempts.remove(attempt);
-                  if (failure == null && matches.orElse(false)) {
-                    right.put(user.user(), new Right(user, quickHash));
-                  }
-                });
-    if (!comparison.toCompletableFuture().isDone()) {
-      attempts.put(attempt, comparison);
-    }
-    return comparison;
+    return compute(
+            () -> BCrypt.checkpw(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty())
+        .thenApply(
+            matches -> {
+              if (matches) {
+                correct.put(user.user(), new Correct(user, quickHash));
+              }
+              return matches;
+            });
   }
 
-  /**
-   * @param user empty if it is for none
-   */
-  private <T> CompletionStage<Optional<T>> compute(String client, String user, Supplier<T> work) {
-    List<String> all = List.of(client);
-    List<String> ofUser = List.of(client, user);
-    if (waiting.getOrDefault(all, 0) >= MAX_OF_CLIENT
-        || waiting.getOrDefault(ofUser, 0) >= MAX_OF_USER) {
+  /** Runs a task when it is the turn of its client and user; empty if too many tasks wait. */
+  private <T> CompletionStage<Optional<T>> enqueue(
+      String client, String user, Supplier<CompletionStage<T>> task) {
+    List<String> both = List.of(client, user);
+    int queued = ofClient.getOrDefault(client, 0);
+    if (waiting >= (queued < FEW ? MAX_WAITING : MAX_WAITING / 4)
+        || queued >= MAX_OF_CLIENT
+        || (byClientAndUser.containsKey(both) && byClientAndUser.get(both).size >= MAX_OF_USER)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<T> done = new CompletableFuture<>();
-    try {
-      thread.execute(() -> work(work, done));
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    waiting.merge(all, 1, Integer::sum);
-    waiting.merge(ofUser, 1, Integer::sum);
-    return done.handleAsync(
-        (result, failure) -> {
-          for (List<String> counted : List.of(all, ofUser)) {
-            waiting.computeIfPresent(counted, (same, count) -> count == 1 ? null : count - 1);
-          }
-          if (failure != null) {
-            throw new IllegalStateException("a password can't be hashed", failure);
-          }
-          return Optional.of(result);
-        },
-        loop);
+    waiting++;
+    ofClient.put(client, queued + 1);
+    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+    Supplier<CompletionStage<Optional<T>>> unlessLate =
+        () ->
+            System.nanoTime() - deadline > 0
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : task.get().thenApply(Optional::of);
+    return inTurn(
+            byClientAndUser,
+            both,
+            () -> inTurn(byClient, client, () -> inTurn(byUser, user, unlessLate)))
+        .whenComplete(
+            (result, failure) -> {
+              waiting--;
+              ofClient.compute(client, (same, count) -> count == 1 ? null : count - 1);
+            });
   }
 
-  private static <T> void work(Supplier<T> work, CompletableFuture<T> done) {
-    long start = System.nanoTime();
-    try {
-      done.complete(work.get());
-    } catch (RuntimeException e) {
-      done.completeExceptionally(e);
-    }
-    LockSupport.parkNanos(System.nanoTime() - start);
+  /** Starts a task when the earlier tasks with the same key have completed. */
+  private <K, T> CompletionStage<T> inTurn(
+      Map<K, Turns> queues, K key, Supplier<CompletionStage<T>> task) {
+    Turns turns = queues.computeIfAbsent(key, first -> new Turns());
+    turns.size++;
+    CompletionStage<T> done = turns.last.thenComposeAsync(before -> task.get(), loop);
+    turns.last = done.handle((result, failure) -> --turns.size == 0 && queues.remove(key, turns));
+    return done;
   }
 
-  private byte[] quickHash(String password) {
+  private <T> CompletionStage<T> compute(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              long start = System.nanoTime();
+              T result = work.get();
+              if (Boolean.FALSE.equals(result)) {
+                LockSupport.parkNanos(System.nanoTime() - start);
+              }
+              return result;
+            },
+            thread)
+        .whenCompleteAsync((result, failure) -> {}, loop);
+  }
+
+  private byte[] quickHash(byte[] password) {
     try {
       Mac mac = Mac.getInstance(quickKey.getAlgorithm());
       mac.init(quickKey);
-      return mac.doFinal(password.getBytes(UTF_8));
+      return mac.doFinal(password);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has HmacSHA256", e);
     }

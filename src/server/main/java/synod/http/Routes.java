@@ -2,12 +2,17 @@ package synod.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
-import static synod.node.Permission.ADMIN;
-import static synod.node.Permission.BACKUP;
-import static synod.node.Permission.CHAOS;
-import static synod.node.Permission.MEMBERS;
-import static synod.node.Permission.READ;
-import static synod.node.Permission.WRITE;
+import static synod.http.Requirement.ADMIN;
+import static synod.http.Requirement.BACKUP;
+import static synod.http.Requirement.CHAOS;
+import static synod.http.Requirement.COMPACT;
+import static synod.http.Requirement.DISCOVER;
+import static synod.http.Requirement.INSPECT;
+import static synod.http.Requirement.MEMBERS;
+import static synod.http.Requirement.METRICS;
+import static synod.http.Requirement.NONE;
+import static synod.http.Requirement.READ_KEYS;
+import static synod.http.Requirement.WRITE_KEYS;
 
 import akka.actor.typed.DispatcherSelector;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -26,12 +31,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.kv.Principal;
 import synod.node.ClientGateway;
 import synod.node.LocalGateway;
 import synod.node.NodeServices;
 import synod.node.NotPermittedException;
-import synod.node.Permission;
 import synod.node.RoleMessage;
 
 /**
@@ -97,7 +100,8 @@ final class Routes {
       ClusterView view) {
     options = new RequestOptions(services.config().timing());
     origins = new Origins(services.config(), services.members());
-    authorization = new Authorization(services.config().security(), origins, callers);
+    authorization =
+        new Authorization(services.config().security(), origins, callers, services.status());
     node = services.config().self().name();
     this.services = services;
     this.metrics = metrics;
@@ -179,7 +183,7 @@ final class Routes {
       response = CompletableFuture.failedFuture(e);
     }
     return response
-        .exceptionally(this::failed)
+        .exceptionally(failure -> failed(request, failure))
         .thenApply(answer -> instrumented(request, answer, start));
   }
 
@@ -195,7 +199,7 @@ final class Routes {
     Target.check(request);
     String path = Target.path(request);
     if (path.startsWith(KeyHandler.PREFIX)) {
-      authorization.require(Authorization.forKey(request), request);
+      authorization.require(request.isRead() ? READ_KEYS : WRITE_KEYS, request);
       return keys.handle(request, Target.of(request));
     }
     Resource resource = resource(path);
@@ -205,7 +209,21 @@ final class Routes {
       throw new Problem(Problem.Type.METHOD_NOT_ALLOWED, "this resource takes " + allowed)
           .withHeader("Allow", allowed);
     }
-    return action.answer(request, resource.name);
+    authorization.require(action.needed, request);
+    return action
+        .handler
+        .handle(request, Target.of(request).only(action.parameters), resource.name)
+        .thenApply(
+            response -> response.guardedBy(() -> request.caller().mayContinue(action.needed)));
+  }
+
+  /** The requirement of every route except those of single keys, by method and path. */
+  Map<String, Requirement> requirements() {
+    Map<String, Requirement> all = new LinkedHashMap<>();
+    resources.forEach(
+        (path, actions) ->
+            actions.forEach((method, action) -> all.put(method + " " + path, action.needed)));
+    return all;
   }
 
   private HttpResponse instrumented(HttpRequest request, HttpResponse response, long start) {
@@ -222,13 +240,12 @@ final class Routes {
         : response;
   }
 
-  /** Handles one method of a resource. */
-  private interface Action {
-    /**
-     * @param name the part of the path that {@link #ANY} matched, if any
-     */
-    CompletionStage<HttpResponse> answer(HttpRequest request, String name);
-  }
+  /**
+   * One method of a resource.
+   *
+   * @param parameters the query parameters that it accepts
+   */
+  private record Action(Requirement needed, Set<String> parameters, Named handler) {}
 
   /**
    * The resource at a path.
@@ -242,71 +259,69 @@ final class Routes {
         entry(
             "/v1/kv",
             both(
-                read(answer(READ, ListHandler.PARAMETERS, list::handle)),
-                delete(answer(WRITE, ListHandler.DELETE_PARAMETERS, list::delete)))),
-        entry("/v1/txn", post(answer(WRITE, Set.of("timeout"), transactions::handle))),
-        entry("/v1/batch", post(answer(READ, batch::handle))),
-        entry(
-            "/v1/token",
-            post(
-                (request, name) ->
-                    login.handle(request, Target.of(request).only(LoginHandler.PARAMETERS)))),
+                read(answer(READ_KEYS, ListHandler.PARAMETERS, list::handle)),
+                delete(answer(WRITE_KEYS, ListHandler.DELETE_PARAMETERS, list::delete)))),
+        entry("/v1/txn", post(answer(WRITE_KEYS, Set.of("timeout"), transactions::handle))),
+        entry("/v1/batch", post(answer(READ_KEYS, batch::handle))),
+        entry(LoginHandler.PATH, post(answer(NONE, LoginHandler.PARAMETERS, login::handle))),
         entry(
             "/v1/sessions",
             both(
-                read(answer(READ, SessionHandler.LIST_PARAMETERS, sessions::list)),
-                post(answer(WRITE, SessionHandler.OPEN_PARAMETERS, sessions::open)))),
+                read(answer(INSPECT, SessionHandler.LIST_PARAMETERS, sessions::list)),
+                post(answer(WRITE_KEYS, SessionHandler.OPEN_PARAMETERS, sessions::open)))),
         entry(
             "/v1/sessions/" + ANY,
-            delete(answer(WRITE, SessionHandler.PARAMETERS, sessions::close))),
+            delete(answer(WRITE_KEYS, SessionHandler.PARAMETERS, sessions::close))),
         entry(
             "/v1/sessions/" + ANY + "/keep-alive",
-            post(answer(WRITE, SessionHandler.PARAMETERS, sessions::keepAlive))),
+            post(answer(WRITE_KEYS, SessionHandler.PARAMETERS, sessions::keepAlive))),
         entry(
             "/v1/leases",
             both(
-                read(answer(READ, LeaseHandler.LIST_PARAMETERS, leases::list)),
-                post(answer(WRITE, LeaseHandler.GRANT_PARAMETERS, leases::grant)))),
+                read(answer(READ_KEYS, LeaseHandler.LIST_PARAMETERS, leases::list)),
+                post(answer(WRITE_KEYS, LeaseHandler.GRANT_PARAMETERS, leases::grant)))),
         entry(
             "/v1/leases/" + ANY,
             both(
-                read(answer(READ, LeaseHandler.LIST_PARAMETERS, leases::get)),
-                delete(answer(WRITE, LeaseHandler.PARAMETERS, leases::revoke)))),
+                read(answer(READ_KEYS, LeaseHandler.LIST_PARAMETERS, leases::get)),
+                delete(answer(WRITE_KEYS, LeaseHandler.PARAMETERS, leases::revoke)))),
         entry(
             "/v1/leases/" + ANY + "/keep-alive",
-            post(answer(WRITE, LeaseHandler.PARAMETERS, leases::renew))),
-        entry("/v1/watch", get(answer(READ, WatchHandler.PARAMETERS, watch::handle))),
-        entry("/v1/compact", post(answer(WRITE, CompactHandler.PARAMETERS, compact::handle))),
+            post(answer(WRITE_KEYS, LeaseHandler.PARAMETERS, leases::renew))),
+        entry("/v1/watch", get(answer(READ_KEYS, WatchHandler.PARAMETERS, watch::handle))),
+        entry("/v1/compact", post(answer(COMPACT, CompactHandler.PARAMETERS, compact::handle))),
         entry("/v1/leader", post(answer(ADMIN, LeaderHandler.PARAMETERS, leader::handle))),
         entry(
             "/v1/members",
             both(
-                read(answer(READ, MembersHandler.PARAMETERS, members::get)),
+                read(answer(DISCOVER, MembersHandler.PARAMETERS, members::get)),
                 put(answer(MEMBERS, MembersHandler.PARAMETERS, members::put)))),
         entry("/v1/snapshot", get(answer(BACKUP, SnapshotHandler.PARAMETERS, this::snapshot))),
         entry(
             "/v1/log-level",
             both(
-                read(answer(READ, request -> logLevels().get(request))),
+                read(answer(INSPECT, request -> logLevels().get(request))),
                 put(
                     answer(
                         ADMIN,
                         LogLevelHandler.PARAMETERS,
                         (request, target) -> logLevels().set(request, target))))),
-        entry("/v1/status", read(answer(READ, this::status))),
-        entry("/v1/digest", read(answer(READ, Set.of("timeout"), this::digest))),
+        entry("/v1/status", read(answer(INSPECT, this::status))),
+        entry("/v1/digest", read(answer(INSPECT, Set.of("timeout"), this::digest))),
         entry(
             "/v1/chaos",
             both(
                 read(answer(CHAOS, CHAOS_PARAMETERS, chaos::get)),
                 put(answer(CHAOS, CHAOS_PARAMETERS, chaos::configure)))),
         entry("/v1/chaos/kill", post(answer(CHAOS, CHAOS_PARAMETERS, chaos::kill))),
-        entry("/v1/events", get(answer(READ, EventFilter.PARAMETERS, this::events))),
-        entry("/health/live", read(answerAnyone((request, name) -> live()))),
-        entry("/health/ready", read(answerAnyone((request, name) -> ready()))),
-        entry("/", read(answerAnyone((request, name) -> page.file("index.html")))),
-        entry("/page/" + ANY, read(answerAnyone((request, name) -> page.file(name)))),
-        entry("/metrics", read(answer(READ, this::scrape))));
+        entry("/v1/events", get(answer(INSPECT, EventFilter.PARAMETERS, events::handle))),
+        entry("/health/live", read(answer(NONE, request -> live()))),
+        entry("/health/ready", read(answer(NONE, request -> ready()))),
+        entry("/", read(answer(NONE, request -> page.file("index.html")))),
+        entry(
+            "/page/" + ANY,
+            read(answer(NONE, Set.of(), (request, target, name) -> page.file(name)))),
+        entry("/metrics", read(answer(METRICS, this::scrape))));
   }
 
   /**
@@ -370,37 +385,25 @@ final class Routes {
     return all;
   }
 
-  /** A handler for paths that contain a name. */
+  /** A handler that gets the part of the path that {@link #ANY} matched. */
   private interface Named {
     CompletionStage<HttpResponse> handle(HttpRequest request, Target target, String name);
   }
 
-  /** Handles requests that have the permission and no other query parameters than these. */
-  private Action answer(Permission needed, Set<String> parameters, Named handler) {
-    return (request, name) -> {
-      authorization.require(needed, request);
-      return handler.handle(request, Target.of(request).only(parameters), name);
-    };
+  private Action answer(Requirement needed, Set<String> parameters, Named handler) {
+    return new Action(needed, parameters, handler);
   }
 
   private Action answer(
-      Permission needed,
+      Requirement needed,
       Set<String> parameters,
       BiFunction<HttpRequest, Target, CompletionStage<HttpResponse>> handler) {
     return answer(needed, parameters, (request, target, name) -> handler.apply(request, target));
   }
 
   private Action answer(
-      Permission needed, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+      Requirement needed, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return answer(needed, Set.of(), (request, target, name) -> handler.apply(request));
-  }
-
-  /** For monitoring without a token. */
-  private static Action answerAnyone(Action action) {
-    return (request, name) -> {
-      Target.of(request).only(Set.of());
-      return action.answer(request, name);
-    };
   }
 
   /** Users may have been enabled since this node's last state: so it is checked again. */
@@ -409,21 +412,9 @@ final class Routes {
         .handle(request, target)
         .thenApply(
             response -> {
-              authorization.requireAllKeys(request);
+              authorization.require(BACKUP, request);
               return response;
             });
-  }
-
-  /** They show keys and values. */
-  private CompletionStage<HttpResponse> events(HttpRequest request, Target target) {
-    authorization.requireAllKeys(request);
-    if (!services.status().knowsAccess() && !request.principal().equals(Principal.NODE)) {
-      throw new Problem(
-          Problem.Type.UNAVAILABLE,
-          "events tell about all keys, and this node has no state yet that says who may read them:"
-              + " ask a node with the role learner, or show a token of the configuration");
-    }
-    return events.handle(request, target, () -> authorization.mayReadAllKeys(request));
   }
 
   private CompletionStage<HttpResponse> status(HttpRequest request) {
@@ -513,15 +504,21 @@ final class Routes {
   /**
    * For an error in this program, the client only gets an id under which the log has the details.
    */
-  private HttpResponse failed(Throwable failure) {
+  private HttpResponse failed(HttpRequest request, Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
     if (cause instanceof NotPermittedException refusal) {
-      return Authorization.notPermitted(refusal).toResponse();
+      cause = Authorization.notPermitted(refusal);
     }
     if (cause instanceof Problem problem) {
+      boolean isRefusal =
+          problem.type() == Problem.Type.UNAUTHORIZED || problem.type() == Problem.Type.FORBIDDEN;
+      // A failed login has been recorded as such.
+      if (isRefusal && !Target.path(request).equals(LoginHandler.PATH)) {
+        authorization.refused(request, problem.getMessage());
+      }
       String why = StatusJson.notReady(services.status().view());
       return problem.type() == Problem.Type.OUTCOME_UNKNOWN && why != null
           ? new Problem(problem.type(), problem.getMessage() + ": " + why).toResponse()

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -130,7 +131,8 @@ class RealClusterTest {
     LocalFiles files = new LocalFiles(cluster.directory());
     LocalNode node = cluster.node("n1");
     Process process =
-        NodeLauncher.BESIDE_OTHERS.start("n1", files.nodeArguments(), directory.resolve("log"));
+        NodeLauncher.BESIDE_OTHERS.start(
+            "n1", files.nodeArguments(), directory.resolve("log"), Map.of());
     try {
       eventually(() -> put(node, "k", "v"));
       Random random = new Random(1);

@@ -260,7 +260,7 @@ class WatchesTest {
           client.watch(of("a", "c"));
           changes.answerAll();
           assertThat(client.received.get(1).getCancelReason())
-              .isEqualTo("etcdserver: permission denied");
+              .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
           changes.put("a", "1");
           changes.answerAll();
 
@@ -270,7 +270,8 @@ class WatchesTest {
           assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1");
           WatchResponse last = client.received.get(client.received.size() - 1);
           assertThat(last.getCanceled()).isTrue();
-          assertThat(last.getCancelReason()).isEqualTo("etcdserver: permission denied");
+          assertThat(last.getCancelReason())
+              .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
         });
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import synod.gateway.Operation;
 import synod.kv.AccessControl;
 import synod.kv.AccessControl.User;
@@ -58,22 +60,83 @@ class UsersHttpTest {
     assertThat(server.get("/v1/snapshot").status()).isEqualTo(401);
   }
 
-  /** Else whoever adds a key to a new lease takes it from its owner. */
-  @Test
-  void everyUserRenewsALeaseWhateverKeysItHas() {
-    server.send("POST", "/v1/leases?ttl=90s&id=7f", "");
-    assertThat(server.put("/v1/kv/others?lease=7f", "1").status()).isEqualTo(201);
-    enableUsers();
-    String ann =
+  private String[] tokenOf(String user) {
+    String token =
         new UserTokens(
                 Duration.ofMinutes(5),
                 System::currentTimeMillis,
                 () -> server.status.view().clusterId())
-            .issue(new Principal("ann", 1), access());
-    String renewal = "/v1/leases/7f/keep-alive";
-    assertThat(server.send("POST", renewal, "", "Authorization", "Bearer " + ann).status())
-        .isEqualTo(200);
-    assertThat(server.send("POST", renewal, "").status()).isEqualTo(401);
+            .issue(new Principal(user, 1), access());
+    return new String[] {"Authorization", "Bearer " + token};
+  }
+
+  /** The requirements of all routes, by method and path. */
+  private Map<String, Requirement> routes() {
+    SharedResources shared = server.binding.resources();
+    try (Metrics metrics = new Metrics()) {
+      Map<String, Requirement> routes =
+          new Routes(
+                  server.services,
+                  null,
+                  shared.gateway(),
+                  shared.callers(),
+                  MemoryBudgets.of(shared.loop(), 1 << 30),
+                  null,
+                  metrics,
+                  null,
+                  new RemoteChaos(server.services.config()),
+                  null)
+              .requirements();
+      routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
+      routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);
+      return routes;
+    }
+  }
+
+  private int status(String route, String... headers) {
+    String[] words = route.replace("*", "1").split(" ");
+    return server.send(words[0], words[1], "", headers).status();
+  }
+
+  /** A route that is not listed here is for root only. */
+  @Test
+  @Timeout(60)
+  void everyRouteIsRefusedUnlessItIsListedForTheCaller() {
+    enableUsers();
+    assertThat(routes()).hasSizeGreaterThan(40);
+    for (String route : routes().keySet()) {
+      if (route.matches("(GET|HEAD) /(|page/.|health/.*|metrics)")) {
+        assertThat(status(route)).as(route).isIn(200, 404);
+        continue;
+      }
+      assertThat(status(route)).as(route).isEqualTo(401);
+      assertThat(status(route, "Authorization", "Bearer made-up")).as(route).isEqualTo(401);
+      if (!route.matches(
+          ".* /v1/(kv.*|txn|batch|token|watch|leases.*|sessions/.*)|POST /v1/sessions|(GET|HEAD) /v1/members")) {
+        assertThat(status(route, tokenOf("ann"))).as(route).isEqualTo(403);
+      }
+    }
+    assertThat(status("GET /v1/status", tokenOf("root"))).isEqualTo(200);
+  }
+
+  @Test
+  @Timeout(60)
+  void aNodeThatDoesNotKnowWhetherUsersAreEnabledServesOnlyProbes() {
+    NodeControls.access(server.status, null);
+    routes()
+        .forEach(
+            (route, needed) -> {
+              if (needed.level() != Requirement.Level.ANYONE && !needed.isCheckedByStore()) {
+                assertThat(status(route)).as(route).isEqualTo(503);
+              }
+            });
+    assertThat(server.get("/v1/kv/a?consistency=stale").problem()).isEqualTo("unavailable");
+    assertThat(server.get("/v1/watch?from=1").problem()).isEqualTo("unavailable");
+    assertThat(status("GET /health/live")).isEqualTo(200);
+
+    // A linearizable read shows that the replica is up to date.
+    assertThat(status("GET /v1/kv/a")).isEqualTo(404);
+    assertThat(status("GET /v1/status")).isEqualTo(200);
   }
 
   /** Users may be enabled between two looks at them. */
@@ -94,11 +157,5 @@ class UsersHttpTest {
           .submit(Principal.NOBODY, write, null, Duration.ofSeconds(5));
       assertThat(sent.get(10, TimeUnit.SECONDS)).isEqualTo(write);
     }
-  }
-
-  @Test
-  void aNodeWithoutStateTellsStrangersNoEvents() {
-    NodeControls.access(server.status, null);
-    assertThat(server.get("/v1/events").status()).isEqualTo(503);
   }
 }

@@ -163,7 +163,11 @@ public final class NodeHttp {
   }
 
   public JsonNode status(Endpoint node) throws IOException {
-    return json.readTree(get(node, "/v1/status").body());
+    HttpResponse<byte[]> answer = get(node, "/v1/status");
+    if (answer.statusCode() != 200) {
+      throw new IOException("no status: " + new String(answer.body(), StandardCharsets.UTF_8));
+    }
+    return json.readTree(answer.body());
   }
 
   /** Returns the node's answer, whatever its status. */

@@ -46,7 +46,8 @@ final class UserToken implements Supplier<String> {
    */
   @Override
   public synchronized String get() {
-    if (token == null || System.nanoTime() - since > RENEWED_AFTER.toNanos()) {
+    // Without users there is no token to keep: they may be enabled at any time.
+    if (token == null || token.isEmpty() || System.nanoTime() - since > RENEWED_AFTER.toNanos()) {
       token = login();
       since = System.nanoTime();
     }
