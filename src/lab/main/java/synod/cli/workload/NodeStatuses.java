@@ -56,8 +56,8 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
         (name, status) ->
             status
                 .path("roles")
-                .fields()
-                .forEachRemaining(
+                .properties()
+                .forEach(
                     role -> {
                       if (!"up".equals(role.getValue().path("state").asText())) {
                         down.put(
@@ -114,8 +114,8 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
         (name, status) ->
             status
                 .path("roles")
-                .fields()
-                .forEachRemaining(
+                .properties()
+                .forEach(
                     role ->
                         stops.put(
                             name + " " + role.getKey(), role.getValue().path("stops").asLong())));
