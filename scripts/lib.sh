@@ -211,6 +211,8 @@ run_synod() {
   if [[ -f "$SYNOD_ARCHIVE" ]]; then flags+=(-XX:SharedArchiveFile="$SYNOD_ARCHIVE"); fi
   # shellcheck disable=SC2206 # split at spaces: that is its format
   local more=(${SYNOD_JAVA_OPTS:-})
+  # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
+  case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
   exec "$JAVA" "${flags[@]}" ${more[@]+"${more[@]}"} -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
 }
 

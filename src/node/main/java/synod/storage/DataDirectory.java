@@ -6,11 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.paxos.Formation.Standing;
 
 /**
  * A node's data directory, locked for this process until it is closed. It belongs to this node,
- * cluster and configuration.
+ * cluster and configuration. Only its owner has access to it.
  *
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its id
@@ -24,6 +26,8 @@ import synod.paxos.Formation.Standing;
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
   static final String ACCEPTOR = "acceptor";
 
   /** The learner's database. */
@@ -55,7 +59,7 @@ public final class DataDirectory implements AutoCloseable {
       return;
     }
     try {
-      Files.createDirectory(parent);
+      DurableFiles.createDirectory(parent);
     } catch (IOException e) {
       throw new StorageRefusedException(
           "synod.data-directory: " + parent + " can't be made: " + e, e);
@@ -94,8 +98,7 @@ public final class DataDirectory implements AutoCloseable {
           throw new StorageRefusedException(
               "data directory " + path + " can't be created: there is no directory " + parent);
         }
-        Files.createDirectory(path);
-        DurableFiles.syncDirectory(parent);
+        DurableFiles.createDirectory(path);
       }
     } catch (IOException e) {
       throw new StorageRefusedException("data directory " + path + " can't be created: " + e, e);
@@ -103,6 +106,15 @@ public final class DataDirectory implements AutoCloseable {
     if (!Files.isReadable(path) || !Files.isWritable(path)) {
       throw new StorageRefusedException(
           "data directory " + path + " can't be read and written by this user");
+    }
+    try {
+      DurableFiles.restrictToOwner(path);
+    } catch (IOException e) {
+      // A volume may belong to another user and be writable through its group.
+      LOG.warn(
+          "other users may have access to data directory {}; chmod 700 failed: {}",
+          path,
+          e.toString());
     }
   }
 

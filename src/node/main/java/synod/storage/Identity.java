@@ -359,7 +359,7 @@ public final class Identity {
             + "disk="
             + disk
             + "\n";
-    DurableFiles.replace(file, (text + checksumLine(text)).getBytes(StandardCharsets.UTF_8));
+    DurableFiles.replace(file, text + checksumLine(text));
   }
 
   @Override

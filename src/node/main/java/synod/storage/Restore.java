@@ -1,7 +1,6 @@
 package synod.storage;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,7 +124,7 @@ public final class Restore {
     }
     step.accept("begin");
     String text = "a restore began here and has not ended\n";
-    DurableFiles.replace(marker, text.getBytes(StandardCharsets.US_ASCII));
+    DurableFiles.replace(marker, text);
     step.accept("clear");
     for (Path file : held) {
       if (!file.equals(marker)) {

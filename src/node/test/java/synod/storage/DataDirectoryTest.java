@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +40,24 @@ class DataDirectoryTest {
       assertThat(again.identity().cluster()).isEqualTo(CLUSTER);
       assertThat(again.identity().node()).isEqualTo(NODE);
     }
+  }
+
+  @Test
+  void isAccessibleOnlyToItsOwnerEvenIfItWasOpenBefore() throws IOException {
+    path = temporary.resolve("data/n1");
+    DataDirectory.makeParent(path);
+    open().close();
+    assertThat(mode(path.getParent())).isEqualTo("rwx------");
+    assertThat(mode(path)).isEqualTo("rwx------");
+    assertThat(mode(path.resolve(Identity.FILE))).isEqualTo("rw-------");
+
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+    open().close();
+    assertThat(mode(path)).isEqualTo("rwx------");
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
   }
 
   @Test

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +22,7 @@ import synod.node.Hosts;
 import synod.node.NodeConfig;
 import synod.node.RunningCluster;
 import synod.node.RunningCluster.Member;
+import synod.storage.DurableFiles;
 
 /**
  * The cluster of a node that is started by etcd's flags: one that it forms with the members named
@@ -84,7 +84,7 @@ final class EtcdCluster {
    * @throws CommandFailedException if the node is no member of the running cluster
    */
   Config config(Map<String, String> settings) {
-    if (Files.exists(file)) {
+    if (isKept()) {
       return kept(settings);
     }
     List<Member> founders =
@@ -103,6 +103,11 @@ final class EtcdCluster {
     }
     RunningCluster running = find(formed);
     return config(settings, Optional.of(running.joins()), running.members());
+  }
+
+  /** Earlier versions could leave an empty file after a power cut. */
+  private boolean isKept() {
+    return file.toFile().length() > 0;
   }
 
   /** The node itself may have another address and port for clients than before. */
@@ -228,7 +233,7 @@ final class EtcdCluster {
 
   /** Keeps the cluster for later starts, once the node takes part in it. */
   void keep(Config config) {
-    if (Files.exists(file)) {
+    if (isKept()) {
       return;
     }
     String text =
@@ -241,9 +246,7 @@ final class EtcdCluster {
                 quoted(node),
                 config.getValue("synod.cluster").render(ConfigRenderOptions.concise()));
     try {
-      Path temporary = data.resolve("cluster.conf.tmp");
-      Files.writeString(temporary, text);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(file, text);
     } catch (IOException e) {
       throw new UncheckedIOException(file + " can't be written: " + e, e);
     }

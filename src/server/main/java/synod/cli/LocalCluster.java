@@ -27,6 +27,7 @@ import synod.node.ConfigReader;
 import synod.node.ConfigurationException;
 import synod.node.LocalAccess;
 import synod.paxos.Role;
+import synod.storage.DurableFiles;
 import synod.storage.SnapshotFile;
 
 /**
@@ -99,10 +100,10 @@ public final class LocalCluster {
       throw new CommandFailedException("there is already a cluster in " + files.directory());
     }
     try {
-      Files.createDirectories(files.data());
+      DurableFiles.createDirectories(files.data());
       Files.createDirectories(files.run());
-      Files.writeString(files.settings(), CHAOS + settings);
-      Files.writeString(files.cluster(), clusterConf(hosts, ports));
+      DurableFiles.replace(files.settings(), CHAOS + settings);
+      DurableFiles.replace(files.cluster(), clusterConf(hosts, ports));
     } catch (IOException e) {
       throw new CommandFailedException(
           "can't create a cluster in " + files.directory() + ": " + e, e);

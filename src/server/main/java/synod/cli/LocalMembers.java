@@ -7,7 +7,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import synod.cli.store.Streams;
 import synod.node.ConfigFiles;
 import synod.node.ConfigReader;
+import synod.storage.DurableFiles;
 
 /**
  * Changes the members of a local cluster while it serves, with their processes and its {@code
@@ -125,7 +125,7 @@ public final class LocalMembers {
     try {
       String unfinished = Files.exists(note) ? Files.readString(note) : "";
       String name = unfinished.isEmpty() ? freeName() : unfinished;
-      Files.writeString(note, name);
+      DurableFiles.replace(note, name);
       admit(name, HOST, Ports.free(1).get(0));
       cluster().node(name).start();
       progress.accept("starting " + name + ", which gets its vote when it has caught up");
@@ -152,15 +152,8 @@ public final class LocalMembers {
   }
 
   private void write(String clusterConf) {
-    Path temporary = files.cluster().resolveSibling("cluster.conf.tmp");
     try {
-      // A node may be starting with it.
-      Files.writeString(temporary, clusterConf);
-      Files.move(
-          temporary,
-          files.cluster(),
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.replace(files.cluster(), clusterConf);
     } catch (IOException e) {
       throw new CommandFailedException("can't write " + files.cluster() + ": " + e, e);
     }

@@ -3,10 +3,10 @@ package synod.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import synod.storage.DurableFiles;
 
 /**
  * A process started by Synod, which later runs find again through a pid file. The id and start time
@@ -50,10 +50,7 @@ record StartedProcess(long pid, String birth) {
 
   /** Replaces the file atomically: a reader sees either the old or the new content. */
   void write(Path file) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-    Files.writeString(temporary, pid + " " + birth + "\n");
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.replace(file, pid + " " + birth + "\n");
   }
 
   /**

@@ -6,11 +6,8 @@ import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.client.RefusedException;
 import synod.gateway.Outcome.Reason;
+import synod.storage.DurableFiles;
 import synod.storage.SnapshotException;
 import synod.storage.SnapshotFile;
 
@@ -120,20 +118,14 @@ final class BackupCommand extends StoreCommand {
 
   private static void write(InputStream body, Path to) throws IOException {
     try (StallGuard guarded = new StallGuard(body);
-        OutputStream out = Files.newOutputStream(to)) {
+        OutputStream out = DurableFiles.create(to)) {
       guarded.transferTo(out);
     }
   }
 
   private SnapshotFile finish(Path part) throws IOException {
     SnapshotFile.open(part).verify();
-    try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
-      written.force(true);
-    }
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-      directory.force(true);
-    }
+    DurableFiles.commit(part, file);
     return SnapshotFile.open(file);
   }
 

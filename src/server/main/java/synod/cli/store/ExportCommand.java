@@ -1,10 +1,11 @@
 package synod.cli.store;
 
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -13,6 +14,7 @@ import synod.client.ReadOptions;
 import synod.kv.KeyValue;
 import synod.kv.KvLimits;
 import synod.kv.Query.PageAnswer;
+import synod.storage.DurableFiles;
 
 /** {@code export}: writes keys to a file, which gets its name only once it is complete. */
 @Command(
@@ -67,10 +69,10 @@ final class ExportCommand extends StoreCommand {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {
       long revision;
-      try (Writer out = Files.newBufferedWriter(part)) {
+      try (Writer out = new OutputStreamWriter(DurableFiles.create(part), StandardCharsets.UTF_8)) {
         revision = writeKeys(out);
       }
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.commit(part, file);
       return revision;
     } finally {
       Files.deleteIfExists(part);

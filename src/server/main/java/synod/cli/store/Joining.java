@@ -5,7 +5,6 @@ import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import synod.cli.CommandFailedException;
@@ -14,6 +13,7 @@ import synod.node.ConfigReader;
 import synod.node.ConfigurationException;
 import synod.node.LocalAccess;
 import synod.storage.DataDirectory;
+import synod.storage.DurableFiles;
 
 /**
  * Gets the {@code cluster.conf} of a new node from one member of a running cluster. The file is
@@ -34,16 +34,15 @@ public final class Joining {
   public static Path clusterFile(String name, String member, Config settings) {
     Path data = Path.of(settings.getString("synod.data-directory"), name);
     Path file = data.resolveSibling(name + ".cluster.conf");
-    // The data directory is made later, so it proves that the file is complete.
+    // Until the node has data, the members may have changed, so they are asked again.
     if (Files.exists(data) && Files.exists(file)) {
       return file;
     }
     try {
       String text = ask(name, member, ConfigReader.localAccess(settings));
       DataDirectory.makeParent(data);
-      Files.deleteIfExists(file);
-      return Files.writeString(
-          file, text + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+      DurableFiles.replace(file, text + "\n");
+      return file;
     } catch (UsageException e) {
       throw new ConfigurationException(List.of(e.getMessage()));
     } catch (IOException | RefusedException e) {

@@ -1,5 +1,7 @@
 package synod.cli.store;
 
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -85,6 +87,7 @@ class BackupCommandTest {
 
     assertThat(Files.readAllBytes(file)).isEqualTo(snapshot);
     SnapshotFile.open(file).verify();
+    assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
     assertThat(out.toString(StandardCharsets.UTF_8))
         .startsWith("snapshot of slot 2, ")
         .contains("(revision 0) of cluster lab", " from 127.0.0.1:");

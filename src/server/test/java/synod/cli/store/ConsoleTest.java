@@ -1,6 +1,8 @@
 package synod.cli.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -234,6 +236,7 @@ class ConsoleTest {
         .contains("revision 7, version 2, slot 17", "KEY", "   1  put a \"b", "   3  history")
         .doesNotContain("\u001b");
     assertThat(history).content().contains("put a", "history");
+    assertThat(Files.getPosixFilePermissions(history)).containsOnly(OWNER_READ, OWNER_WRITE);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package synod.cli.store;
 
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -145,6 +147,7 @@ class OneNodeStoreTest {
 
     assertThat(exported.out()).contains("exported 1101 keys", "left out 1 key of leases");
     assertThat(Files.readString(Path.of(out))).isEqualTo(lines);
+    assertThat(Files.getPosixFilePermissions(Path.of(out))).containsOnly(OWNER_READ, OWNER_WRITE);
   }
 
   @Test
