@@ -1,11 +1,14 @@
 # Three nodes in containers on one machine, with TLS and tokens. Before the first start:
 #
 #   mvn package
-#   scripts/certs n1=n1,127.0.0.1 n2=n2,127.0.0.1 n3=n3,127.0.0.1      # and secrets/tokens, as docs/security.md tells
-#   mkdir -p data/n1 data/n2 data/n3
+#   scripts/certs n1=n1,127.0.0.1 n2=n2,127.0.0.1 n3=n3,127.0.0.1      # and secrets/tokens, as docs/security.md shows
+#   mkdir -p -m 700 data/n1 data/n2 data/n3
 #   export SYNOD_OWNER=$(id -u):$(id -g)                                 # whose keys and tokens they are
 #   docker compose up --build --detach                                   # the nodes serve some seconds later
 #   scripts/client status --http 127.0.0.1:8081,127.0.0.1:8082 --ca certs/ca.crt --token-file secrets/read.token
+#
+# Each container gets only its own key, never ca.key. A mount of a single file does not follow a replacement of that file, so after renewing
+# certificates or tokens restart the nodes one at a time: docker compose restart n1
 
 x-node: &node
   build: .
@@ -23,17 +26,32 @@ services:
     <<: *node
     command: [n1]
     ports: ["127.0.0.1:8081:8080"]
-    volumes: ["./certs:/etc/synod/certs:ro", "./secrets:/etc/synod/secrets:ro", "./data/n1:/data"]
+    volumes:
+      - ./certs/ca.crt:/etc/synod/certs/ca.crt:ro
+      - ./certs/n1.crt:/etc/synod/certs/n1.crt:ro
+      - ./certs/n1.key:/etc/synod/certs/n1.key:ro
+      - ./secrets/tokens:/etc/synod/secrets/tokens:ro
+      - ./data/n1:/data
   n2:
     <<: *node
     command: [n2]
     ports: ["127.0.0.1:8082:8080"]
-    volumes: ["./certs:/etc/synod/certs:ro", "./secrets:/etc/synod/secrets:ro", "./data/n2:/data"]
+    volumes:
+      - ./certs/ca.crt:/etc/synod/certs/ca.crt:ro
+      - ./certs/n2.crt:/etc/synod/certs/n2.crt:ro
+      - ./certs/n2.key:/etc/synod/certs/n2.key:ro
+      - ./secrets/tokens:/etc/synod/secrets/tokens:ro
+      - ./data/n2:/data
   n3:
     <<: *node
     command: [n3]
     ports: ["127.0.0.1:8083:8080"]
-    volumes: ["./certs:/etc/synod/certs:ro", "./secrets:/etc/synod/secrets:ro", "./data/n3:/data"]
+    volumes:
+      - ./certs/ca.crt:/etc/synod/certs/ca.crt:ro
+      - ./certs/n3.crt:/etc/synod/certs/n3.crt:ro
+      - ./certs/n3.key:/etc/synod/certs/n3.key:ro
+      - ./secrets/tokens:/etc/synod/secrets/tokens:ro
+      - ./data/n3:/data
 
 configs:
   cluster:
