@@ -1,5 +1,7 @@
 package synod;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -81,6 +83,21 @@ public record Certificates(Path directory) {
         certificate(name).toString());
   }
 
+  /** Writes the CA's revocation list, after adding these certificates to it. */
+  public Path revoke(String... names) throws IOException {
+    Path index = Files.write(directory.resolve("index"), new byte[0], CREATE, APPEND);
+    String settings =
+        "[ca]\ndefault_ca=c\n[c]\ndatabase=%s\ndefault_md=sha256\ndefault_crl_days=2\ncertificate=%s\nprivate_key=%s\n"
+            .formatted(index, ca(), directory.resolve("ca.key"));
+    String config = Files.writeString(directory.resolve("ca.cnf"), settings).toString();
+    for (String name : names) {
+      openssl("ca", "-config", config, "-revoke", certificate(name).toString());
+    }
+    Path list = directory.resolve("crl");
+    openssl("ca", "-config", config, "-gencrl", "-out", list.toString());
+    return list;
+  }
+
   /** The settings of a node's TLS. */
   public String settings() {
     return """
@@ -89,7 +106,7 @@ public record Certificates(Path directory) {
         .formatted(directory);
   }
 
-  private static void openssl(String... arguments) {
+  public static void openssl(String... arguments) {
     List<String> command = new ArrayList<>(List.of("openssl"));
     command.addAll(List.of(arguments));
     Ended ended = run(command);

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes renewed certificates and tokens into use while the node runs. Files that can't be used
- * leave those read before in use, and the log says so, once for each reason. A certificate that
- * ends soon is told once a day.
+ * Reloads certificates, CAs, revocation lists and tokens while the node runs. An invalid file
+ * leaves the previous contents in use, and is logged once for each reason. A certificate that
+ * expires soon is logged once a day.
  */
 public final class CredentialRenewal {
   /** A certificate that ends within this time is to be renewed. */
@@ -31,7 +31,7 @@ public final class CredentialRenewal {
   private final NodeConfig.Security security;
 
   /** Why each file couldn't be used when it was last tried. */
-  private final Map<String, String> problems = new HashMap<>();
+  private final Map<Object, String> problems = new HashMap<>();
 
   private Instant remindedAt = Instant.MIN;
 
@@ -41,7 +41,7 @@ public final class CredentialRenewal {
 
   /** Looks at the files for as long as the actor system lives. */
   static void begin(ActorSystem<?> system, NodeConfig.Security security) {
-    if (security.tls().isEmpty() && security.tokens().isEmpty()) {
+    if (security.firstToExpire().isEmpty() && security.tokens().isEmpty()) {
       return;
     }
     CredentialRenewal renewal = new CredentialRenewal(security);
@@ -55,17 +55,21 @@ public final class CredentialRenewal {
   }
 
   /** Whether a certificate is to be renewed. */
-  public static boolean isDue(Tls tls, Instant now) {
-    return now.plus(SOON).isAfter(tls.expires());
+  public static boolean isDue(Instant expiry, Instant now) {
+    return now.plus(SOON).isAfter(expiry);
   }
 
   synchronized void look(Instant now) {
-    security.tls().ifPresent(tls -> renew(tls.toString(), tls::renew));
-    security.tokens().ifPresent(tokens -> renew(tokens.toString(), tokens::renew));
-    security.tls().filter(tls -> isDue(tls, now)).ifPresent(tls -> remind(tls, now));
+    security.tls().ifPresent(tls -> renew(tls, tls::renew));
+    security.clientTls().ifPresent(tls -> tls.files().forEach(file -> renew(file, file::renew)));
+    security.tokens().ifPresent(tokens -> renew(tokens, tokens::renew));
+    security
+        .firstToExpire()
+        .filter(own -> isDue(own.expires(), now))
+        .ifPresent(own -> remind(own, now));
   }
 
-  private void renew(String file, Files files) {
+  private void renew(Object file, Files files) {
     try {
       if (files.renew()) {
         LOG.info("{} was renewed and is in use from now on", file);
@@ -78,15 +82,15 @@ public final class CredentialRenewal {
     }
   }
 
-  private void remind(Tls tls, Instant now) {
+  private void remind(OwnCertificate own, Instant now) {
     if (now.isAfter(remindedAt.plus(REMIND_EVERY))) {
       remindedAt = now;
       LOG.warn(
           "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
               + " needed",
-          tls,
-          now.isAfter(tls.expires()) ? "expired" : "expires",
-          tls.expires());
+          own,
+          now.isAfter(own.expires()) ? "expired" : "expires",
+          own.expires());
     }
   }
 }

@@ -5,11 +5,14 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -164,7 +167,8 @@ public record NodeConfig(
   /**
    * Access control and encryption.
    *
-   * @param tls for the ports for nodes and for clients; empty for no encryption
+   * @param tls between nodes; empty if they use none
+   * @param clientTls at the ports for clients; empty if these use none
    * @param tokens of the HTTP interface; without them, everybody who reaches it may do everything
    * @param chaosOverHttp whether the chaos scheduler can be controlled over HTTP
    * @param hostNames by which clients may address a node without tokens, beside the hosts in the
@@ -173,12 +177,25 @@ public record NodeConfig(
    */
   public record Security(
       Optional<Tls> tls,
+      Optional<ClientTls> clientTls,
       Optional<AccessTokens> tokens,
       boolean chaosOverHttp,
       Set<String> hostNames,
       Duration userTokenTtl) {
-    public Security(Optional<Tls> tls, Optional<AccessTokens> tokens, boolean chaosOverHttp) {
-      this(tls, tokens, chaosOverHttp, Set.of(), Duration.ofMinutes(5));
+    /** Security without TLS between nodes. */
+    public Security(
+        Optional<ClientTls> clientTls, Optional<AccessTokens> tokens, boolean chaosOverHttp) {
+      this(Optional.empty(), clientTls, tokens, chaosOverHttp, Set.of(), Duration.ofMinutes(5));
+    }
+
+    /** When the first of the node's certificates expires; empty without TLS. */
+    public Optional<Instant> certificateExpiry() {
+      return firstToExpire().map(OwnCertificate::expires);
+    }
+
+    Optional<OwnCertificate> firstToExpire() {
+      return Stream.concat(tls.map(Tls::own).stream(), clientTls.map(ClientTls::own).stream())
+          .min(Comparator.comparing(OwnCertificate::expires));
     }
 
     /** Everything at its default, which is for nodes on the loopback interface alone. */

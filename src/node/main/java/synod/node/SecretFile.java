@@ -23,12 +23,7 @@ public final class SecretFile {
    * @throws IOException if it can't or mustn't be read; the message names the file and says why
    */
   public static String read(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new IOException(file + ": no such file");
-    }
-    if (!Files.isReadable(file)) {
-      throw new IOException(file + ": can't be read by this user");
-    }
+    requireReadable(file);
     Set<PosixFilePermission> permissions = permissions(file);
     if (permissions.contains(PosixFilePermission.OTHERS_READ)
         || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
@@ -42,6 +37,15 @@ public final class SecretFile {
       return Files.readString(file);
     } catch (CharacterCodingException e) {
       throw new IOException(file + ": is no text", e);
+    }
+  }
+
+  static void requireReadable(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(file + ": no such file");
+    }
+    if (!Files.isReadable(file)) {
+      throw new IOException(file + ": can't be read by this user");
     }
   }
 

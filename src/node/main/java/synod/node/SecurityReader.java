@@ -20,7 +20,7 @@ final class SecurityReader {
   private static final String INSECURE = SECURITY + ".allow-insecure";
   private static final String TOKENS = SECURITY + ".tokens-file";
   private static final String OPERATOR_TOKENS = SECURITY + ".operator-tokens-file";
-  private static final String TLS = SECURITY + ".tls";
+  static final String TLS = SECURITY + ".tls";
 
   /** In a path, stands for the node's name. */
   private static final String NODE = "{node}";
@@ -55,6 +55,9 @@ final class SecurityReader {
     String operatorFile = text(OPERATOR_TOKENS);
     List<String> hostNames = settings.words(SECURITY + ".host-names");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
+    Optional<Tls> tls = self == null ? Optional.empty() : tls(tlsFiles);
+    Optional<ClientTls> clientTls =
+        new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null)).read(tls);
     if (self == null) {
       return NodeConfig.Security.NONE;
     }
@@ -66,13 +69,15 @@ final class SecurityReader {
             ? tokens(OPERATOR_TOKENS, operatorFile).map(AccessTokens::optional)
             : tokens(TOKENS, tokensFile);
     return new NodeConfig.Security(
-        tls(tlsFiles), tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
+        tls, clientTls, tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
   }
 
   /** The files for HTTP access to the node; they aren't read here. */
   LocalAccess localAccess() {
+    boolean isSeparate = !text(ClientTlsReader.PATH + ".certificate").isEmpty();
+    Optional<Path> ca = path(isSeparate ? file(ClientTlsReader.PATH + ".ca") : "");
     return new LocalAccess(
-        path(tlsFile("ca")), path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
+        ca.or(() -> path(tlsFile("ca"))), path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
   }
 
   private static Optional<Path> path(String text) {
@@ -80,7 +85,11 @@ final class SecurityReader {
   }
 
   private String tlsFile(String name) {
-    return text(TLS + "." + name).replace(NODE, self == null ? NODE : self.name());
+    return file(TLS + "." + name);
+  }
+
+  private String file(String setting) {
+    return text(setting).replace(NODE, self == null ? NODE : self.name());
   }
 
   private String text(String path) {

@@ -1,33 +1,16 @@
 package synod.node;
 
-import akka.pki.pem.DERPrivateKeyLoader;
-import akka.pki.pem.PEMDecoder;
 import akka.remote.artery.tcp.ssl.PeerSubjectVerifier;
 import com.typesafe.config.Config;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -35,15 +18,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 import scala.Option;
 import synod.wire.Encryption;
 
 /**
- * A certificate with its private key, and the one authority whose certificates are trusted, all in
- * PEM files. {@link #read} accepts only files that match each other and are valid now. {@link
- * #renew} takes renewed files, for connections made from then on. May be used by any thread.
+ * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.
+ * The files are accepted only if they match each other and are valid now. Thread-safe.
  */
 public final class Tls implements Encryption {
   private static final String AKKA = "akka.remote.artery.ssl.";
@@ -59,116 +40,85 @@ public final class Tls implements Encryption {
 
   private static final String FOR_ANYTHING = "2.5.29.37.0";
 
-  private static final Set<String> OVER_HTTP = Set.of("TLSv1.3", "TLSv1.2");
-
-  /**
-   * Contents of the files at the last successful read.
-   *
-   * @param keys the certificate with its key
-   * @param trust accepts certificates of the authority
-   */
-  private record Loaded(
-      SSLContext context,
-      X509ExtendedKeyManager keys,
-      X509TrustManager trust,
-      X509Certificate own,
-      X509Certificate ca) {}
+  private record Contents(OwnCertificate own, List<X509Certificate> cas) {}
 
   private final Path certificateFile;
   private final Path keyFile;
   private final Path caFile;
-  private volatile Loaded loaded;
+  private final Renewable<Contents> contents;
 
-  private Tls(Path certificateFile, Path keyFile, Path caFile, Loaded loaded) {
-    this.certificateFile = certificateFile.toAbsolutePath();
-    this.keyFile = keyFile.toAbsolutePath();
-    this.caFile = caFile.toAbsolutePath();
-    this.loaded = loaded;
+  /** Replaced at each renewal, so that no session from before it can be resumed. */
+  private volatile SSLContext context;
+
+  private Tls(Path certificate, Path key, Path ca) throws IOException {
+    certificateFile = certificate.toAbsolutePath();
+    keyFile = key.toAbsolutePath();
+    caFile = ca.toAbsolutePath();
+    contents = new Renewable<>(certificate, () -> load(certificate, key, ca));
+    context = context(contents.get());
   }
 
   /**
    * Reads and checks the files.
    *
-   * @param certificate issued by the authority itself, without any in between
-   * @param key RSA in PKCS #1 or PKCS #8, or EC in PKCS #8, not encrypted; nobody but its user and
-   *     group may read it
+   * @param certificate followed by its intermediate CAs, if there are any
+   * @param key RSA or EC, not encrypted; only its user and group may have access to it
+   * @param ca one or more certificates
    * @throws IOException if one can't be used; the message names the file and says why
    */
   public static Tls read(Path certificate, Path key, Path ca) throws IOException {
-    return new Tls(certificate, key, ca, load(certificate, key, ca));
+    return new Tls(certificate, key, ca);
   }
 
   /**
-   * Reads the files again.
+   * Reads the files again. Changes take effect for new connections.
    *
-   * @return whether they held something new, which is in use from now on
+   * @return whether the files have changed
    * @throws IOException if one can't be used, as {@link #read}; then nothing changes
    */
   public synchronized boolean renew() throws IOException {
-    Loaded now = load(certificateFile, keyFile, caFile);
-    boolean isNew = !now.own.equals(loaded.own) || !now.ca.equals(loaded.ca);
+    boolean isNew = contents.renew();
     if (isNew) {
-      loaded = now;
+      context = context(contents.get());
     }
     return isNew;
   }
 
-  private static Loaded load(Path certificate, Path key, Path ca) throws IOException {
-    X509Certificate own = certificate(certificate);
-    X509Certificate authority = certificate(ca);
-    PrivateKey secret = key(key);
-    try {
-      if (!isPair(secret, own.getPublicKey())) {
-        throw new IOException(key + ": is not the key of the certificate in " + certificate);
-      }
-    } catch (GeneralSecurityException e) {
-      throw new IOException(key + ": can't be used: " + e.getMessage(), e);
+  private static Contents load(Path certificate, Path key, Path ca) throws IOException {
+    OwnCertificate own = PemFiles.own(certificate, key);
+    List<X509Certificate> cas = PemFiles.cas(ca);
+    if (own.chain().stream().noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
+      throw new IOException(certificate + ": was not issued by a CA in " + ca);
     }
+    return new Contents(own, cas);
+  }
+
+  private static boolean isIssued(X509Certificate certificate, X509Certificate ca) {
     try {
-      own.verify(authority.getPublicKey());
+      certificate.verify(ca.getPublicKey());
+      return true;
     } catch (GeneralSecurityException e) {
-      throw new IOException(certificate + ": was not issued by the authority in " + ca, e);
-    }
-    try {
-      KeyStore store = emptyStore();
-      char[] none = {};
-      store.setKeyEntry("own", secret, none, new Certificate[] {own, authority});
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, none);
-      TrustManager[] trust = trust(authority);
-      return new Loaded(
-          context(keys.getKeyManagers(), trust),
-          (X509ExtendedKeyManager) keys.getKeyManagers()[0],
-          (X509TrustManager) trust[0],
-          own,
-          authority);
-    } catch (GeneralSecurityException e) {
-      throw new IOException(certificate + ": can't be used: " + e.getMessage(), e);
+      return false;
     }
   }
 
   /**
-   * For a client over HTTP: trusts this authority alone, and shows no certificate.
+   * Creates a context for a client that trusts only the CAs in this file and has no certificate.
    *
    * @throws IOException if the file can't be used; the message names it and says why
    */
   public static SSLContext trusting(Path ca) throws IOException {
-    try {
-      return context(null, trust(certificate(ca)));
-    } catch (GeneralSecurityException e) {
-      throw new IOException(ca + ": can't be used: " + e.getMessage(), e);
-    }
+    return context(null, PemFiles.cas(ca));
   }
 
-  /** For a client over HTTP: trusts the authority alone, and shows the certificate if asked. */
+  /** A context for a client that trusts only the CAs and presents the certificate on request. */
   public SSLContext client() {
-    return loaded.context();
+    return context;
   }
 
   /**
-   * Akka settings that restrict an actor system to peers with a certificate of the authority, as
-   * client and as server: see {@link RenewedSslEngines}.
+   * Akka settings that restrict an actor system to peers with a certificate of the CA, as client
+   * and as server: see {@link RenewedSslEngines}.
    */
   public Map<String, Object> akkaSettings() {
     return Map.of(
@@ -196,7 +146,7 @@ public final class Tls implements Encryption {
   /** For one connection between nodes, both of which must show a certificate. */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
-    SSLEngine engine = loaded.context.createSSLEngine(host, port);
+    SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(isClient);
     engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
     engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
@@ -230,48 +180,16 @@ public final class Tls implements Encryption {
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return Option.apply(e);
     }
-    return new PeerSubjectVerifier(loaded.own).verifyClientSession(session.getPeerHost(), session);
+    return new PeerSubjectVerifier(own().chain().get(0))
+        .verifyClientSession(session.getPeerHost(), session);
   }
 
-  /** The versions of TLS that the HTTP server speaks. */
-  public static Set<String> versionsOverHttp() {
-    return OVER_HTTP;
+  OwnCertificate own() {
+    return contents.get().own();
   }
 
-  /** The certificate with its key, as renewed, for a server whose clients need none. */
-  public X509ExtendedKeyManager serverKeys() {
-    return new RenewedServerKeys(() -> loaded.keys);
-  }
-
-  /** Accepts certificates of the authority, as renewed, for a server whose clients may show one. */
-  public X509TrustManager clientTrust() {
-    return new X509TrustManager() {
-      @Override
-      public void checkClientTrusted(X509Certificate[] chain, String authentication)
-          throws CertificateException {
-        loaded.trust.checkClientTrusted(chain, authentication);
-      }
-
-      @Override
-      public void checkServerTrusted(X509Certificate[] chain, String authentication)
-          throws CertificateException {
-        loaded.trust.checkServerTrusted(chain, authentication);
-      }
-
-      @Override
-      public X509Certificate[] getAcceptedIssuers() {
-        return loaded.trust.getAcceptedIssuers();
-      }
-    };
-  }
-
-  X509Certificate certificate() {
-    return loaded.own;
-  }
-
-  /** When the certificate that is in use ends. */
-  public Instant expires() {
-    return loaded.own.getNotAfter().toInstant();
+  List<X509Certificate> cas() {
+    return contents.get().cas();
   }
 
   @Override
@@ -279,84 +197,33 @@ public final class Tls implements Encryption {
     return certificateFile.toString();
   }
 
-  private static X509Certificate certificate(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new IOException(file + ": no such file");
-    }
-    if (!Files.isReadable(file)) {
-      throw new IOException(file + ": can't be read by this user");
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      X509Certificate certificate =
-          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-      certificate.checkValidity();
-      return certificate;
-    } catch (CertificateExpiredException | CertificateNotYetValidException e) {
-      String how = e instanceof CertificateExpiredException ? "has expired" : "isn't valid yet";
-      throw new IOException(file + ": the certificate " + how + " (" + e.getMessage() + ")", e);
-    } catch (CertificateException e) {
-      throw new IOException(file + ": is no certificate in PEM", e);
-    }
-  }
-
-  private static PrivateKey key(Path file) throws IOException {
-    String pem = SecretFile.read(file);
+  static X509TrustManager trust(List<X509Certificate> cas) {
     try {
-      PEMDecoder.DERData key = PEMDecoder.decode(pem);
-      return key.label().equals("PRIVATE KEY") ? pkcs8(key.bytes()) : DERPrivateKeyLoader.load(key);
-    } catch (Exception e) {
-      // This Scala code throws undeclared exceptions, depending on the damage.
-      throw new IOException(
-          file
-              + ": is no private key that can be read here;"
-              + " \"openssl pkcs8 -topk8 -nodes\" makes one of any RSA or EC key",
-          e);
+      KeyStore trusted = KeyStore.getInstance("PKCS12");
+      trusted.load(null, null);
+      for (X509Certificate ca : cas) {
+        trusted.setCertificateEntry("ca" + trusted.size(), ca);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(trusted);
+      return (X509TrustManager) trust.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this JVM does not support X.509 certificates", e);
     }
   }
 
-  private static PrivateKey pkcs8(byte[] key) throws GeneralSecurityException {
-    PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(key);
+  private static SSLContext context(Contents contents) {
+    return context(new KeyManager[] {new RenewedKeys(contents::own)}, contents.cas());
+  }
+
+  static SSLContext context(KeyManager[] keys, List<X509Certificate> cas) {
     try {
-      return KeyFactory.getInstance("EC").generatePrivate(encoded);
-    } catch (InvalidKeySpecException e) {
-      return KeyFactory.getInstance("RSA").generatePrivate(encoded);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, new TrustManager[] {trust(cas)}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support TLS", e);
     }
-  }
-
-  /** Whether one key verifies what the other has signed. */
-  private static boolean isPair(PrivateKey secret, PublicKey shown)
-      throws GeneralSecurityException {
-    if (!secret.getAlgorithm().equals(shown.getAlgorithm())) {
-      return false;
-    }
-    boolean isRsa = secret.getAlgorithm().equals("RSA");
-    Signature signature = Signature.getInstance(isRsa ? "SHA256withRSA" : "SHA256withECDSA");
-    signature.initSign(secret);
-    byte[] signed = signature.sign();
-    signature.initVerify(shown);
-    return signature.verify(signed);
-  }
-
-  private static TrustManager[] trust(X509Certificate authority)
-      throws GeneralSecurityException, IOException {
-    KeyStore trusted = emptyStore();
-    trusted.setCertificateEntry("ca", authority);
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
-    return trust.getTrustManagers();
-  }
-
-  private static SSLContext context(KeyManager[] keys, TrustManager[] trust)
-      throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys, trust, null);
-    return context;
-  }
-
-  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
   }
 }

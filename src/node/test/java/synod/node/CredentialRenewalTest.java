@@ -92,21 +92,19 @@ class CredentialRenewalTest {
     assertThat(tls.renew()).isFalse();
     assertThat(Certificates.certs(directory, "--renew", "n1=127.0.0.1").exitCode()).isZero();
     assertThat(tls.renew()).isTrue();
-    assertThat(shown(tls)).isNotEqualTo(before).isEqualTo(tls.certificate());
+    assertThat(shown(tls)).isNotEqualTo(before);
   }
 
   private static X509Certificate shown(Tls tls) {
-    String alias = tls.serverKeys().getServerAliases("EC", null)[0];
-    return tls.serverKeys().getCertificateChain(alias)[0];
+    return tls.own().chain().get(0);
   }
 
   @Test
   void aCertificateThatEndsSoonIsToldOnceADay() throws IOException {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
-    CredentialRenewal renewal =
-        new CredentialRenewal(new NodeConfig.Security(Optional.of(tls), Optional.empty(), false));
-    Instant early = tls.expires().minus(Duration.ofDays(31));
+    NodeConfig.Security security = TestCredentials.read(lab.settings());
+    CredentialRenewal renewal = new CredentialRenewal(security);
+    Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
 
     renewal.look(early);
     assertThat(said(Level.WARN)).isEmpty();

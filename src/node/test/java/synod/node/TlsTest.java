@@ -12,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
@@ -52,7 +53,7 @@ class TlsTest {
 
     assertThat(tls.akkaSettings()).containsEntry("akka.remote.artery.transport", "tls-tcp");
     assertThat(tls.engine("n2", 1, true).getEnabledProtocols()).containsExactly("TLSv1.3");
-    assertThat(tls.serverKeys().getServerAliases("EC", null)).hasSize(1);
+    assertThat(tls.own().key().getAlgorithm()).isEqualTo("EC");
   }
 
   /** As {@code scripts/certs} made them once, and other authorities still do. */
@@ -60,9 +61,32 @@ class TlsTest {
   void rsaKeysAreAccepted() throws IOException {
     lab.makeWithRsaKey("rsa");
     Tls tls = Tls.read(lab.certificate("rsa"), lab.key("rsa"), lab.ca());
-    assertThat(tls.serverKeys().getServerAliases("RSA", null)).hasSize(1);
+    assertThat(tls.own().key().getAlgorithm()).isEqualTo("RSA");
 
     refused(lab.certificate("rsa"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not the key of");
+  }
+
+  /** The formats that cfssl and kubeadm write, and a certificate and key in one file. */
+  @Test
+  void traditionalKeysAndCombinedFilesAreAccepted() throws IOException {
+    lab.makeWithRsaKey("pkcs1");
+    for (String name : List.of("n1", "pkcs1")) {
+      Path both = secret(name + ".pem", new byte[0]);
+      Certificates.openssl(
+          "pkey", "-traditional", "-in", lab.key(name).toString(), "-out", both.toString());
+      assertThat(both).content().containsPattern("BEGIN (EC|RSA) PRIVATE KEY");
+      Files.write(both, Files.readAllBytes(lab.certificate(name)), StandardOpenOption.APPEND);
+      assertThat(Tls.read(both, both, lab.ca()).own().chain()).hasSize(1);
+    }
+  }
+
+  @Test
+  void everyCaInABundleIsTrustedAndATruncatedBundleIsRefused() throws IOException {
+    String cas = Files.readString(other.ca()) + Files.readString(lab.ca());
+    Path bundle = Files.writeString(directory.resolve("bundle"), cas);
+    assertThat(Tls.read(lab.certificate("n1"), lab.key("n1"), bundle).cas()).hasSize(2);
+    Path cut = cut(bundle, 75);
+    refused(other.certificate("n1"), other.key("n1"), cut, cut, "is no certificate");
   }
 
   @Test
@@ -97,7 +121,7 @@ class TlsTest {
         other.key("n1"),
         lab.ca(),
         other.certificate("n1"),
-        "was not issued by the authority in " + lab.ca());
+        "was not issued by a CA in " + lab.ca());
   }
 
   @Test

@@ -46,7 +46,7 @@ final class EtcdCommand implements Runnable {
 
       For client URLs with https:
         --cert-file, --key-file, --trusted-ca-file, --client-cert-auth, --client-crl-file,
-        --cipher-suites
+        --cipher-suites, --tls-min-version, --tls-max-version
       For peer URLs with https, all three:
         --peer-cert-file, --peer-key-file, --peer-trusted-ca-file
 

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,12 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import synod.etcd.EtcdOptions;
 import synod.etcd.Listener;
 import synod.etcd.Listener.Service;
@@ -178,6 +175,7 @@ final class EtcdSettings {
     // Whoever starts etcd without certificates lets everybody in, too.
     settings.put("synod.security.allow-insecure", "on");
     addPeerTls(settings);
+    addClientTls(settings);
     flags
         .number("quota-backend-bytes")
         .filter(bytes -> bytes > 0)
@@ -212,26 +210,43 @@ final class EtcdSettings {
   }
 
   private void addPeerTls(Map<String, String> settings) {
-    boolean isWanted =
-        Stream.concat(Stream.of(peerUrl), members.values().stream())
-            .anyMatch(url -> url.getScheme().equals("https"));
-    if (!isWanted) {
+    if (Stream.concat(Stream.of(peerUrl), members.values().stream())
+        .anyMatch(url -> url.getScheme().equals("https"))) {
+      String tls = "synod.security.tls.";
+      settings.put(tls + "certificate", required("peer-cert-file", "peer URLs with https need"));
+      settings.put(tls + "key", required("peer-key-file", "peer URLs with https need"));
+      settings.put(tls + "ca", required("peer-trusted-ca-file", "peer URLs with https need"));
+    }
+  }
+
+  private void addClientTls(Map<String, String> settings) {
+    String tls = "synod.security.client-tls.";
+    Map.of(
+            "tls-min-version",
+            "min-version",
+            "tls-max-version",
+            "max-version",
+            "cipher-suites",
+            "cipher-suites")
+        .forEach(
+            (flag, setting) ->
+                flags.text(flag).ifPresent(value -> settings.put(tls + setting, quoted(value))));
+    if (listeners.stream().noneMatch(Listener::hasTls)) {
       return;
     }
-    Map<String, String> files =
-        Map.of(
-            "certificate", "peer-cert-file", "key", "peer-key-file", "ca", "peer-trusted-ca-file");
-    files.forEach(
-        (setting, flag) ->
-            settings.put(
-                "synod.security.tls." + setting,
-                quoted(
-                    flags
-                        .text(flag)
-                        .orElseThrow(
-                            () ->
-                                new CommandFailedException(
-                                    "peer URLs with https need --" + flag)))));
+    settings.put(tls + "certificate", required("cert-file", "client URLs with https need"));
+    settings.put(tls + "key", required("key-file", "client URLs with https need"));
+    if (needsClientCertificates() || flags.text("client-crl-file").isPresent()) {
+      settings.put(
+          tls + "ca", required("trusted-ca-file", "--client-cert-auth and --client-crl-file need"));
+      settings.put(tls + "require-certificate", "on");
+      flags.text("client-crl-file").ifPresent(file -> settings.put(tls + "crl", quoted(file)));
+    }
+  }
+
+  private String required(String flag, String reason) {
+    return quoted(
+        flags.text(flag).orElseThrow(() -> new CommandFailedException(reason + " --" + flag)));
   }
 
   static String quoted(String text) {
@@ -240,14 +255,13 @@ final class EtcdSettings {
 
   /** How the node serves clients. */
   EtcdOptions options() {
-    boolean hasTls = listeners.stream().anyMatch(Listener::hasTls);
     return new EtcdOptions(
         name,
         List.copyOf(listeners),
         urls("advertise-client-urls", clientUrls.get(0).toString()).stream()
             .map(URI::toString)
             .toList(),
-        hasTls ? Optional.of(clientTls()) : Optional.empty(),
+        flags.isOn("client-cert-auth"),
         flags
             .number("max-concurrent-streams")
             .map(wanted -> Math.min(wanted, EtcdOptions.MAX_STREAMS))
@@ -256,50 +270,6 @@ final class EtcdSettings {
             .flatMap(flag -> flags.text(flag).map(value -> duration(flag, value)).stream())
             .findFirst()
             .orElse(EtcdOptions.PROGRESS_INTERVAL));
-  }
-
-  private EtcdOptions.ClientTls clientTls() {
-    boolean nameUsers = flags.isOn("client-cert-auth");
-    return new EtcdOptions.ClientTls(
-        readable("cert-file"),
-        readable("key-file"),
-        needsClientCertificates() ? Optional.of(readable("trusted-ca-file")) : Optional.empty(),
-        nameUsers,
-        flags.file("client-crl-file").map(file -> readable("client-crl-file")),
-        cipherSuites());
-  }
-
-  private Set<String> cipherSuites() {
-    Set<String> known;
-    try {
-      known =
-          Set.copyOf(
-              List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
-    Set<String> wanted = new LinkedHashSet<>();
-    for (String suite : flags.list("cipher-suites")) {
-      // Go has a shorter name for these, too.
-      String name = suite.endsWith("CHACHA20_POLY1305") ? suite + "_SHA256" : suite;
-      if (!known.contains(name)) {
-        throw new CommandFailedException("--cipher-suites: this JVM doesn't have " + suite);
-      }
-      wanted.add(name);
-    }
-    return wanted;
-  }
-
-  private Path readable(String flag) {
-    Path file =
-        flags
-            .file(flag)
-            .orElseThrow(() -> new CommandFailedException("client URLs with https need --" + flag));
-    if (!Files.isReadable(file)) {
-      throw new CommandFailedException(
-          "--" + flag + ": " + file + ": no such file, or it can't be read");
-    }
-    return file;
   }
 
   private static Duration duration(String flag, String text) {

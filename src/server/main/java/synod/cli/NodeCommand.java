@@ -53,7 +53,8 @@ final class NodeCommand implements Runnable {
         new HttpEndpoint(EtcdServer::start),
         () -> {
           PrintWriter out = spec.commandLine().getOut();
-          out.println(name + " serves at " + node.self().url(node.security().tls().isPresent()));
+          out.println(
+              name + " serves at " + node.self().url(node.security().clientTls().isPresent()));
           out.flush();
         });
   }

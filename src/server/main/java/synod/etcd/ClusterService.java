@@ -274,13 +274,13 @@ final class ClusterService {
   }
 
   private synod.etcd.messages.Member member(NodeConfig.Node node) {
-    boolean hasTls = services.config().security().tls().isPresent();
+    NodeConfig.Security security = services.config().security();
     Set<String> told = toldBy(node);
     // What started by etcd's flags tells the others; the configuration doesn't know it.
     boolean isKnown = node.httpPort() != 0;
     List<String> urls = told.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
-      urls = List.of(node.etcdUrl(hasTls));
+      urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
     return synod.etcd.messages.Member.newBuilder()
         .setID(Identity.member(node.name()))
@@ -292,7 +292,7 @@ final class ClusterService {
                 .orElse(isKnown ? node.name() : ""))
         .setIsLearner(
             !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER))
-        .addPeerURLs(node.peerUrl(hasTls))
+        .addPeerURLs(node.peerUrl(security.tls().isPresent()))
         .addAllClientURLs(urls)
         .build();
   }

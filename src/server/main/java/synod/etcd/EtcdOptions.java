@@ -2,18 +2,10 @@ package synod.etcd;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import io.vertx.core.http.ClientAuth;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import synod.node.Tls;
 
 /**
  * How a node serves clients of etcd, where that is told by etcd's flags instead of the cluster's
@@ -23,7 +15,7 @@ import synod.node.Tls;
  * @param listeners where it listens and what it serves there
  * @param clientUrls at which clients reach it; the other nodes are told. None for the address in
  *     the configuration
- * @param tls for the listeners with https
+ * @param certificatesNameUsers whether the common name in a client's certificate is a user name
  * @param maxStreams limit on the calls of one connection
  * @param progressInterval after which a watch without changes is told how far it is
  */
@@ -31,7 +23,7 @@ public record EtcdOptions(
     String name,
     List<Listener> listeners,
     List<String> clientUrls,
-    Optional<ClientTls> tls,
+    boolean certificatesNameUsers,
     long maxStreams,
     Duration progressInterval) {
 
@@ -42,7 +34,7 @@ public record EtcdOptions(
 
   /** Everything as the cluster's configuration says. */
   static final EtcdOptions CONFIGURED =
-      new EtcdOptions("", List.of(), List.of(), Optional.empty(), MAX_STREAMS, PROGRESS_INTERVAL);
+      new EtcdOptions("", List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
 
   private static final String ROLES = "akka.cluster.roles";
 
@@ -78,41 +70,5 @@ public record EtcdOptions(
     return role.startsWith(beginning)
         ? Optional.of(role.substring(beginning.length()))
         : Optional.empty();
-  }
-
-  /**
-   * Certificates in PEM files.
-   *
-   * @param authority of the clients' certificates; none if they need no certificate
-   * @param nameUsers whether a client's certificate says which user it is
-   * @param revoked list of revoked client certificates, if there is one
-   * @param ciphers that are allowed; none for Java's own choice
-   */
-  public record ClientTls(
-      Path certificate,
-      Path key,
-      Optional<Path> authority,
-      boolean nameUsers,
-      Optional<Path> revoked,
-      Set<String> ciphers) {
-
-    void applyTo(HttpServerOptions options) {
-      options
-          .setSsl(true)
-          .setEnabledSecureTransportProtocols(Tls.versionsOverHttp())
-          // Handshakes of many clients don't keep others waiting.
-          .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true))
-          .setKeyCertOptions(
-              new PemKeyCertOptions()
-                  .setCertPath(certificate.toString())
-                  .setKeyPath(key.toString()));
-      authority.ifPresent(
-          file ->
-              options
-                  .setTrustOptions(new PemTrustOptions().addCertPath(file.toString()))
-                  .setClientAuth(ClientAuth.REQUIRED));
-      revoked.ifPresent(file -> options.addCrlPath(file.toString()));
-      ciphers.forEach(options::addEnabledCipherSuite);
-    }
   }
 }

@@ -2,6 +2,7 @@ package synod.etcd;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
@@ -12,7 +13,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
-import io.vertx.core.net.TrustOptions;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -34,8 +34,10 @@ import synod.etcd.Listener.Service;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 import synod.http.SharedResources;
+import synod.http.TlsGuard;
 import synod.kv.Principal;
 import synod.kv.Query;
+import synod.node.ClientTls;
 import synod.node.Hosts;
 import synod.node.NodeConfig;
 import synod.node.NodeServices;
@@ -93,9 +95,8 @@ public final class EtcdServer {
     this.options = options;
     services = resources.services();
     methods = new Methods(resources, options);
-    boolean certificatesNameUsers =
-        options.tls().map(EtcdOptions.ClientTls::nameUsers).orElse(true);
-    calls = new OpenCalls(resources, new Access(resources.callers(), certificatesNameUsers));
+    calls =
+        new OpenCalls(resources, new Access(resources.callers(), options.certificatesNameUsers()));
   }
 
   /**
@@ -114,7 +115,7 @@ public final class EtcdServer {
     Set<Service> served = self.hasOnePort() ? Listener.ALL : Set.of(Service.GRPC, Service.JSON);
     EtcdServer server = new EtcdServer(resources, EtcdOptions.CONFIGURED);
     return server
-        .listen(self.host(), port, server.configuredOptions(), served)
+        .listen(self.host(), port, resources.services().config().security().clientTls(), served)
         .handle((listening, failure) -> failure == null ? null : unbound(self, failure))
         .thenCompose(
             problem -> {
@@ -144,12 +145,12 @@ public final class EtcdServer {
 
   private CompletionStage<?> listen(Listener listener) {
     URI url = listener.url();
-    HttpServerOptions options = serverOptions().setSsl(false);
-    if (listener.hasTls()) {
-      this.options.tls().orElseThrow().applyTo(options);
-    }
-    return listen(Hosts.bare(url.getHost()), url.getPort(), options, listener.services())
-        .thenRun(() -> prepareTls(url, options))
+    Optional<ClientTls> tls =
+        listener.hasTls()
+            ? Optional.of(services.config().security().clientTls().orElseThrow())
+            : Optional.empty();
+    return listen(Hosts.bare(url.getHost()), url.getPort(), tls, listener.services())
+        .thenRun(() -> tls.ifPresent(used -> prepareTls(url)))
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
@@ -161,21 +162,13 @@ public final class EtcdServer {
    * Makes a connection of its own, while the node still starts: Java needs a second of processor
    * time for its first handshake, and a client may not wait that long.
    */
-  private void prepareTls(URI url, HttpServerOptions options) {
-    if (options.isSsl()) {
-      NetClient client =
-          resources
-              .loop()
-              .vertx()
-              .createNetClient(
-                  new NetClientOptions()
-                      .setSsl(true)
-                      .setTrustAll(true)
-                      .setHostnameVerificationAlgorithm(""));
-      client
-          .connect(url.getPort(), Hosts.bare(url.getHost()))
-          .onComplete(connected -> client.close());
-    }
+  private void prepareTls(URI url) {
+    NetClientOptions anyServer =
+        new NetClientOptions().setSsl(true).setTrustAll(true).setHostnameVerificationAlgorithm("");
+    NetClient client = resources.loop().vertx().createNetClient(anyServer);
+    client
+        .connect(url.getPort(), Hosts.bare(url.getHost()))
+        .onComplete(connected -> client.close());
   }
 
   private static Throwable root(Throwable failure) {
@@ -196,7 +189,7 @@ public final class EtcdServer {
   }
 
   private CompletionStage<?> listen(
-      String host, int port, HttpServerOptions options, Set<Service> served) {
+      String host, int port, Optional<ClientTls> tls, Set<Service> served) {
     // Vert.x would let two servers share an address and hand each connection to either of them.
     Optional<String> taken = Synod.whyTaken(host, port);
     if (taken.isPresent()) {
@@ -204,36 +197,20 @@ public final class EtcdServer {
     }
     boolean monitoring = served.contains(Service.MONITORING);
     Clients admitted = monitoring ? monitors : clients;
+    HttpServerOptions options =
+        serverOptions().setUseAlpn(!monitoring).setHttp2ClearTextEnabled(!monitoring);
+    Handler<HttpServerRequest> requests =
+        request ->
+            admitted
+                .admit(request, calls.access().isKnown(request))
+                .ifPresent(stream -> handle(request, stream, served));
     HttpServer server =
-        resources
-            .loop()
-            .vertx()
-            .createHttpServer(options.setUseAlpn(!monitoring).setHttp2ClearTextEnabled(!monitoring))
-            .connectionHandler(admitted::opened)
-            .requestHandler(
-                request ->
-                    admitted
-                        .admit(request, calls.access().isKnown(request))
-                        .ifPresent(stream -> handle(request, stream, served)));
+        TlsGuard.server(resources.loop(), options, tls, requests)
+            .connectionHandler(admitted::opened);
     return resources
         .loop()
         .listen(server, new InetSocketAddress(host, port))
         .thenAccept(listening -> endWithNode(server));
-  }
-
-  private HttpServerOptions configuredOptions() {
-    HttpServerOptions options = serverOptions();
-    services
-        .config()
-        .security()
-        .tls()
-        .ifPresent(
-            tls ->
-                // A client may show who it is by a certificate.
-                options
-                    .setClientAuth(ClientAuth.REQUEST)
-                    .setTrustOptions(TrustOptions.wrap(tls.clientTrust())));
-    return options;
   }
 
   private HttpServerOptions serverOptions() {
@@ -241,6 +218,8 @@ public final class EtcdServer {
         // Until the client speaks; then a watch may be silent for any time.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
+        // A certificate can identify a user.
+        .setClientAuth(ClientAuth.REQUEST)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
         // Cancelling is ordinary, and a cancelled call counts until the node is done with it.
         .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)

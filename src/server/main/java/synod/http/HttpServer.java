@@ -4,8 +4,6 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -20,7 +18,6 @@ import synod.node.Hosts;
 import synod.node.LocalGateway;
 import synod.node.NodeConfig;
 import synod.node.NodeServices;
-import synod.node.Tls;
 
 /**
  * A node's HTTP interface: the store, sessions, status, events, health, metrics and chaos. It
@@ -103,10 +100,12 @@ public final class HttpServer {
         };
     Connections connections = new Connections(loop, routes);
     io.vertx.core.http.HttpServer server =
-        loop.vertx()
-            .createHttpServer(options(services))
+        TlsGuard.server(
+                loop,
+                options(services),
+                services.config().security().clientTls(),
+                connections::request)
             .connectionHandler(connections::opened)
-            .requestHandler(connections::request)
             .invalidRequestHandler(connections::invalid);
     CompletionStage<Integer> listening =
         self.hasOnePort()
@@ -133,24 +132,10 @@ public final class HttpServer {
         });
   }
 
-  /** The options of every server of this node: its limits, and its certificate. */
+  /** The limits that all servers of this node have in common. */
   public static HttpServerOptions options(NodeServices services) {
     Duration longestRequest = services.config().timing().requestTimeoutMax();
-    HttpServerOptions options = new HttpServerOptions();
-    services
-        .config()
-        .security()
-        .tls()
-        .ifPresent(
-            tls ->
-                options
-                    .setSsl(true)
-                    .setEnabledSecureTransportProtocols(Tls.versionsOverHttp())
-                    .setKeyCertOptions(KeyCertOptions.wrap(tls.serverKeys()))
-                    // Many clients that come at once, as after a restart, don't keep others
-                    // waiting.
-                    .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true)));
-    return options
+    return new HttpServerOptions()
         .setAcceptBacklog(BACKLOG)
         .setIdleTimeoutUnit(TimeUnit.SECONDS)
         .setIdleTimeout((int) longestRequest.plusSeconds(30).toSeconds())

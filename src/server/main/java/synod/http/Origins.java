@@ -53,7 +53,7 @@ final class Origins {
   private Known of(Members present) {
     Set<String> all = new LinkedHashSet<>();
     Set<String> names = new HashSet<>();
-    String scheme = config.security().tls().isPresent() ? "https" : "http";
+    String scheme = config.security().clientTls().isPresent() ? "https" : "http";
     config.security().hostNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
     names.add(config.self().host().toLowerCase(Locale.ROOT));
     names.add(config.listening().host().toLowerCase(Locale.ROOT));

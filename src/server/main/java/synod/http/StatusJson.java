@@ -15,7 +15,6 @@ import synod.node.NodeConfig;
 import synod.node.NodeStatus;
 import synod.node.NodeStatus.RoleView;
 import synod.node.ReplicaView;
-import synod.node.Tls;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -114,9 +113,9 @@ record StatusJson(
    * @param expiresSoon whether it should be renewed
    */
   record Certificate(String expires, boolean expiresSoon) {
-    static Certificate of(Tls tls, long nowMillis) {
+    static Certificate of(Instant expiry, long nowMillis) {
       return new Certificate(
-          tls.expires().toString(), CredentialRenewal.isDue(tls, Instant.ofEpochMilli(nowMillis)));
+          expiry.toString(), CredentialRenewal.isDue(expiry, Instant.ofEpochMilli(nowMillis)));
     }
   }
 
@@ -203,7 +202,11 @@ record StatusJson(
         view.lowSpace(),
         status.overQuota(),
         Disk.of(status.diskUse(), config.limits().quotaBytes()),
-        config.security().tls().map(tls -> Certificate.of(tls, nowMillis)).orElse(null),
+        config
+            .security()
+            .certificateExpiry()
+            .map(end -> Certificate.of(end, nowMillis))
+            .orElse(null),
         recentSlots,
         roles,
         new TreeSet<>(view.members()),

@@ -56,8 +56,8 @@ final class StatusMetrics {
         config::security,
         security ->
             security
-                .tls()
-                .map(tls -> (double) Duration.between(Instant.now(), tls.expires()).toSeconds())
+                .certificateExpiry()
+                .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
                 .orElse(Double.NaN));
     for (Role role : config.self().roles()) {
       Gauge.builder("synod.role.up", status, now -> flag(now.view().isUp(role)))

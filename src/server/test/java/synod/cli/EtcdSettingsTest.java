@@ -1,21 +1,28 @@
 package synod.cli;
 
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.etcd.EtcdOptions;
+import synod.Certificates;
 import synod.etcd.Listener;
+import synod.node.ClientTls;
 import synod.node.ConfigReader;
+import synod.node.ConfigurationException;
 import synod.node.NodeConfig;
 
 /** What starts etcd starts a node that does the same. */
@@ -66,36 +73,49 @@ class EtcdSettingsTest {
     assertThat(node.limits().quotaBytes()).isEqualTo(8L << 30);
   }
 
-  /** As with etcd: whoever gives an authority doesn't expect that strangers may connect. */
+  /** As with etcd, a CA for clients is enough to require their certificates. */
   @Test
-  void anAuthorityForClientsIsEnoughToAskThemForCertificates() throws IOException {
-    String file = Files.writeString(directory.resolve("any.pem"), "").toString();
+  void theTlsFlagsBecomeSettingsOfTheNode() throws Exception {
+    Certificates lab = Certificates.make(directory, "a=127.0.0.1", "--user", "stolen");
     EtcdFlags flags =
         flags(
             Map.of(),
             "--listen-client-urls=https://localhost:2379",
-            "--cert-file=" + file,
-            "--key-file=" + file,
-            "--trusted-ca-file=" + file,
+            "--cert-file=" + lab.certificate("a"),
+            "--key-file=" + lab.key("a"),
+            "--trusted-ca-file=" + lab.ca(),
+            "--client-crl-file=" + lab.revoke("stolen"),
+            "--tls-max-version=TLS1.2",
             "--cipher-suites=TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305");
-    EtcdOptions.ClientTls tls = new EtcdSettings(flags).options().tls().orElseThrow();
-    assertThat(tls.authority()).contains(Path.of(file));
-    assertThat(tls.nameUsers()).isFalse();
-    assertThat(tls.ciphers()).containsExactly("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+    ClientTls tls = node(flags).security().clientTls().orElseThrow();
+    assertThat(tls.policy().requiresCertificate()).isTrue();
+    assertThat(tls.policy().protocols()).containsExactly("TLSv1.2");
+    assertThat(tls.policy().cipherSuites())
+        .startsWith("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+    assertThat(new EtcdSettings(flags).options().certificatesNameUsers()).isFalse();
+    try (InputStream pem = Files.newInputStream(lab.certificate("stolen"))) {
+      X509Certificate[] chain = {
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem)
+      };
+      assertThatThrownBy(() -> tls.checkClientTrusted(chain, "EC"))
+          .hasMessageEndingWith("is revoked");
+    }
   }
 
-  @Test
-  void ciphersThatJavaLacksAreRefused() throws IOException {
-    String file = Files.writeString(directory.resolve("some.pem"), "").toString();
-    EtcdFlags flags =
-        flags(
-            Map.of(),
-            "--listen-client-urls=https://localhost:2379",
-            "--cert-file=" + file,
-            "--key-file=" + file,
-            "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA");
-    assertThatThrownBy(() -> new EtcdSettings(flags).options())
-        .hasMessage("--cipher-suites: this JVM doesn't have TLS_RSA_WITH_RC4_128_SHA");
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--tls-min-version TLS1.1 | TLS1.2 or TLS1.3",
+        "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | TLS1.3 is above max-version",
+        "--cipher-suites TLS_RSA_WITH_RC4_128_SHA | doesn't have TLS_RSA_WITH_RC4_128_SHA",
+        "--tls-min-version TLS1.3 --cipher-suites TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 | is turned off",
+        "--listen-metrics-urls https://a:1 --cert-file none.crt --key-file none.key | none.crt: no such file"
+      })
+  void tlsFlagsThatCannotTakeEffectAreRefused(String arguments, String message) {
+    assertThatThrownBy(() -> node(flags(Map.of(), arguments.split(" "))))
+        .isInstanceOf(ConfigurationException.class)
+        .hasMessageContaining(message);
   }
 
   @Test
@@ -160,6 +180,15 @@ class EtcdSettingsTest {
             })
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void anEmptyClusterFileFromAPowerCutIsIgnoredAndReplaced() throws IOException {
+    Path file = Files.createFile(directory.resolve("cluster.conf"));
+    EtcdSettings settings = new EtcdSettings(flags(Map.of(), "--data-dir=" + directory));
+    settings.cluster().keep(settings.config());
+    assertThat(file).content().contains("node = \"default\"");
+    assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
   }
 
   @Test

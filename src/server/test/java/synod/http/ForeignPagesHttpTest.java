@@ -24,6 +24,7 @@ class ForeignPagesHttpTest {
                 new NodeConfig.Security(
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     true,
                     Set.of("Store.example.com"),
                     NodeConfig.Security.NONE.userTokenTtl())));

@@ -1,39 +1,49 @@
 package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.Certificates;
 import synod.node.NodeConfig;
+import synod.node.TestCredentials;
 import synod.node.Tls;
 
-/** The HTTP interface over TLS, and a certificate that is renewed while the server runs. */
+/** TLS at the ports for clients, and files that change while the server runs. */
 class HttpsTest {
   @TempDir private Path directory;
 
   @Test
   void newConnectionsGetTheRenewedCertificateAndOldOnesStay() throws Exception {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
-    NodeConfig.Security security =
-        new NodeConfig.Security(Optional.of(tls), Optional.empty(), false);
-    try (ServerFixture server = new ServerFixture(ServerFixture.config(0, security))) {
+    NodeConfig.Security security = TestCredentials.read(lab.settings());
+    try (ServerFixture server = serve(security)) {
       SSLContext trusting = Tls.trusting(lab.ca());
       try (SSLSocket first = connect(trusting, server.port)) {
         Certificate before = first.getSession().getPeerCertificates()[0];
         assertThat(first.getSession().getProtocol()).isEqualTo("TLSv1.3");
-        assertThat(status(first)).contains("\"certificate\":{\"expires\":\"" + tls.expires());
+        assertThat(status(first))
+            .contains(
+                "\"certificate\":{\"expires\":\"" + security.certificateExpiry().orElseThrow());
 
         Certificates.certs(directory, "--renew", "n1=127.0.0.1");
-        tls.renew();
+        TestCredentials.renew(security);
 
         // The same context would resume its TLS session.
         try (SSLSocket second = connect(Tls.trusting(lab.ca()), server.port)) {
@@ -45,9 +55,119 @@ class HttpsTest {
     }
   }
 
-  private static SSLSocket connect(SSLContext trusting, int port) throws IOException {
+  private static ServerFixture serve(NodeConfig.Security security) {
+    return new ServerFixture(ServerFixture.config(0, security));
+  }
+
+  private static NodeConfig.Security security(Certificates lab, String clientTls) {
+    return TestCredentials.read(lab.settings() + "synod.security.client-tls {" + clientTls + "}");
+  }
+
+  private static SSLContext user(Certificates issuer, String name) throws IOException {
+    return Tls.read(issuer.certificate(name), issuer.key(name), issuer.ca()).client();
+  }
+
+  private static void assertRefused(SSLContext client, int port) {
+    assertThatIOException()
+        .isThrownBy(
+            () -> {
+              try (SSLSocket socket = connect(client, port)) {
+                status(socket);
+              }
+            })
+        .isNotInstanceOf(SocketTimeoutException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+  void aRevokedClientLosesItsConnectionAndCannotResumeItsSession(String version) throws Exception {
+    Certificates lab =
+        Certificates.make(directory, "n1=127.0.0.1", "--user", "good", "--user", "stolen");
+    NodeConfig.Security security =
+        security(
+            lab,
+            "require-certificate = on, max-version = %s, crl = \"%s\""
+                .formatted(version, lab.revoke()));
+    SSLContext stolen = user(lab, "stolen");
+    try (ServerFixture server = serve(security);
+        SSLSocket good = connect(user(lab, "good"), server.port);
+        SSLSocket open = connect(stolen, server.port)) {
+      assertThat(status(good)).startsWith("HTTP/1.1 200 ");
+      assertThat(status(open)).startsWith("HTTP/1.1 200 ");
+      assertRefused(Tls.trusting(lab.ca()), server.port);
+
+      Path list = lab.revoke("stolen");
+      // An invalid key must not delay the revocation, nor may an empty list undo it.
+      Files.writeString(lab.key("n1"), "");
+      TestCredentials.renew(security);
+      Files.writeString(list, "");
+      TestCredentials.renew(security);
+
+      assertRefused(stolen, server.port);
+      assertRefused(user(lab, "stolen"), server.port);
+      assertThat(open.getInputStream().read()).as("closed without a request").isEqualTo(-1);
+      assertThat(status(good)).startsWith("HTTP/1.1 200 ");
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void aReplacedCaLocksItsClientsOutAndLetsThoseOfTheNewCaIn() throws Exception {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1", "--user", "ann");
+    Certificates next = Certificates.make(directory.resolve("next"), "--user", "bob");
+    Path clients = Files.copy(lab.ca(), directory.resolve("clients.crt"));
+    Path both =
+        Files.writeString(
+            directory.resolve("both.crt"),
+            Files.readString(lab.ca()) + Files.readString(next.ca()));
+    SSLContext bob = Tls.read(next.certificate("bob"), next.key("bob"), both).client();
+    NodeConfig.Security security =
+        security(lab, "require-certificate = on, ca = \"" + clients + "\"");
+    try (ServerFixture server = serve(security);
+        SSLSocket ann = connect(user(lab, "ann"), server.port)) {
+      assertThat(status(ann)).startsWith("HTTP/1.1 200 ");
+      assertRefused(bob, server.port);
+
+      Files.write(clients, Files.readAllBytes(next.ca()));
+      TestCredentials.renew(security);
+
+      assertThatIOException()
+          .isThrownBy(() -> status(ann))
+          .isNotInstanceOf(SocketTimeoutException.class);
+      try (SSLSocket socket = connect(bob, server.port)) {
+        assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+      }
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "min-version = TLS1.3 | TLS_AES_128_GCM_SHA256 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "max-version = TLS1.2 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 | TLS_AES_128_GCM_SHA256",
+        "cipher-suites = [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384] | TLS_AES_128_GCM_SHA256 | TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "cipher-suites = [TLS_AES_256_GCM_SHA384] | TLS_AES_256_GCM_SHA384 | TLS_AES_128_GCM_SHA256"
+      })
+  void onlyAllowedVersionsAndCipherSuitesAreNegotiated(String setting, String allowed, String other)
+      throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    try (ServerFixture server = serve(security(lab, setting));
+        SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port, allowed)) {
+      assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+      assertThatThrownBy(() -> connect(Tls.trusting(lab.ca()), server.port, other))
+          .isInstanceOf(SSLHandshakeException.class);
+    }
+  }
+
+  private static SSLSocket connect(SSLContext trusting, int port, String... suites)
+      throws IOException {
     SSLSocket socket = (SSLSocket) trusting.getSocketFactory().createSocket("127.0.0.1", port);
     socket.setSoTimeout(20_000);
+    if (suites.length > 0) {
+      socket.setEnabledCipherSuites(suites);
+    }
     socket.startHandshake();
     return socket;
   }
@@ -63,6 +183,9 @@ class HttpsTest {
     byte[] buffer = new byte[16_384];
     while (!answer.toString().endsWith("]}")) {
       int read = socket.getInputStream().read(buffer);
+      if (read < 0) {
+        throw new EOFException();
+      }
       answer.append(new String(buffer, 0, read, StandardCharsets.UTF_8));
     }
     return answer.toString();

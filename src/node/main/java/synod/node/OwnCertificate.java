@@ -1,0 +1,23 @@
+package synod.node;
+
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A certificate that this process presents, with its private key.
+ *
+ * @param chain the certificate, followed by its intermediate CAs
+ */
+record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
+  Instant expires() {
+    return chain.get(0).getNotAfter().toInstant();
+  }
+
+  @Override
+  public String toString() {
+    return file.toString();
+  }
+}

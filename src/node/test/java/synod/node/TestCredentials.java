@@ -1,0 +1,21 @@
+package synod.node;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Instant;
+
+/** Reads and renews the credentials of a node without starting it. */
+public final class TestCredentials {
+  private TestCredentials() {}
+
+  /** The security of node n1 with these settings. */
+  public static NodeConfig.Security read(String settings) {
+    return ConfigReader.read(
+            ConfigFactory.parseString(settings).withFallback(ConfigFiles.DEFAULT.load()), "n1")
+        .security();
+  }
+
+  /** Does what a running node does every ten seconds. */
+  public static void renew(NodeConfig.Security security) {
+    new CredentialRenewal(security).look(Instant.now());
+  }
+}
