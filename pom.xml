@@ -101,8 +101,9 @@
     <lint>all</lint>
     <!-- JVM flags of the test run that only newer JDKs know; see the profiles. -->
     <test.jvm.flags/>
-    <!-- Tests with this tag take too long for every run; scripts/test runs them only when it is told to run all. -->
-    <test.excluded>long</test.excluded>
+    <!-- Tests with these tags take too long for every change. The options of scripts/test select them in a second run. -->
+    <test.excluded>long,nightly</test.excluded>
+    <test.long.groups>long &amp; !nightly</test.long.groups>
     <test.long.skipped>true</test.long.skipped>
     <!-- Other tests in parallel would distort what most of the long ones measure. -->
     <test.long.forks>1</test.long.forks>
@@ -622,7 +623,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             </goals>
             <configuration>
               <skipTests>${test.long.skipped}</skipTests>
-              <groups>long</groups>
+              <groups>${test.long.groups}</groups>
               <excludedGroups combine.self="override"/>
               <!-- A class may have tests of both kinds. -->
               <reportNameSuffix>long</reportNameSuffix>

@@ -148,7 +148,7 @@
           <execution>
             <id>long-tests</id>
             <configuration>
-              <groups>long &amp; !parallel</groups>
+              <groups>(${test.long.groups}) &amp; !parallel</groups>
             </configuration>
           </execution>
           <execution>
@@ -158,7 +158,7 @@
             </goals>
             <configuration>
               <skipTests>${test.long.skipped}</skipTests>
-              <groups>parallel</groups>
+              <groups>(${test.long.groups}) &amp; parallel</groups>
               <excludedGroups combine.self="override"/>
               <reportNameSuffix>parallel</reportNameSuffix>
             </configuration>

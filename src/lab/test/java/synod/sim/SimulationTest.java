@@ -22,7 +22,7 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("nightly")
   @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(500);

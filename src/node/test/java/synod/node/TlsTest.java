@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -185,7 +184,10 @@ class TlsTest {
   void aFileThatThisUserMayNotReadIsRefused() throws IOException {
     Path closed = secret("closed", Files.readAllBytes(lab.certificate("n1")));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("-w-------"));
-    assumeThat(Files.isReadable(closed)).as("root reads everything").isFalse();
+    if (Files.isReadable(closed)) {
+      // Root may read every ordinary file, but not a write-only setting of the kernel.
+      closed = Path.of("/proc/sys/vm/drop_caches");
+    }
 
     refused(closed, lab.key("n1"), lab.ca(), closed, "can't be read by this user");
     refused(lab.certificate("n1"), lab.key("n1"), closed, closed, "can't be read by this user");

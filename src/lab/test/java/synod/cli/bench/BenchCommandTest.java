@@ -1,6 +1,7 @@
 package synod.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -82,7 +83,7 @@ class BenchCommandTest {
     assertThat(leftBehind()).isEmpty();
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void everySizeGetsClustersOfItsOwn() throws Exception {
     PackagedNodes.use();
@@ -111,14 +112,10 @@ class BenchCommandTest {
     assertThat(leftBehind()).isEmpty();
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void etcdIsMeasuredBesideIfItIsInstalled() throws Exception {
-    if (EtcdServers.installed().isEmpty()) {
-      System.err.println(
-          "*** etcd was NOT measured, since it is not installed (Debian: apt install etcd-server)");
-      return;
-    }
+    assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
     int exitCode =
         run(
             "--targets=etcd",

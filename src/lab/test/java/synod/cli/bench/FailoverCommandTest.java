@@ -39,7 +39,7 @@ class FailoverCommandTest {
         .execute(options);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void writesStopAndGoOnEachTimeThatTheLeaderIsLost() throws Exception {
     PackagedNodes.use();

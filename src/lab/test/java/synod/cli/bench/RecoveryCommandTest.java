@@ -33,7 +33,7 @@ class RecoveryCommandTest {
         .execute(options);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void snapshotsRestartsAndANodeThatLostItsDiskAreMeasured() throws Exception {
     PackagedNodes.use();

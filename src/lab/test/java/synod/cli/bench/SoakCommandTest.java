@@ -33,7 +33,7 @@ class SoakCommandTest {
         .execute(options);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void aShortRunReadsEveryFigure() throws Exception {
     PackagedNodes.use();

@@ -32,7 +32,7 @@ class WatchCommandTest {
         .execute(options);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void everyWatchIsToldEveryPutAndTheMemoryOfIdleOnesIsMeasured() throws Exception {
     PackagedNodes.use();

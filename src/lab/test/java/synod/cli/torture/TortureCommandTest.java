@@ -1,6 +1,7 @@
 package synod.cli.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -59,14 +60,9 @@ class TortureCommandTest {
             .map(fault -> fault.asText().split(":")[0])
             .toList();
     assertThat(affected).contains("kill", "pause", "slow-readers");
-    if (json.path("leftOut").isEmpty()) {
-      assertThat(affected).contains("partition", "loss", "clock");
-    } else {
-      System.err.println(
-          "*** Some faults were LEFT OUT, since this machine doesn't allow them: "
-              + json.path("leftOut"));
-    }
     assertThat(remains()).isEmpty();
+    assumeTrue(json.path("leftOut").isEmpty(), "not possible here: " + json.path("leftOut"));
+    assertThat(affected).contains("partition", "loss", "clock");
   }
 
   /** Namespaces and interfaces of this process that a run has left behind. */

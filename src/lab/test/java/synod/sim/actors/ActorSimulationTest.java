@@ -46,7 +46,7 @@ class ActorSimulationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("nightly")
   @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(25);
