@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import synod.http.Sockets;
 
 /**
  * Limits the connections and the streams of all clients. Every request is a stream, whatever its
@@ -183,9 +184,10 @@ final class Clients {
   /** Called once the client has begun to speak. */
   void opened(HttpConnection connection) {
     Client client = new Client(connection);
+    Sockets.established(connection);
     ChannelPipeline pipeline = client.channel.pipeline();
     if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
-      UrlsAsAuthority.allow(http2.decoder());
+      FrameCorrections.install(http2.decoder(), client.channel);
       // Vert.x flushes headers and body of every answer, with a system call each.
       pipeline.addBefore(
           client.channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
@@ -242,7 +244,10 @@ final class Clients {
     if (client == null) {
       return Optional.empty(); // The connection was closed after the request had been read.
     }
-    client.isKnown |= isKnown;
+    if (isKnown && !client.isKnown) {
+      client.isKnown = true;
+      Sockets.authenticated(request.connection());
+    }
     OpenStream stream = new OpenStream(client, request, isKnown ? known : strangers);
     if (!stream.pool.makeRoom(client, stream.weight)) {
       stream.abort();

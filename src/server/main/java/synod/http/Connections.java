@@ -75,6 +75,7 @@ final class Connections {
 
   void opened(HttpConnection connection) {
     ChannelHandlerContext channel = ((HttpServerConnection) connection).channelHandlerContext();
+    Sockets.established(connection);
     channel.pipeline().addBefore("handler", "wire", new NettyAdapter(() -> inputEnded(connection)));
     ChannelConfig config = channel.channel().config();
     config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);

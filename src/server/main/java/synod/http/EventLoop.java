@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,18 +25,21 @@ public final class EventLoop implements Executor {
 
   public EventLoop() {
     vertx =
-        Vertx.vertx(
-            new VertxOptions()
-                .setEventLoopPoolSize(1)
-                // Gets no tasks, and its thread starts with the first one.
-                .setWorkerPoolSize(1)
-                // For the handshakes of TLS: one thread, so that a crowd of them leaves others
-                // time.
-                .setInternalBlockingPoolSize(1)
-                .setFileSystemOptions(
-                    new FileSystemOptions()
-                        .setFileCachingEnabled(false)
-                        .setClassPathResolvingEnabled(false)));
+        Vertx.builder()
+            .withTransport(new TransportInternal("nio", true, null, new Sockets()))
+            .with(
+                new VertxOptions()
+                    .setEventLoopPoolSize(1)
+                    // Gets no tasks, and its thread starts with the first one.
+                    .setWorkerPoolSize(1)
+                    // For the handshakes of TLS: one thread, so that a crowd of them leaves others
+                    // time.
+                    .setInternalBlockingPoolSize(1)
+                    .setFileSystemOptions(
+                        new FileSystemOptions()
+                            .setFileCachingEnabled(false)
+                            .setClassPathResolvingEnabled(false)))
+            .build();
     context = vertx.getOrCreateContext();
     context.runOnContext(started -> thread = Thread.currentThread());
   }

@@ -128,7 +128,7 @@ class EtcdServerTest {
   }
 
   /** All clients come to one port. */
-  private static Config config(Path data, Ports ports) {
+  static Config config(Path data, Ports ports) {
     return ConfigFactory.parseString(
             """
             synod.data-directory = "%s"
@@ -694,7 +694,7 @@ class EtcdServerTest {
     }
   }
 
-  private static void await(BooleanSupplier condition) {
+  static void await(BooleanSupplier condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime() - deadline).isNegative();

@@ -30,6 +30,7 @@ import synod.http.MemoryBudget;
 import synod.kv.AccessControl;
 import synod.kv.Command;
 import synod.kv.KeyRange;
+import synod.kv.KvLimits;
 import synod.kv.Principal;
 import synod.kv.Transaction;
 
@@ -61,6 +62,7 @@ class WatchesTest {
     private final List<WatchResponse> received = new ArrayList<>();
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     private boolean isSlow;
+    private String address = "127.0.0.1";
 
     void watch(WatchCreateRequest.Builder request) {
       call.take(WatchRequest.newBuilder().setCreateRequest(request).build());
@@ -131,7 +133,7 @@ class WatchesTest {
 
     @Override
     public String client() {
-      return "127.0.0.1";
+      return address;
     }
 
     @Override
@@ -233,6 +235,73 @@ class WatchesTest {
           assertThat(client.events(98)).map(WatchesTest::text).containsExactly("3 b=2", "4 a=3");
           assertThat(client.events(99)).hasSize(3);
           assertThat(client.events(100)).map(WatchesTest::text).containsExactly("3 b=2");
+        });
+  }
+
+  @Test
+  void aWatchOfAKeyThatCannotExistIsRefused() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a".repeat(KvLimits.MAX_KEY_BYTES + 1), ""));
+          client.watch(of("a", "b".repeat(KvLimits.MAX_KEY_BYTES + 1)));
+          changes.answerAll();
+
+          assertThat(client.received)
+              .map(WatchResponse::getCancelReason)
+              .hasSize(2)
+              .containsOnly("etcdserver: a key or range end has at most 4096 bytes");
+        });
+  }
+
+  @Test
+  void watchesCountByTheirSizeAndLeaveRoomForOtherAddresses() {
+    onLoop(
+        () -> {
+          String key = "a".repeat(KvLimits.MAX_KEY_BYTES);
+          Client greedy = new Client();
+          for (int i = 0; i < 2_000; i++) {
+            greedy.watch(of(key, ""));
+          }
+          changes.answerAll();
+          assertThat(greedy.call.watchers()).hasSizeBetween(500, 1_000);
+
+          Client other = new Client();
+          other.address = "127.0.0.2";
+          other.watch(of(key, ""));
+          changes.answerAll();
+          assertThat(other.call.watchers()).hasSize(1);
+
+          greedy.call.close();
+          Client next = new Client();
+          for (int i = 0; i < 10_000; i++) {
+            next.watch(of("/registry/pods/" + i, ""));
+          }
+          changes.answerAll();
+          assertThat(next.call.watchers()).hasSize(10_000);
+        });
+  }
+
+  @Test
+  void aPausedClientHoldsLittleMemoryAndMissesNothing() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", ""));
+          changes.answerAll();
+          client.isSlow = true;
+          for (int i = 0; i < 50; i++) {
+            changes.put("a", "x".repeat(200_000));
+            changes.answerAll();
+          }
+          assertThat(client.events(0)).hasSizeLessThan(10);
+
+          client.isSlow = false;
+          client.takeAll();
+          changes.answerAll();
+          assertThat(client.events(0))
+              .map(event -> event.getKv().getModRevision())
+              .isEqualTo(LongStream.rangeClosed(2, 51).boxed().toList());
         });
   }
 

@@ -6,20 +6,30 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 
-/**
- * Takes requests of clients that name a whole URL where HTTP/2 wants host and port, as some of
- * etcdctl's commands do. Vert.x would end them.
- */
-final class UrlsAsAuthority extends Http2FrameListenerDecorator {
+/** Adjusts HTTP/2 frames after Netty has processed them and before Vert.x sees them. */
+final class FrameCorrections extends Http2FrameListenerDecorator {
   private static final String AFTER_SCHEME = "://";
 
-  private UrlsAsAuthority(Http2FrameListener next) {
+  private FrameCorrections(Http2FrameListener next) {
     super(next);
   }
 
-  static void allow(Http2ConnectionDecoder connection) {
-    connection.frameListener(new UrlsAsAuthority(connection.frameListener()));
+  static void install(Http2ConnectionDecoder connection, ChannelHandlerContext channel) {
+    FrameCorrections corrections = new FrameCorrections(connection.frameListener());
+    connection.frameListener(corrections);
+    corrections.onSettingsRead(channel, null); // Vert.x has the first frame already.
+  }
+
+  /** Vert.x needs none of a client's settings, and would retain thousands of unknown ones. */
+  @Override
+  public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
+    try {
+      super.onSettingsRead(channel, new Http2Settings());
+    } catch (Http2Exception e) {
+      throw new IllegalStateException("Vert.x has refused empty settings", e);
+    }
   }
 
   @Override
@@ -44,6 +54,7 @@ final class UrlsAsAuthority extends Http2FrameListenerDecorator {
         channel, stream, corrected(headers), dependency, weight, isExclusive, padding, isLast);
   }
 
+  /** Some commands of etcdctl send a whole URL as the authority, which Vert.x would refuse. */
   private static Http2Headers corrected(Http2Headers headers) {
     String authority = String.valueOf(headers.authority());
     int scheme = authority.indexOf(AFTER_SCHEME);

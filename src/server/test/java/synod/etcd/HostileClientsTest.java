@@ -1,0 +1,277 @@
+package synod.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.Ports;
+import synod.etcd.messages.AuthenticateRequest;
+import synod.etcd.messages.Compare;
+import synod.etcd.messages.PutRequest;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.http.HttpEndpoint;
+import synod.http.MemoryBudget;
+import synod.http.RequestMemory;
+import synod.http.SharedResources;
+import synod.node.Synod;
+
+/** No client of etcd's port can use up the node's memory or displace authenticated clients. */
+class HostileClientsTest {
+  private static final String TOKEN = "token-0123456789abcdef";
+  private static final String OK = "0 ";
+  private static final int WINDOW = 65_535;
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+  @TempDir private static Path directory;
+  private static Ports ports;
+  private static Synod node;
+  private static SharedResources resources;
+
+  private final List<RawHttp2> connections = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws IOException {
+    ports = Ports.free(1).get(0);
+    Path tokens = Files.writeString(directory.resolve("tokens"), "write " + TOKEN + "\n");
+    Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
+    node =
+        Synod.start(
+            "n1",
+            ConfigFactory.parseMap(Map.of("synod.security.tokens-file", tokens.toString()))
+                .withFallback(EtcdServerTest.config(directory.resolve("n1"), ports)),
+            new HttpEndpoint(
+                shared -> {
+                  resources = shared;
+                  return EtcdServer.start(shared);
+                }));
+    assertThat(node.awaitReady()).isTrue();
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    for (RawHttp2 connection : connections) {
+      connection.close();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private RawHttp2 connect(int window) throws IOException {
+    connections.add(new RawHttp2(ports.etcd(), window));
+    return connections.get(connections.size() - 1);
+  }
+
+  private String call(String method, String token, Message request) throws Exception {
+    RawHttp2 client = connect(WINDOW);
+    int stream = client.call(method, token);
+    client.send(stream, request, true);
+    return client.ending(stream);
+  }
+
+  private String read() throws Exception {
+    return call("KV/Range", TOKEN, RangeRequest.newBuilder().setKey(KEY).build());
+  }
+
+  private static int watch(RawHttp2 client) throws Exception {
+    int stream = client.call("Watch/Watch", TOKEN);
+    WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(KEY);
+    client.send(stream, WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+    return stream;
+  }
+
+  private static <T> T onLoop(Supplier<T> task) throws Exception {
+    return CompletableFuture.supplyAsync(task, resources.loop()).get(20, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aStrangerIsRefusedBeforeItSendsABody() throws Exception {
+    RawHttp2 stranger = connect(WINDOW);
+    assertThat(stranger.ending(stranger.call("KV/Txn", "guessed")))
+        .isEqualTo("16 etcdserver: invalid auth token");
+  }
+
+  @Test
+  void aLoginIsSmall() throws Exception {
+    Message large = AuthenticateRequest.newBuilder().setName("x".repeat(5_000)).build();
+    assertThat(call("Auth/Authenticate", "", large))
+        .isEqualTo("3 etcdserver: request is too large");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/version", "/health", "/v3/none", "/v3/kv/range", "/v1/kv/k", "/"})
+  void streamsOfStrangersCountWhateverTheirPathAndDisplaceNoClient(String path) throws Exception {
+    RawHttp2 watcher = connect(WINDOW);
+    watch(watcher);
+    RawHttp2 stranger = connect(0);
+    for (int i = 0; i < Clients.MAX_STRANGERS_STREAMS + 100; i++) {
+      stranger.open("GET", path);
+    }
+
+    assertThat(stranger.endings().values()).hasSize(100).containsOnly(RawHttp2.REFUSED);
+    assertThat(call("Auth/Authenticate", "", AuthenticateRequest.getDefaultInstance()))
+        .isEqualTo("9 etcdserver: authentication is not enabled");
+    assertThat(read()).isEqualTo(OK);
+    assertThat(watcher.endings()).isEmpty();
+  }
+
+  @Test
+  void streamsWithLargeHeadersCountSeveralTimes() throws Exception {
+    RawHttp2 stranger = connect(0);
+    for (int i = 0; i < Clients.MAX_STRANGERS_STREAMS; i++) {
+      stranger.open("GET", "/version", "padding", "x".repeat(3_000));
+    }
+    assertThat(stranger.endings()).hasSize(Clients.MAX_STRANGERS_STREAMS / 2);
+  }
+
+  @Test
+  void theBusiestConnectionGivesUpAStreamWithACodeThatClientsRetry() throws Exception {
+    RawHttp2 greedy = connect(1);
+    int oldest = watch(greedy);
+    greedy.awaitHeaders();
+    for (int i = 1; i < Clients.MAX_STREAMS; i++) {
+      greedy.call("Watch/Watch", TOKEN);
+    }
+    assertThat(greedy.endings()).isEmpty();
+
+    assertThat(read()).isEqualTo(OK);
+    assertThat(greedy.endings()).containsExactly(Map.entry(oldest, RawHttp2.REFUSED));
+  }
+
+  /** gRPC repeats a refused call by itself. */
+  @Test
+  void aWriteThatWasAppliedIsNeverResetAsRefused() throws Exception {
+    RawHttp2 greedy = connect(1);
+    int put = greedy.call("KV/Put", TOKEN);
+    greedy.send(put, PutRequest.newBuilder().setKey(KEY).build(), true);
+    greedy.awaitHeaders();
+    for (int i = 1; i < Clients.MAX_STREAMS; i++) {
+      greedy.call("Watch/Watch", TOKEN);
+    }
+    assertThat(greedy.endings()).isEmpty();
+
+    assertThat(read()).isEqualTo(OK);
+    assertThat(greedy.ending(put)).isEqualTo(RawHttp2.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void aPausedWatcherWhoseMemoryIsNeededCanResume() throws Exception {
+    RawHttp2 paused = connect(1_000);
+    int stream = watch(paused);
+    paused.awaitHeaders();
+    ByteString large = ByteString.copyFrom(new byte[12_000]);
+    assertThat(call("KV/Put", TOKEN, PutRequest.newBuilder().setKey(KEY).setValue(large).build()))
+        .isEqualTo(OK);
+
+    MemoryBudget answers = resources.answers();
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (paused.endings().isEmpty() && System.nanoTime() - deadline < 0) {
+      answers.reserve(answers.size()).get(20, TimeUnit.SECONDS).release();
+    }
+    assertThat(paused.endings()).containsExactly(Map.entry(stream, RawHttp2.REFUSED));
+  }
+
+  @Test
+  void aClientMayCancelAnyNumberOfCalls() throws Exception {
+    RawHttp2 client = connect(WINDOW);
+    for (int i = 0; i < 11_000; i++) {
+      client.cancel(client.call("Watch/Watch", TOKEN));
+    }
+    assertThat(client.endings()).isEmpty();
+  }
+
+  /** Leaves this address the given number of bytes; returns the task that undoes it. */
+  private static Runnable leaveRequestMemory(long bytes) throws Exception {
+    RequestMemory memory = resources.requests();
+    long taken =
+        onLoop(
+            () -> {
+              long held = 0;
+              for (long step = 1L << 40; step > 0; step /= 2) {
+                held += memory.hold("127.0.0.1", step) ? step : 0;
+              }
+              memory.release("127.0.0.1", bytes);
+              return held - bytes;
+            });
+    return () -> resources.loop().execute(() -> memory.release("127.0.0.1", taken));
+  }
+
+  @Test
+  void aRequestCountsWithTheSizeThatItHasWhenParsed() throws Exception {
+    TxnRequest.Builder many = TxnRequest.newBuilder();
+    for (int i = 0; i < 128; i++) {
+      many.addCompare(Compare.newBuilder().setKey(KEY));
+    }
+    assertThat(many.build().getSerializedSize()).isLessThan(1_000);
+    Runnable undo = leaveRequestMemory(10_000);
+    try {
+      assertThat(read()).isEqualTo(OK);
+      assertThat(call("KV/Txn", TOKEN, many.build())).isEqualTo("8 etcdserver: too many requests");
+    } finally {
+      undo.run();
+    }
+    assertThat(call("KV/Txn", TOKEN, many.build())).isEqualTo(OK);
+  }
+
+  @Test
+  void aWatchThatFindsNoRoomCanResume() throws Exception {
+    Runnable undo = leaveRequestMemory(0);
+    try {
+      RawHttp2 client = connect(WINDOW);
+      assertThat(client.ending(watch(client))).startsWith("14 ");
+    } finally {
+      undo.run();
+    }
+  }
+
+  @Test
+  void anUnfinishedRequestLosesItsMemoryToOthers() throws Exception {
+    Runnable undo = leaveRequestMemory(1_000);
+    try {
+      RawHttp2 stalled = connect(WINDOW);
+      int stream = stalled.call("KV/Put", TOKEN);
+      stalled.send(stream, Arrays.copyOf(GrpcFormat.prefix(2_000), 1_000), false);
+      assertThat(stalled.endings()).isEmpty();
+
+      RawHttp2 client = connect(WINDOW);
+      EtcdServerTest.await(() -> isServed(client));
+      assertThat(stalled.ending(stream)).isEqualTo(RawHttp2.REFUSED);
+    } finally {
+      undo.run();
+    }
+  }
+
+  private static boolean isServed(RawHttp2 client) {
+    try {
+      int stream = client.call("KV/Range", TOKEN);
+      client.send(stream, RangeRequest.newBuilder().setKey(KEY).setCountOnly(true).build(), true);
+      return client.ending(stream).equals(OK);
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+}

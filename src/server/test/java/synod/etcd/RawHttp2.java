@@ -1,0 +1,147 @@
+package synod.etcd;
+
+import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/** An HTTP/2 client that can misbehave: it never grants a flow control window for responses. */
+final class RawHttp2 implements AutoCloseable {
+  static final String REFUSED = "reset 7";
+  static final String OUTCOME_UNKNOWN = "reset 2";
+
+  private static final int END_STREAM = 1;
+  private static final int END_HEADERS = 4;
+  private static final int HAS_PRIORITY = 0x20;
+
+  private final Socket socket;
+  private final DataInputStream in;
+  private final DataOutputStream out;
+  private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
+  private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
+  private final Map<Integer, String> endings = new HashMap<>();
+  private int nextStream = 1;
+
+  /**
+   * @param window the bytes of each response that the server may send
+   */
+  RawHttp2(int port, int window) throws IOException {
+    socket = new Socket("127.0.0.1", port);
+    socket.setSoTimeout(20_000);
+    in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    out.write(ByteBufUtil.getBytes(Http2CodecUtil.connectionPrefaceBuf()));
+    byte[] settings = ByteBuffer.allocate(6).putShort((short) 4).putInt(window).array();
+    frame(Http2FrameTypes.SETTINGS, 0, 0, settings);
+  }
+
+  /** Sends the headers of a request; further headers are given as names and values. */
+  int open(String method, String path, String... more) throws IOException, Http2Exception {
+    Http2Headers headers =
+        new DefaultHttp2Headers().method(method).scheme("http").authority("localhost").path(path);
+    for (int i = 0; i < more.length; i += 2) {
+      headers.add(more[i], more[i + 1]);
+    }
+    int stream = nextStream;
+    nextStream += 2;
+    ByteBuf block = Unpooled.buffer();
+    encoder.encodeHeaders(stream, headers, block);
+    frame(Http2FrameTypes.HEADERS, END_HEADERS, stream, ByteBufUtil.getBytes(block));
+    return stream;
+  }
+
+  /** Begins a gRPC call such as {@code KV/Range}. */
+  int call(String method, String token) throws IOException, Http2Exception {
+    return open(
+        "POST", "/etcdserverpb." + method, "content-type", "application/grpc", "token", token);
+  }
+
+  /** Sends a message that fits into one frame. */
+  void send(int stream, Message request, boolean isLast) throws IOException {
+    send(stream, new GrpcFormat().write(request, false), isLast);
+  }
+
+  void send(int stream, byte[] data, boolean isLast) throws IOException {
+    frame(Http2FrameTypes.DATA, isLast ? END_STREAM : 0, stream, data);
+  }
+
+  void cancel(int stream) throws IOException {
+    frame(Http2FrameTypes.RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
+  }
+
+  private void frame(int type, int flags, int stream, byte[] payload) throws IOException {
+    out.writeInt(payload.length << 8 | type);
+    out.writeByte(flags);
+    out.writeInt(stream);
+    out.write(payload);
+  }
+
+  /** Waits for the end of a stream: "reset" and the error code, or gRPC's status and message. */
+  String ending(int stream) throws IOException, Http2Exception {
+    while (!endings.containsKey(stream)) {
+      read();
+    }
+    return endings.get(stream);
+  }
+
+  /** Waits for the headers of a response. */
+  void awaitHeaders() throws IOException, Http2Exception {
+    await(Http2FrameTypes.HEADERS);
+  }
+
+  /** Waits until the server has processed all frames; returns how the streams have ended. */
+  Map<Integer, String> endings() throws IOException, Http2Exception {
+    // The server may write the reply to a ping ahead of frames that it has queued.
+    for (int i = 0; i < 2; i++) {
+      frame(Http2FrameTypes.PING, 0, 0, new byte[8]);
+      await(Http2FrameTypes.PING);
+    }
+    return endings;
+  }
+
+  private void await(int type) throws IOException, Http2Exception {
+    int read;
+    do {
+      read = read();
+    } while (read != type);
+  }
+
+  private int read() throws IOException, Http2Exception {
+    out.flush();
+    int lengthAndType = in.readInt();
+    int type = lengthAndType & 0xff;
+    int priority = (in.readByte() & HAS_PRIORITY) == 0 ? 0 : 5;
+    int stream = in.readInt();
+    ByteBuf payload = Unpooled.wrappedBuffer(in.readNBytes(lengthAndType >>> 8));
+    if (type == Http2FrameTypes.RST_STREAM) {
+      endings.putIfAbsent(stream, "reset " + payload.readInt());
+    } else if (type == Http2FrameTypes.HEADERS) {
+      Http2Headers headers = decoder.decodeHeaders(stream, payload.skipBytes(priority));
+      if (headers.contains("grpc-status")) {
+        endings.put(stream, headers.get("grpc-status") + " " + headers.get("grpc-message", ""));
+      }
+    }
+    return type;
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}
