@@ -26,6 +26,8 @@
   <logger name="io.netty.synod.util.internal.MacAddressUtil" level="ERROR"/>
   <!-- Tells of garbage in place of HTTP/2's first frame, which anybody can send. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
+  <!-- Any stranger can cause its stack traces with a flood of HTTP/2 frames. -->
+  <logger name="io.netty.handler.codec.http2" level="WARN"/>
   <logger name="akka.cluster.Cluster" level="${synod.log.level:-INFO}"/>
 
   <root level="${synod.log.level:-INFO}">

@@ -32,6 +32,9 @@ final class Clients {
   /** For logins, health checks, and refusals that the client has not read. */
   static final int MAX_STRANGERS_STREAMS = 512;
 
+  /** Measured heap size of a stream with usual headers, most of it in Vert.x and Netty. */
+  private static final int STREAM_BYTES = 5 << 10;
+
   /** A stream counts once more for each multiple of this that its headers take on the heap. */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
@@ -69,10 +72,9 @@ final class Clients {
       address = connection.remoteAddress().hostAddress();
     }
 
-    /** Unlike Vert.x, does not wait until the client has read what was written. */
     void close() {
       forget();
-      channel.pipeline().firstContext().close();
+      Sockets.abort(connection);
     }
 
     void forget() {
@@ -133,7 +135,10 @@ final class Clients {
       for (Map.Entry<String, String> header : request.headers()) {
         bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
       }
-      weight = 1 + bytes / HEADER_BYTES_PER_STREAM;
+      // A response at /v1 may have one part in memory that is not reserved elsewhere.
+      boolean holdsPart =
+          pool == known && id > 0 && String.valueOf(request.path()).startsWith("/v1");
+      weight = (holdsPart ? 4 : 1) + bytes / HEADER_BYTES_PER_STREAM;
     }
 
     /** Whether the request has valid credentials, or needs none. */
@@ -143,7 +148,7 @@ final class Clients {
 
     /** An estimate of the heap that the stream takes without its messages, in bytes. */
     long bytes() {
-      return 2L * HEADER_BYTES_PER_STREAM * weight;
+      return (long) STREAM_BYTES * weight;
     }
 
     /** Sets whether the client may send the request again without applying a write twice. */

@@ -7,7 +7,7 @@ import synod.kv.KeyRange;
 /** One watch of a client: which changes it wants, and how far it is. Belongs to the event loop. */
 final class Watcher {
   /** Heap size of a watch without its keys. */
-  private static final int OVERHEAD_BYTES = 600;
+  private static final int OVERHEAD_BYTES = 850;
 
   private final WatchResponse id;
   private final WatchCall call;

@@ -29,7 +29,7 @@ import synod.kv.Query;
  */
 final class Watches {
   /** Limit on the heap of all watches. One address can have 10,000 with keys of usual length. */
-  private static final long MAX_BYTES = 11 << 20;
+  private static final long MAX_BYTES = 14 << 20;
 
   /** For a page of changes with what they have ended, and the answer that is made of it. */
   private static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;

@@ -129,7 +129,7 @@ final class Connections {
     }
     if (idle != null) {
       clients.remove(idle);
-      idle.close();
+      Sockets.abort(idle);
     }
   }
 

@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import synod.kv.Principal;
 
 /**
  * One request and its response, which is sent as fast as the client reads it. Belongs to the event
@@ -45,6 +46,7 @@ final class Exchange implements HttpRequest.Body {
   private MemoryBudget.Reservation reservation;
 
   private int sent;
+  private Future<Void> lastPart = Future.succeededFuture();
   private ResponseStream stream;
   private Runnable afterStream;
   private boolean ended;
@@ -100,7 +102,7 @@ final class Exchange implements HttpRequest.Body {
       response.reset(ended ? Http2Error.NO_ERROR.code() : Http2Error.CANCEL.code());
       abandoned();
     } else {
-      wire.connection().close();
+      Sockets.abort(wire.connection());
     }
   }
 
@@ -187,6 +189,9 @@ final class Exchange implements HttpRequest.Body {
     if (ended) {
       closeStream();
       return;
+    }
+    if (!request.principal().equals(Principal.NOBODY)) {
+      Sockets.authenticated(wire.connection());
     }
     response.setStatusCode(answer.status());
     MultiMap headers = response.headers();
@@ -289,12 +294,9 @@ final class Exchange implements HttpRequest.Body {
   /** Passes bytes to the socket until its buffer is full, and continues when it has space again. */
   private void push() {
     while (!ended) {
-      if (response.writeQueueFull()) {
-        response.drainHandler(
-            ready -> {
-              response.drainHandler(null);
-              push();
-            });
+      // Vert.x reports a full queue only after 16 parts, for which no memory would be reserved.
+      if (!lastPart.isComplete()) {
+        lastPart.onComplete(written -> push());
         return;
       }
       if (piece == null) {
@@ -311,12 +313,12 @@ final class Exchange implements HttpRequest.Body {
         reservation.progress();
       }
       if (sent < piece.length) {
-        response.write(part);
+        lastPart = response.write(part);
       } else if (stream == null) {
         end(response.end(part));
         return;
       } else {
-        response.write(part);
+        lastPart = response.write(part);
         release();
         nextPiece();
         return;

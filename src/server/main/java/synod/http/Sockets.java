@@ -34,6 +34,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -116,11 +117,21 @@ public final class Sockets extends NioTransport {
 
   /** Marks a connection whose client has shown valid credentials. Others are closed first. */
   public static void authenticated(HttpConnection connection) {
-    Meter meter =
-        ((HttpServerConnection) connection).channelHandlerContext().pipeline().get(Meter.class);
-    if (meter != null) {
-      meter.privilege = PRIVILEGE;
-    }
+    meter(connection).ifPresent(meter -> meter.privilege = PRIVILEGE);
+  }
+
+  /**
+   * Closes a connection at once. Vert.x would wait until the client has read all output, and keep
+   * the unsent response in memory until then.
+   */
+  public static void abort(HttpConnection connection) {
+    meter(connection).ifPresent(Meter::close);
+  }
+
+  /** Empty once the connection is closed. */
+  private static Optional<Meter> meter(HttpConnection connection) {
+    ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
+    return Optional.ofNullable(handler.pipeline().get(Meter.class));
   }
 
   /** The heap size of a request's line and headers, or of trailers, in bytes. */

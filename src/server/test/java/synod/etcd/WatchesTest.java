@@ -264,7 +264,7 @@ class WatchesTest {
             greedy.watch(of(key, ""));
           }
           changes.answerAll();
-          assertThat(greedy.call.watchers()).hasSizeBetween(500, 1_000);
+          assertThat(greedy.call.watchers()).hasSizeBetween(1_000, 1_500);
 
           Client other = new Client();
           other.address = "127.0.0.2";

@@ -95,6 +95,27 @@ class SlowReadersHttpTest {
     assertThat(node.send("GET", "/v1/kv?prefix=big/&timeout=60s", "").statusCode()).isEqualTo(200);
   }
 
+  /** Otherwise the response stays in memory although its reservation is released. */
+  @Test
+  void anEvictedReaderIsDisconnectedBeforeItReadsAgain() throws IOException {
+    String more = "GET /v1/kv/big/1?timeout=60s HTTP/1.1\r\nHost: x\r\n\r\n".repeat(20);
+    for (int i = 0; i < VALUES; i++) {
+      ask("/v1/kv/big/1").getOutputStream().write(more.getBytes(ISO_8859_1));
+    }
+    Socket stalled = sockets.get(0);
+
+    ServerFixture.await(
+        () -> {
+          try {
+            stalled.getOutputStream().write('\n');
+            node.send("GET", "/v1/kv?prefix=big/&timeout=60s", "");
+            return false;
+          } catch (IOException closed) {
+            return true;
+          }
+        });
+  }
+
   @Test
   void aSlowWatcherGetsEveryChangeComplete() throws IOException {
     List<Socket> watchers = new ArrayList<>();
