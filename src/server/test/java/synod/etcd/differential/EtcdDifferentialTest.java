@@ -108,6 +108,7 @@ class EtcdDifferentialTest {
       servers = new ServerPair(etcd, synod, SEED);
       random =
           new RandomRequests(new Random(SEED), () -> servers.revision, () -> servers.compacted);
+      requestsThatGrowWhenParsed();
       Examples examples = new Examples(servers);
       examples.atTheStart();
       for (int step = 0; step < STEPS; step++) {
@@ -115,7 +116,6 @@ class EtcdDifferentialTest {
       }
       users();
       largeListsBesideAWriter();
-      requestsThatGrowWhenParsed();
       examples.atTheEnd();
       servers.assertNoDifferences();
       System.out.printf("Seed %d: %d comparisons%n", SEED, servers.compared());
