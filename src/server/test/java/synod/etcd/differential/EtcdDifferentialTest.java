@@ -91,7 +91,11 @@ class EtcdDifferentialTest {
     USER_GET,
     USER_LIST,
     ROLE_GET,
-    ROLE_ADD
+    ROLE_ADD,
+    AUTH_STATUS,
+    COMPACT,
+    KEEP_ALIVE,
+    LEASES
   };
 
   @TempDir private Path directory;
@@ -247,9 +251,11 @@ class EtcdDifferentialTest {
     for (Rpc rpc : List.of(PUT, RANGE, DELETE, UNLOCK)) {
       servers.call(rpc, "key: 'a'");
     }
-    for (Rpc rpc : List.of(GRANT, REVOKE, USER_LIST, AUTH_DISABLE)) {
+    for (Rpc rpc :
+        List.of(GRANT, REVOKE, KEEP_ALIVE, LEASES, COMPACT, USER_LIST, AUTH_STATUS, AUTH_DISABLE)) {
       servers.call(rpc, "");
     }
+    servers.call(PUT, "key: 'a' value: '%s'", "v".repeat(9_000));
     logIn("app");
     for (int step = 0; step < STEPS / 8; step++) {
       Rpc rpc = random.pick(RESTRICTED);

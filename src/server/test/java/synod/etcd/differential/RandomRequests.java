@@ -54,8 +54,9 @@ final class RandomRequests {
 
   private boolean isComparable(Rpc rpc, JsonNode request) {
     return switch (rpc) {
-      // Without an ID, each server would grant a lease with an ID of its own.
-      case GRANT -> request.has("ID");
+      // Without an ID, each server would grant a lease with an ID of its own. Without a TTL, it
+      // would expire.
+      case GRANT -> request.has("ID") && request.has("TTL");
       case PROCLAIM, RESIGN -> !request.has("leader") || request.get("leader").has("lease");
       case ROLE_GRANT -> { // "permission-order"
         String end = request.at("/perm/range_end").asText();

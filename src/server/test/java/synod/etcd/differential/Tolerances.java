@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import synod.kv.KeyRange;
 
@@ -31,11 +33,13 @@ final class Tolerances {
       long left = copy.path("grantedTTL").asLong() - copy.path("TTL").asLong();
       ((ObjectNode) copy).put("TTL", left >= 0 && left < RandomRequests.TTL / 2);
     }
-    if (copy.get("leases") instanceof ArrayNode leases) {
-      // "lease-order"
-      List<String> ids = leases.findValuesAsText("ID").stream().sorted().toList();
-      leases.removeAll();
-      ids.forEach(leases::add);
+    for (String field : List.of("leases", "keys")) {
+      if (copy.get(field) instanceof ArrayNode array) {
+        // "lease-order"
+        Set<String> sorted = new TreeSet<>();
+        array.forEach(element -> sorted.add(element.toString()));
+        ((ObjectNode) copy).put(field, array.size() + " " + sorted);
+      }
     }
     return copy;
   }
