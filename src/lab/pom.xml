@@ -30,7 +30,7 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- The gRPC interface of etcd, for scripts/bench alone: not in the package. -->
+    <!-- The gRPC interface of etcd, for scripts/bench and scripts/torture: not in the package. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>

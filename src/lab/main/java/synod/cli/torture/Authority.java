@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import synod.cli.CommandFailedException;
 import synod.node.Tls;
@@ -84,6 +85,11 @@ final class Authority {
         .formatted(directory);
   }
 
+  /** The file with the CA's certificate. */
+  Path certificate() {
+    return directory.resolve("ca.crt");
+  }
+
   /** For HTTP clients of the nodes. */
   SSLContext trust() {
     return trust;
@@ -93,9 +99,10 @@ final class Authority {
    * Encrypts a connection to a node. The next bytes that the connection itself receives belong to
    * an answer.
    *
+   * @param protocols the application protocols to offer, if any
    * @return the encrypted socket; the JDK closes the connection once nothing refers to this
    */
-  Socket encrypted(Socket connection) throws IOException {
+  Socket encrypted(Socket connection, String... protocols) throws IOException {
     SSLSocket socket =
         (SSLSocket)
             trust
@@ -107,6 +114,9 @@ final class Authority {
                     true);
     // With TLS 1.3 a server sends session tickets after the handshake.
     socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(protocols);
+    socket.setSSLParameters(parameters);
     socket.startHandshake();
     return socket;
   }

@@ -42,7 +42,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     int days = random.nextInt(FEWEST_DAYS, MOST_DAYS);
-    LocalNode any = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode any = lab.nodes().get(random.nextInt(lab.size()));
     LocalNode victim =
         lab.nodes().stream()
             .filter(node -> clocks.secondsAhead(node.name()) != 0)

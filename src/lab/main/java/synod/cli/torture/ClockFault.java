@@ -38,7 +38,7 @@ record ClockFault(Lab lab, Clocks clocks) implements Fault {
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     Set<LocalNode> victims = new LinkedHashSet<>();
-    LocalNode other = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode other = lab.nodes().get(random.nextInt(lab.size()));
     lab.awaitLeader().ifPresent(victims::add);
     victims.add(other);
     Map<LocalNode, Long> jumps = new LinkedHashMap<>();

@@ -10,7 +10,7 @@ import synod.cli.LocalNode;
 import synod.cli.torture.DropFault.Cut;
 import synod.cli.torture.Network.Drop;
 
-/** Network faults for five nodes. */
+/** Network faults. */
 final class Cuts {
   private static final double LEAST_LOSS = 0.05;
   private static final double MOST_LOSS = 0.3;
@@ -26,7 +26,7 @@ final class Cuts {
       majority.remove(leader);
       minority.add(leader);
     }
-    while (minority.size() < Lab.NODES / 2) {
+    while (minority.size() < lab.size() / 2) {
       minority.add(majority.remove(0));
     }
     List<Drop> drops = new ArrayList<>();
@@ -85,7 +85,7 @@ final class Cuts {
   }
 
   private static LocalNode someone(Lab lab, LocalNode leader, Random random) {
-    LocalNode any = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode any = lab.nodes().get(random.nextInt(lab.size()));
     return random.nextBoolean() ? leader : any;
   }
 

@@ -1,5 +1,6 @@
 package synod.cli.torture;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -10,16 +11,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import synod.cli.CommandFailedException;
 
-/** A small RAM disk for each node's data. Needs root. */
+/** A small disk for each node's data: a RAM disk, or ext4 if it must lose power. Needs root. */
 final class Disks implements AutoCloseable {
   private static final String FILLER = "filler";
+  private static final String UNSYNCED = "unsynced";
   private static final int BLOCK = 256 << 10;
 
   private final String name;
   private final long bytes;
+  private final boolean ext4;
+  private final Map<String, LoopDisk> loops = new ConcurrentHashMap<>();
   private final Map<String, Path> mounted = new ConcurrentHashMap<>();
 
-  private Disks(String name, long bytes) {
+  private Disks(String name, long bytes, boolean ext4) {
+    this.ext4 = ext4;
     this.name = name;
     this.bytes = bytes;
   }
@@ -30,10 +35,11 @@ final class Disks implements AutoCloseable {
    * @param name of this run, shown as the device
    * @param directories the mount point of each node's disk; created if missing
    * @param bytes the size of each
+   * @param ext4 whether the disks must be able to lose power
    * @throws CommandFailedException with the reason for a failure
    */
-  static Disks mount(String name, Map<String, Path> directories, long bytes) {
-    Disks disks = new Disks(name, bytes);
+  static Disks mount(String name, Map<String, Path> directories, long bytes, boolean ext4) {
+    Disks disks = new Disks(name, bytes, ext4);
     try {
       directories.forEach(disks::mount);
     } catch (CommandFailedException e) {
@@ -54,16 +60,47 @@ final class Disks implements AutoCloseable {
     } catch (IOException e) {
       throw new CommandFailedException(directory + " can't be made: " + e, e);
     }
-    Shell.run(
-        List.of(
-            "mount", "-t", "tmpfs", "-o", "mode=0700,size=" + bytes, name, directory.toString()));
+    if (ext4) {
+      loops.put(node, new LoopDisk(directory, bytes));
+    } else {
+      Shell.run(
+          List.of(
+              "mount", "-t", "tmpfs", "-o", "mode=0700,size=" + bytes, name, directory.toString()));
+    }
     mounted.put(node, directory);
   }
 
   /** Removes a node's disk with its contents; the node must not be running. */
   void unmount(String node) {
-    Shell.run(List.of("umount", "--lazy", mounted.get(node).toString()));
+    if (ext4) {
+      loops.remove(node).remove();
+    } else {
+      Shell.run(List.of("umount", "--lazy", mounted.get(node).toString()));
+    }
     mounted.remove(node);
+  }
+
+  /** Writes a file without syncing it, and cuts the disk's power. Only ext4 disks support this. */
+  synchronized void cutPower(String node) {
+    try {
+      Files.write(mounted.get(node).resolve(UNSYNCED), new byte[BLOCK]);
+    } catch (IOException e) {
+      throw new CommandFailedException("the disk of " + node + ": " + e, e);
+    }
+    loops.get(node).cutPower();
+  }
+
+  /**
+   * Makes a disk usable again after {@link #cutPower}; the node must not be running.
+   *
+   * @return whether the file that was not synced has lost its contents
+   */
+  synchronized boolean restorePower(String node) {
+    loops.get(node).restorePower();
+    File unsynced = mounted.get(node).resolve(UNSYNCED).toFile();
+    boolean lost = unsynced.length() < BLOCK;
+    unsynced.delete();
+    return lost;
   }
 
   long usable(String node) {
@@ -84,6 +121,12 @@ final class Disks implements AutoCloseable {
     Path file = mounted.get(node).resolve(FILLER);
     try (OutputStream filler =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+      // Reserving the blocks is immediate, and keeps the disk's image sparse.
+      long most = usable(node) - left - 16L * BLOCK;
+      if (ext4 && most > 0) {
+        Shell.run(
+            List.of("fallocate", "-l", Long.toString(Files.size(file) + most), file.toString()));
+      }
       while (left == 0 || usable(node) > left) {
         filler.write(block);
       }
@@ -119,7 +162,7 @@ final class Disks implements AutoCloseable {
    * library from there, so the memory is freed when it exits, at the latest.
    */
   @Override
-  public void close() {
+  public synchronized void close() {
     List.copyOf(mounted.keySet()).forEach(this::unmount);
   }
 }

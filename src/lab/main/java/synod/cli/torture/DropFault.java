@@ -26,7 +26,7 @@ record DropFault(Lab lab, Network network, Kind kind, String variant, Plan plan)
   @Override
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
-    LocalNode any = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode any = lab.nodes().get(random.nextInt(lab.size()));
     return new Dropping(plan.draw(lab, network, lab.awaitLeader().orElse(any), random), millis);
   }
 

@@ -17,13 +17,18 @@ final class Faults {
     List<Fault> faults = new ArrayList<>();
     faults.add(new KillFault(lab, "one node", 1));
     faults.add(new KillFault(lab, "two nodes", 2));
-    faults.add(new KillFault(lab, "all nodes", Lab.NODES));
+    faults.add(new KillFault(lab, "all nodes", lab.size()));
     faults.add(new RestartFault(lab));
     faults.add(new PauseFault(lab));
     lab.network().ifPresent(network -> faults.addAll(ofNetwork(lab, network, wanted, missing)));
     lab.disks()
         .ifPresent(
             disks -> {
+              faults.add(new PowerFault(lab, disks, "one node", 1));
+              if (lab.size() / 2 > 1) {
+                faults.add(new PowerFault(lab, disks, "a minority", lab.size() / 2));
+              }
+              faults.add(new PowerFault(lab, disks, "all nodes", lab.size()));
               faults.add(new DiskFault(lab, disks, "one nearly", 1, Depth.NEARLY));
               faults.add(new DiskFault(lab, disks, "three nearly", 3, Depth.NEARLY));
               faults.add(new DiskFault(lab, disks, "one to the last byte", 1, Depth.FULL));
@@ -35,6 +40,9 @@ final class Faults {
       missing.put(Kind.FILE_TABLE, FileTableFault.TOOL + " is not installed");
     }
     faults.add(new SlowReadersFault(lab));
+    for (HostileFault.Attack attack : HostileFault.Attack.values()) {
+      faults.add(new HostileFault(lab, attack));
+    }
     for (MembersFault.Plan plan : MembersFault.Plan.values()) {
       faults.add(new MembersFault(lab, plan, false));
       faults.add(new MembersFault(lab, plan, true));
@@ -55,7 +63,10 @@ final class Faults {
     List<Fault> faults = new ArrayList<>();
     faults.add(new DropFault(lab, network, Kind.PARTITION, "halves", Cuts::halves));
     faults.add(new DropFault(lab, network, Kind.PARTITION, "one way", Cuts::oneWay));
-    faults.add(new DropFault(lab, network, Kind.PARTITION, "ring", Cuts::ring));
+    // In a ring of three, every node reaches both others.
+    if (lab.size() > 3) {
+      faults.add(new DropFault(lab, network, Kind.PARTITION, "ring", Cuts::ring));
+    }
     faults.add(new DropFault(lab, network, Kind.PARTITION, "clients", Cuts::clients));
     faults.add(new DropFault(lab, network, Kind.LOSS, "", Cuts::loss));
     for (ShapeFault shape :

@@ -38,7 +38,7 @@ record FileTableFault(Lab lab) implements Fault {
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     boolean leads = random.nextBoolean();
-    LocalNode other = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode other = lab.nodes().get(random.nextInt(lab.size()));
     return new Full(lab, leads ? lab.awaitLeader().orElse(other) : other, millis);
   }
 

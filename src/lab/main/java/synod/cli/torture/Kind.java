@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 /** Kinds of faults that can be selected. */
 enum Kind {
   KILL,
+  POWER_LOSS,
   ROLLING_RESTART,
   PAUSE,
   PARTITION,
@@ -18,6 +19,7 @@ enum Kind {
   DISK_FULL,
   FILE_TABLE,
   SLOW_READERS,
+  HOSTILE,
   CLOCK,
   MEMBERS,
   TURNOVER,

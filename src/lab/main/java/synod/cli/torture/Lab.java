@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import synod.cli.CommandFailedException;
 import synod.cli.LocalCluster;
 import synod.cli.LocalMembers;
@@ -34,15 +35,12 @@ import synod.client.ClientSettings;
 import synod.node.Hosts;
 
 /**
- * Five nodes, more or fewer while members change, each isolated as far as this user's permissions
- * allow (network namespace, disk, clock), with the means to inject faults. Closing it stops all its
- * processes and removes everything that it created outside its directory; any thread may close it
- * at any time, and it then starts nothing more.
+ * Three or five nodes, more or fewer while members change, each isolated as far as this user's
+ * permissions allow (network namespace, disk, clock), with the means to inject faults. Closing it
+ * stops all its processes and removes everything that it created outside its directory; any thread
+ * may close it at any time, and it then starts nothing more.
  */
 final class Lab implements AutoCloseable {
-  /** Their number, except while members change. */
-  static final int NODES = 5;
-
   /** Free disk space below which nodes refuse new values. */
   static final long LOW_SPACE_BYTES = 48L << 20;
 
@@ -51,7 +49,7 @@ final class Lab implements AutoCloseable {
 
   private static final long DISK_BYTES = 128L << 20;
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
-  private static final Ports PORTS = new Ports(25_520, 8_080);
+  private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
   private static final Duration LOOK_MARGIN = Duration.ofSeconds(2);
   private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -61,6 +59,8 @@ final class Lab implements AutoCloseable {
 
   private final Path directory;
   private final boolean tls;
+  private final int size;
+  private final long extraDiskBytes;
   private final Map<Kind, String> missing = new EnumMap<>(Kind.class);
 
   /** By node, the words to put before its command. */
@@ -75,14 +75,19 @@ final class Lab implements AutoCloseable {
   private Clocks clocks;
   private Authority authority;
   private volatile LocalCluster cluster;
-  private int machines = NODES;
+  private int machines;
   private boolean closed;
 
   /**
    * @param directory of this run; must exist
    * @param tls whether all connections to nodes and between them are encrypted
+   * @param size the number of nodes
+   * @param extraDiskBytes room on each disk in addition to what small values need
    */
-  Lab(Path directory, boolean tls) {
+  Lab(Path directory, boolean tls, int size, long extraDiskBytes) {
+    this.size = size;
+    this.machines = size;
+    this.extraDiskBytes = extraDiskBytes;
     this.directory = directory;
     this.tls = tls;
   }
@@ -95,7 +100,7 @@ final class Lab implements AutoCloseable {
   synchronized void make(Set<Kind> wanted, Duration duration, long seed) {
     requireOpen();
     String name = "synod-" + ProcessHandle.current().pid();
-    List<String> names = IntStream.rangeClosed(1, NODES).mapToObj(i -> "n" + i).toList();
+    List<String> names = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
     network =
         tryFor(
             "network namespaces",
@@ -119,13 +124,21 @@ final class Lab implements AutoCloseable {
     Map<String, Path> data =
         cluster.nodes().stream()
             .collect(Collectors.toMap(LocalNode::name, LocalNode::dataDirectory));
-    long bytes = DISK_BYTES + duration.toSeconds() * DISK_BYTES_PER_SECOND;
+    long bytes = DISK_BYTES + extraDiskBytes + duration.toSeconds() * DISK_BYTES_PER_SECOND;
     disks =
         tryFor(
-            "disks of memory",
+            "loop devices",
             wanted,
-            EnumSet.of(Kind.DISK_FULL),
-            () -> Disks.mount(name, data, bytes));
+            EnumSet.of(Kind.POWER_LOSS),
+            () -> Disks.mount(name, data, bytes, true));
+    if (disks == null) {
+      disks =
+          tryFor(
+              "disks of memory",
+              wanted,
+              EnumSet.of(Kind.DISK_FULL),
+              () -> Disks.mount(name, data, bytes, false));
+    }
   }
 
   private <T> T tryFor(String what, Set<Kind> wanted, Set<Kind> uses, Supplier<T> making) {
@@ -152,7 +165,7 @@ final class Lab implements AutoCloseable {
               clocks());
     }
     List<Ports> ports =
-        network == null ? Ports.free(NODES) : names.stream().map(node -> PORTS).toList();
+        network == null ? Ports.free(size) : names.stream().map(node -> PORTS).toList();
     return LocalCluster.create(
         directory.resolve("cluster"),
         names.stream().map(this::host).toList(),
@@ -298,6 +311,41 @@ final class Lab implements AutoCloseable {
     return cluster.nodes();
   }
 
+  /** The number of nodes, except while members change. */
+  int size() {
+    return size;
+  }
+
+  static InetSocketAddress etcdAddress(LocalNode node) {
+    return new InetSocketAddress(node.config().host(), node.config().etcdPort().number());
+  }
+
+  /** The file with the CA's certificate; empty without TLS. */
+  Optional<Path> ca() {
+    return Optional.ofNullable(authority).map(Authority::certificate);
+  }
+
+  /**
+   * Describes each member that is not running, and each node that ever ran out of memory, even if a
+   * fault has restarted or removed it since.
+   */
+  synchronized List<String> crashes() throws IOException {
+    List<String> crashes = new ArrayList<>();
+    nodes().stream()
+        .filter(node -> !node.isAlive())
+        .forEach(
+            node -> crashes.add(node.name() + " is not running at the end; see " + node.log()));
+    for (Path log : started.stream().map(LocalNode::log).distinct().toList()) {
+      try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+        lines
+            .filter(line -> line.contains("OutOfMemoryError"))
+            .findFirst()
+            .ifPresent(line -> crashes.add(log + ": " + line));
+      }
+    }
+    return crashes;
+  }
+
   NodeHttp http() {
     return http;
   }
@@ -328,12 +376,24 @@ final class Lab implements AutoCloseable {
    * @return the socket to read the answer from; keep it for as long as the connection is needed
    */
   Socket request(Socket socket, LocalNode node, String target, int millis) throws IOException {
-    socket.connect(new InetSocketAddress(node.config().host(), node.config().httpPort()), millis);
-    socket.setSoTimeout(millis);
-    Socket client = tls ? authority.encrypted(socket) : socket;
+    Socket client =
+        connect(
+            socket, new InetSocketAddress(node.config().host(), node.config().httpPort()), millis);
     String request = "GET " + target + " HTTP/1.1\r\nHost: " + node.name() + "\r\n\r\n";
     client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return client;
+  }
+
+  /**
+   * Connects a socket, and returns the socket to use, which is another one with TLS.
+   *
+   * @param protocols the application protocols to offer with TLS, if any
+   */
+  Socket connect(Socket socket, InetSocketAddress address, int millis, String... protocols)
+      throws IOException {
+    socket.connect(address, millis);
+    socket.setSoTimeout(millis);
+    return tls ? authority.encrypted(socket, protocols) : socket;
   }
 
   Optional<Network> network() {

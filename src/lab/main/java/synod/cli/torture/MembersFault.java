@@ -66,6 +66,11 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     };
   }
 
+  /** A cluster of three grows first, because one node cannot tolerate a failure. */
+  private boolean mayShrink() {
+    return lab.size() > FEW + 1;
+  }
+
   private static String names(List<LocalNode> nodes) {
     return nodes.stream().map(LocalNode::name).sorted().collect(Collectors.joining(" "));
   }
@@ -101,6 +106,16 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       change(members -> members.dismiss(names), leaving);
       leaving.forEach(this::requireRefusals);
       leaving.forEach(lab::scrap);
+    }
+
+    final void resize(List<LocalNode> leaving, boolean growsFirst) {
+      if (growsFirst) {
+        grow();
+        shrink(leaving);
+      } else {
+        shrink(leaving);
+        grow();
+      }
     }
 
     /** Starts new nodes without a vote. */
@@ -183,7 +198,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     final Effect effect(List<LocalNode> left, String evidence) {
       List<String> now = lab.nodes().stream().map(LocalNode::name).toList();
       return new Effect(
-          now.size() == Lab.NODES
+          now.size() == lab.size()
               && left.stream().map(LocalNode::name).noneMatch(now::contains)
               && (!kills || killed > 0),
           "now "
@@ -245,7 +260,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     @Override
     public String what() {
       return "%s are replaced, then %d and %d nodes"
-          .formatted(names(first), Lab.NODES - FEW, Lab.NODES);
+          .formatted(names(first), lab.size() + (mayShrink() ? -FEW : FEW), lab.size());
     }
 
     @Override
@@ -254,8 +269,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
         replace(old);
         lab.scrap(old);
       }
-      shrink(lab.nodes().subList(0, FEW));
-      grow();
+      resize(lab.nodes().subList(0, FEW), !mayShrink());
     }
 
     @Override
@@ -271,25 +285,19 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     Resized(List<LocalNode> leaving, Random random) {
       super(random);
       this.leaving = List.copyOf(leaving);
-      this.growsFirst = random.nextBoolean();
+      this.growsFirst = random.nextBoolean() || !mayShrink();
     }
 
     @Override
     public String what() {
-      int between = growsFirst ? Lab.NODES + FEW : Lab.NODES - FEW;
+      int between = growsFirst ? lab.size() + FEW : lab.size() - FEW;
       return "%d, %d, %d nodes, without %s"
-          .formatted(Lab.NODES, between, Lab.NODES, names(leaving));
+          .formatted(lab.size(), between, lab.size(), names(leaving));
     }
 
     @Override
     public void heal() {
-      if (growsFirst) {
-        grow();
-        shrink(leaving);
-      } else {
-        shrink(leaving);
-        grow();
-      }
+      resize(leaving, growsFirst);
     }
 
     @Override

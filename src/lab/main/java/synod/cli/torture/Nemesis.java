@@ -125,6 +125,12 @@ final class Nemesis {
     while (System.nanoTime() - end < 0) {
       LockSupport.parkNanos(end - System.nanoTime());
     }
+    // The next fault might restart a node, which would hide that it had exited.
+    for (LocalNode node : lab.nodes()) {
+      if (!node.isAlive()) {
+        throw new CommandFailedException(node.name() + " exited between two faults");
+      }
+    }
     stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
   }
 

@@ -27,7 +27,7 @@ record PauseFault(Lab lab) implements Fault {
   @Override
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
-    LocalNode fallback = lab.nodes().get(random.nextInt(Lab.NODES));
+    LocalNode fallback = lab.nodes().get(random.nextInt(lab.size()));
     Optional<LocalNode> leader = lab.awaitLeader();
     return new Paused(leader.orElse(fallback), leader.isPresent(), millis);
   }

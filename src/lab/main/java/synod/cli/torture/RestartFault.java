@@ -62,7 +62,7 @@ record RestartFault(Lab lab) implements Fault {
               .filter(name -> !before.get(name).equals(after.get(name)))
               .count();
       return new Effect(
-          replaced == Lab.NODES,
+          replaced == lab.size(),
           "%d processes ended when asked to and were replaced, %s led before and %s afterwards"
               .formatted(replaced, leader, leaderName()));
     }

@@ -47,7 +47,7 @@ record SlowReadersFault(Lab lab) implements Fault {
   @Override
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
-    return new Unread(lab.nodes().get(random.nextInt(Lab.NODES)), millis);
+    return new Unread(lab.nodes().get(random.nextInt(lab.size())), millis);
   }
 
   private final class Unread implements Strike {

@@ -28,12 +28,14 @@ import synod.cli.store.Durations;
     mixinStandardHelpOptions = true,
     description = {
       "Test a cluster of real processes under real faults.",
-      "Starts five nodes, isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while one fault follows the other. Then checks that the history is linearizable, that no lease ended early or late, that every acknowledged write is there, that the replicas agree, and that every node recovered by itself.",
+      "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while one fault follows the other. Then checks that the history is linearizable, that no lease ended early or late, that every acknowledged write is there, that the replicas agree, and that every node recovered by itself.",
+      "With --interface etcd the clients use etcd's gRPC interface: transactions, lists of megabytes, reads of the past, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions. Known failures of the storage engine are counted and printed, but do not fail the run.",
       "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts those without one separately.",
-      "Memory: about 250 MiB for each node, and with disk faults 128 MiB and half a MiB for each second of the duration for each full disk, three at most.",
+      "Memory: about 250 MiB for each node, and with disk faults 128 MiB and half a MiB for each second of the duration for each full disk, three at most (384 MiB more with --interface etcd). With power-loss the disks are sparse files in the run's directory instead.",
       "",
       "Faults:",
       "  kill             kill -9 of one node, of two, of all",
+      "  power-loss       one node, a minority or all lose power, and with it all data that was not synced (ext4 on a loop device)",
       "  rolling-restart  SIGTERM of one node after the other, each started again before the next",
       "  pause            SIGSTOP of the leader for longer than every timeout, then SIGCONT",
       "  partition        majority from minority, one-way, a ring, or the leader from clients only (iptables)",
@@ -43,6 +45,7 @@ import synod.cli.store.Durations;
       "  disk-full        the disk of one node or of three becomes nearly full; that of one is filled to the last byte",
       "  file-table       a node runs out of file descriptors (prlimit), and is then killed and restarted",
       "  slow-readers     48 clients request changes, lists and large values of a node and never read the answers",
+      "  hostile          a client sends etcd's port 2 MB of unknown nested fields, or thousands of HTTP/2 streams that it never ends",
       "  clock            the clocks of the leader and another node jump by up to a day, and back; or the leader's clock goes days",
       "                   ahead and stays there (libfaketime)",
       "  members          a machine is gone for good and a new one takes its place; or the cluster grows by two nodes and shrinks",
@@ -79,6 +82,20 @@ public final class TortureCommand implements AddedCommand {
       paramLabel = "KIND,...",
       description = "Kinds of faults (all but the turnovers, which take minutes each).")
   private String faults;
+
+  @Option(
+      names = "--interface",
+      paramLabel = "NAME",
+      defaultValue = "http",
+      description =
+          "Interface that the clients use: http (Synod's own) or etcd (${DEFAULT-VALUE}).")
+  private String api;
+
+  @Option(
+      names = "--nodes",
+      defaultValue = "5",
+      description = "Number of nodes, 3 or 5 (${DEFAULT-VALUE}).")
+  private int nodes;
 
   @Option(
       names = "--tls",
@@ -122,26 +139,24 @@ public final class TortureCommand implements AddedCommand {
   @Override
   public Integer call() throws Exception {
     Set<Kind> wanted = wanted();
-    if (clients < 1 || rate < 1) {
-      throw new ParameterException(spec.commandLine(), "--clients and --rate must be at least 1");
-    }
-    if (tls && Shell.find("openssl").isEmpty()) {
-      throw new CommandFailedException(
-          "--tls needs openssl, which is not installed (Debian: apt install openssl)");
-    }
+    checkOptions();
     long chosenSeed = seed == null ? new Random().nextLong() >>> 1 : seed;
     Path directory = directory();
     say(
         "seed %d, %d s, %d clients, faults: %s; in %s",
         chosenSeed, duration.toSeconds(), clients, Kind.labels(wanted), directory);
-    Lab lab = new Lab(directory, tls);
+    Lab lab = new Lab(directory, tls, nodes, isEtcd() ? EtcdLoad.DISK_BYTES : 0);
+    TortureLoad.Factory load =
+        isEtcd()
+            ? EtcdLoad.factory(lab, directory, chosenSeed)
+            : (tally, availability) ->
+                new HttpLoad(lab, directory, chosenSeed, tally, availability);
     Thread interrupted = new Thread(() -> abandon(lab, directory));
     Runtime.getRuntime().addShutdownHook(interrupted);
     boolean fine = false;
     try {
       TortureReport report =
-          new TortureRun(lab, directory, wanted, chosenSeed, duration, clients, rate, this::say)
-              .play();
+          new TortureRun(lab, load, wanted, chosenSeed, duration, clients, rate, this::say).play();
       report.requireRate(least);
       fine = report.problems().isEmpty();
       report.print(out());
@@ -159,6 +174,30 @@ public final class TortureCommand implements AddedCommand {
       if (unhook(interrupted)) {
         end(lab, directory, fine);
       }
+    }
+  }
+
+  private boolean isEtcd() {
+    return api.equals("etcd");
+  }
+
+  private void checkOptions() {
+    if (clients < 1 || rate < 1) {
+      throw new ParameterException(spec.commandLine(), "--clients and --rate must be at least 1");
+    }
+    if (nodes != 3 && nodes != 5) {
+      throw new ParameterException(spec.commandLine(), "--nodes must be 3 or 5");
+    }
+    if (!isEtcd() && !api.equals("http")) {
+      throw new ParameterException(spec.commandLine(), "--interface must be http or etcd");
+    }
+    if (isEtcd() && getClass().getResource("/io/grpc/Channel.class") == null) {
+      throw new CommandFailedException(
+          "--interface etcd needs gRPC's client, which a package lacks; use a build from source");
+    }
+    if (tls && Shell.find("openssl").isEmpty()) {
+      throw new CommandFailedException(
+          "--tls needs openssl, which is not installed (Debian: apt install openssl)");
     }
   }
 

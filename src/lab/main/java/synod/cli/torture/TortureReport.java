@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import synod.check.Verdict;
 import synod.cli.Table;
+import synod.cli.torture.etcd.Findings;
 import synod.cli.workload.DiskAudit;
 import synod.cli.workload.Tally;
 
@@ -21,11 +22,11 @@ final class TortureReport {
   private final List<String> problems = new ArrayList<>();
   private final List<Tally.Line> operations = new ArrayList<>();
   private List<FaultLine> faults = List.of();
-  private LeaseTally.Counts leases;
-  private LockTally.Counts lock;
-  private List<DiskAudit> audits = List.of();
-  private Verdict verdict;
-  private int acknowledged;
+
+  /** The results of the checks, as lines for people and as JSON values. */
+  private final List<String> lines = new ArrayList<>();
+
+  private final Map<String, Object> details = new LinkedHashMap<>();
   private long roleStops;
   private double seconds;
 
@@ -72,12 +73,14 @@ final class TortureReport {
   }
 
   void leases(LeaseTally tally) {
-    leases = tally.counts();
+    lines.add(tally.counts().line());
+    details.put("leases", tally.counts());
     tally.problems().forEach(this::problem);
   }
 
   void lock(LockTally tally) {
-    lock = tally.counts();
+    lines.add(tally.counts().line());
+    details.put("lock", tally.counts());
     tally.problems().forEach(this::problem);
   }
 
@@ -116,19 +119,33 @@ final class TortureReport {
   }
 
   /**
-   * @param writes the number of acknowledged writes
+   * @param writes the number of acknowledged writes that were looked for
    */
   void audits(List<DiskAudit> disks, int writes) {
-    audits = disks;
-    acknowledged = writes;
+    disks.forEach(audit -> lines.add(audit.line(writes)));
+    details.put("acknowledgedWrites", writes);
+    details.put("replicas", disks);
     DiskAudit.problems(disks).forEach(this::problem);
   }
 
   void verdict(Verdict history) {
-    verdict = history;
+    lines.add("history: " + (history.ok() ? history.summary() : history));
+    details.put("recordedOperations", history.operations());
+    details.put("unknownOutcomes", history.open());
+    details.put("linearizable", history.ok());
     if (!history.ok()) {
       problem("the history is not shown to be linearizable");
     }
+  }
+
+  void findings(Findings findings) {
+    findings.checked().forEach((what, count) -> lines.add("checked %8d %s".formatted(count, what)));
+    findings
+        .known()
+        .forEach((what, count) -> lines.add("KNOWN FAILURE (%d times): %s".formatted(count, what)));
+    details.put("checked", findings.checked());
+    details.put("knownFailures", findings.known());
+    findings.problems().forEach(this::problem);
   }
 
   void requireRate(int least) {
@@ -157,10 +174,7 @@ final class TortureReport {
     out.println();
     out.println(operationTable());
     out.printf(Locale.ROOT, "%.0f operations a second over %.0f s%n", perSecond(), seconds);
-    out.println(leases.line());
-    out.println(lock.line());
-    out.println("history: " + (verdict.ok() ? verdict.summary() : verdict));
-    audits.forEach(audit -> out.println(audit.line(acknowledged)));
+    lines.forEach(out::println);
     if (problems.isEmpty()) {
       out.println("OK: nothing was lost, and every node recovered by itself");
     } else {
@@ -222,13 +236,7 @@ final class TortureReport {
     result.put("leftOut", leftOut);
     result.put("operations", operations);
     result.put("operationsPerSecond", perSecond());
-    result.put("leases", leases);
-    result.put("lock", lock);
-    result.put("acknowledgedWrites", acknowledged);
-    result.put("recordedOperations", verdict.operations());
-    result.put("unknownOutcomes", verdict.open());
-    result.put("linearizable", verdict.ok());
-    result.put("replicas", audits);
+    result.putAll(details);
     return result;
   }
 }

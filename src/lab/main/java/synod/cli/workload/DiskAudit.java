@@ -105,17 +105,18 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   /**
    * The audit as one line for people.
    *
-   * @param acknowledged the number of acknowledged writes
+   * @param acknowledged the number of acknowledged writes that were looked for
    */
   public String line(int acknowledged) {
     return String.format(
         Locale.ROOT,
-        "%s on disk: slot %d, revision %d, digest %s, %d of %d acknowledged writes",
+        "%s on disk: slot %d, revision %d, digest %s%s",
         node,
         slot,
         revision,
         sha256.substring(0, 16),
-        acknowledged - missing,
-        acknowledged);
+        acknowledged == 0
+            ? ""
+            : ", " + (acknowledged - missing) + " of " + acknowledged + " acknowledged writes");
   }
 }

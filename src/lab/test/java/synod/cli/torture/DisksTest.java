@@ -24,7 +24,7 @@ class DisksTest {
   @BeforeEach
   void mount() {
     try {
-      disks = Disks.mount("synod-test", Map.of("n1", directory.resolve("n1")), BYTES);
+      disks = Disks.mount("synod-test", Map.of("n1", directory.resolve("n1")), BYTES, false);
     } catch (CommandFailedException e) {
       abort("no disks of memory here: " + e.getMessage());
     }

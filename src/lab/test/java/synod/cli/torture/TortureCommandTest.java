@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,40 @@ class TortureCommandTest {
     assertThat(affected).contains("partition", "loss", "clock");
   }
 
+  @Tag("long")
+  @Test
+  void clientsOfEtcdSeeACorrectHistoryThroughPowerLossAndHostileRequests() throws Exception {
+    PackagedNodes.use();
+    Path result = directory.resolve("result.json");
+    // With this seed, all nodes lose power after the first hostile request.
+    String options =
+        "--interface=etcd --nodes=3 --seed=4096 --duration=25s --faults=power-loss,hostile --clients=8 --rate=100 --at-least=10";
+
+    int exitCode =
+        command(new PrintWriter(System.err, true))
+            .execute(
+                Stream.concat(
+                        Stream.of(options.split(" ")),
+                        Stream.of("--dir=" + directory.resolve("run"), "--json=" + result))
+                    .toArray(String[]::new));
+
+    JsonNode json = new ObjectMapper().readTree(result.toFile());
+    assertThat(json.path("problems")).isEmpty();
+    assertThat(exitCode).isZero();
+    assertThat(json.path("replicas")).hasSize(3);
+    assertThat(json.path("checked").fieldNames())
+        .toIterable()
+        .contains(
+            "revisions",
+            "events",
+            "progress responses",
+            "reads of the past",
+            "lists above 1 MiB",
+            "compactions",
+            "lease ends");
+    assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(directory.toString());
+  }
+
   /** Namespaces and interfaces of this process that a run has left behind. */
   private static String remains() {
     String ip = Shell.find("ip").orElse(null);
@@ -94,6 +130,8 @@ class TortureCommandTest {
         "--duration=soon | soon",
         "--duration=0s | 0s",
         "--rate=0 | --rate",
+        "--nodes=4 | --nodes",
+        "--interface=zookeeper | --interface",
         "--dir=/ | exists already"
       })
   void aWrongOptionIsNamedAndNothingStarts(String option, String named) {
