@@ -3,9 +3,9 @@ package synod.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
+import synod.storage.DurableFiles;
 
 /**
  * Layout of a local cluster's directory.
@@ -63,7 +63,7 @@ record LocalFiles(Path directory) {
     if (!Files.exists(tokens())) {
       Path temporary = Files.createTempFile(Files.createDirectories(run()), "tokens", null);
       Files.writeString(temporary, "write " + UUID.randomUUID() + "\n");
-      Files.move(temporary, tokens(), StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.commit(temporary, tokens());
     }
     return tokens();
   }
