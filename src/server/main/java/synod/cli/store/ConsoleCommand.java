@@ -78,7 +78,9 @@ public final class ConsoleCommand implements Callable<Integer> {
   }
 
   private int converse() throws IOException {
-    try (Terminal terminal = TerminalBuilder.builder().name("synod").dumb(true).build()) {
+    // Probing for grapheme clusters would consume input that was typed or pasted ahead.
+    TerminalBuilder builder = TerminalBuilder.builder().name("synod").graphemeCluster(false);
+    try (Terminal terminal = builder.dumb(true).build()) {
       Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);
       try (ConsoleAccess access = new ConsoleAccess(http, to -> console.notice(text(to)))) {
         return console.run(access);
