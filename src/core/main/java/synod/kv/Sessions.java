@@ -46,11 +46,11 @@ public final class Sessions {
   private final ForgottenResults forgotten;
   private final Map<SessionId, Session> open = new HashMap<>();
 
-  /** The number of open sessions per client, without those whose client isn't known. */
-  private final Map<String, Integer> clients = new HashMap<>();
+  /** The number of clients' open sessions in each of the {@link #groups}. */
+  private final Map<List<String>, Integer> held = new HashMap<>();
 
-  /** The number of open sessions of clients, by user name. */
-  private final Map<String, Integer> users = new HashMap<>();
+  /** Whether users who share an address have a limit each. */
+  private boolean countsByUser;
 
   private final TreeSet<Session> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Session::deadline).thenComparing(Session::id));
@@ -106,6 +106,7 @@ public final class Sessions {
   void beginEntry(long logTime, int version) {
     forgotten.beginEntry(version >= FormatVersion.HOLDERS);
     joinsResults = version >= FormatVersion.JOINED_RESULTS;
+    countsByUser = version >= FormatVersion.USER_LIMITS;
     while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
       close(byDeadline.first());
     }
@@ -131,17 +132,24 @@ public final class Sessions {
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return new Result.NotPermitted(verdict);
     }
-    int held = users.getOrDefault(client.user(), 0);
+    int ofUser = held.getOrDefault(List.of("", client.user()), 0);
     return access.isUnrestricted(client)
-            || access.mayHoldMore(client, held, MAX_OPEN - RESERVED - open.size())
+            || access.mayHoldMore(client, ofUser, MAX_OPEN - RESERVED - open.size())
         ? null
         : new Result.TooManySessions();
   }
 
+  /** The keys by which a session is counted: its address, its user, and both together. */
+  private static List<List<String>> groups(Session.Holder holder) {
+    String user = holder.user().user();
+    return List.of(List.of(holder.client()), List.of("", user), List.of(holder.client(), user));
+  }
+
   private boolean hasRoom(Session.Holder holder) {
+    List<String> client =
+        countsByUser ? List.of(holder.client(), holder.user().user()) : List.of(holder.client());
     return holder.isClient()
-        ? open.size() < MAX_OPEN - RESERVED
-            && clients.getOrDefault(holder.client(), 0) < MAX_OF_CLIENT
+        ? open.size() < MAX_OPEN - RESERVED && held.getOrDefault(client, 0) < MAX_OF_CLIENT
         : open.size() < MAX_OPEN;
   }
 
@@ -149,8 +157,7 @@ public final class Sessions {
     open.put(session.id(), session);
     byDeadline.add(session);
     if (session.holder().isClient()) {
-      clients.merge(session.holder().client(), 1, Integer::sum);
-      users.merge(session.holder().user().user(), 1, Integer::sum);
+      groups(session.holder()).forEach(group -> held.merge(group, 1, Integer::sum));
     }
   }
 
@@ -311,10 +318,9 @@ public final class Sessions {
     byDeadline.remove(session);
     open.remove(session.id());
     if (session.holder().isClient()) {
-      clients.computeIfPresent(
-          session.holder().client(), (client, held) -> held == 1 ? null : held - 1);
-      users.computeIfPresent(
-          session.holder().user().user(), (user, held) -> held == 1 ? null : held - 1);
+      for (List<String> group : groups(session.holder())) {
+        held.computeIfPresent(group, (same, count) -> count == 1 ? null : count - 1);
+      }
     }
     if (session.stored() != null) {
       records.delete(StoreKeys.session(session.id()), session.stored());

@@ -214,6 +214,14 @@ class AccessControlTest {
     assertThat(leasesOfAnn(61_000)).isEqualTo(Leases.MAX_OPEN / 2);
   }
 
+  @Test
+  void aUserCannotUseUpTheSessionsOfOthersAtTheSameAddress() {
+    begin(all("a", "b"));
+    IntStream.range(0, Sessions.MAX_OF_CLIENT).forEach(i -> open(ANN, "host"));
+    assertThat(open(ANN, "host")).isEqualTo(new Result.TooManySessions());
+    assertThat(open(new Principal("root", 1), "host")).isInstanceOf(Result.SessionOpened.class);
+  }
+
   private static Command putWithLease(String key) {
     Transaction.Step put = new Transaction.Put(bytes(key), bytes("1"), 7, false);
     return new Command.Transact(new Transaction(List.of(), List.of(put), List.of()));
