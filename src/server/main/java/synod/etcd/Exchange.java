@@ -501,11 +501,12 @@ final class Exchange<Q extends Message, A extends Message> implements Answers<A>
     }
   }
 
-  private static Refusal refusal(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+  /** What the client is told about a failure, however many stages have wrapped it. */
+  static Refusal refusal(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
     if (cause instanceof Refusal refusal) {
       return refusal;
     }

@@ -64,7 +64,7 @@ final class Authorship {
         failures++;
       }
     }
-    assigned.keySet().stream().map(unknown::get).forEach(this::countApplied);
+    assigned.forEach((index, revision) -> countApplied(unknown.get(index), revision));
   }
 
   /** Some faults put keys of their own, outside the clients' prefix. */
@@ -93,7 +93,7 @@ final class Authorship {
     return false;
   }
 
-  private void countApplied(Observation write) {
+  private void countApplied(Observation write, long revision) {
     findings.count("writes with unknown outcome that were applied");
     boolean reads =
         Transactions.operations(Transactions.request(write.request()))
@@ -104,7 +104,7 @@ final class Authorship {
                         || op.getRequestDeleteRange().getPrevKv());
     if (reads
         && write.error().endsWith("request timed out")
-        && knowledge.overlapsCompaction(write)) {
+        && knowledge.mayBeCompacted(revision - 1, write.end())) {
       findings.known(KnownFailure.ANSWER_LOST);
     }
   }

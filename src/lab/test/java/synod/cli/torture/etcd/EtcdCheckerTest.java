@@ -170,6 +170,7 @@ class EtcdCheckerTest {
     String history = plant(CORRECT, "local", "| 10", "| 9");
     history = plant(history, "w#2", "prev_kv{A2}", "");
     history = plant(history, "old", "23 24 | Range | key:'t/a' revision:3", "21 24 | Range | ALL");
+    history = plant(history, "compact", "revision:4", "revision:8");
     history = plant(history, "wide", "18 19", "18 22");
     history =
         plant(
