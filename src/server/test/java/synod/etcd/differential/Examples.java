@@ -81,6 +81,13 @@ final class Examples {
     String read = "success { request_range { key: 'a' revision: %d } }";
     differs("negative-revision", call(TXN, read, -1), "/code", "OUT_OF_RANGE", "");
     differs("transaction-below-compaction", call(TXN, read, 4), "/code", "OUT_OF_RANGE", "");
+    String unreadable = read.formatted(99) + " failure { request_range { key: 'a' revision: 2 } }";
+    differs(
+        "unreadable-revision",
+        call(TXN, unreadable),
+        "/message",
+        "etcdserver: mvcc: required revision is a future revision",
+        "etcdserver: mvcc: required revision has been compacted");
     differs("compacted-watch", watch("key: 'a' start_revision: 3", 2), "/header/revision", "", "5");
     differs(
         "compacted-revision",
