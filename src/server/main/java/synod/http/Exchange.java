@@ -68,6 +68,9 @@ final class Exchange implements HttpRequest.Body {
     // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
     announced = announced(headers, isHttp2() ? -1 : 0);
     hasArrived = announced == 0 && !isHttp2();
+    if (isHttp2()) {
+      NettyAdapter.guardUpgrade(wire.connection());
+    }
     if (!hasArrived) {
       awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
       wire.handler(this::receive);

@@ -2,10 +2,14 @@ package synod.http;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.impl.HttpServerConnection;
 
 /**
  * A Netty handler for two cases that Vert.x's interface doesn't cover. A request of an unsupported
@@ -30,6 +34,31 @@ final class NettyAdapter extends ChannelInboundHandlerAdapter {
    */
   NettyAdapter(Runnable inputEnded) {
     this.inputEnded = inputEnded;
+  }
+
+  /**
+   * If the connection is being upgraded to HTTP/2, closes it at a malformed chunk of the request
+   * that asked for the upgrade. Vert.x would report such a chunk as the regular end of the body.
+   */
+  static void guardUpgrade(HttpConnection connection) {
+    ChannelPipeline pipeline =
+        ((HttpServerConnection) connection).channelHandlerContext().pipeline();
+    if (pipeline.get("h2c") != null) {
+      pipeline.addBefore(
+          "h2c",
+          null,
+          new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+              if (message instanceof HttpContent chunk && chunk.decoderResult().isFailure()) {
+                chunk.release();
+                context.close();
+              } else {
+                context.fireChannelRead(message);
+              }
+            }
+          });
+    }
   }
 
   @Override

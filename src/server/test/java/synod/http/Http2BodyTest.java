@@ -116,6 +116,34 @@ class Http2BodyTest {
     assertThat(server.get(KEY).text()).isEqualTo("old");
   }
 
+  @Test
+  void aMalformedChunkOfARequestThatUpgradesItsConnectionStoresNothing() throws Exception {
+    putWithUpgrade("2\r\nne\r\nPRI * HTTP/2.0\r\n");
+    assertThat(server.get(KEY).text()).isEqualTo("old");
+
+    putWithUpgrade("3\r\nnew\r\n0\r\n\r\n");
+    ServerFixture.await(() -> server.get(KEY).text().equals("new"));
+  }
+
+  private static void putWithUpgrade(String chunks) throws IOException {
+    String head =
+        """
+        PUT /v1/kv/k HTTP/1.1
+        Host: 127.0.0.1
+        Transfer-Encoding: chunked
+        Connection: Upgrade, HTTP2-Settings
+        Upgrade: h2c
+        HTTP2-Settings: AAMAAABk
+
+        """;
+    try (Socket upgraded = new Socket("127.0.0.1", port)) {
+      upgraded.setSoTimeout(20_000);
+      upgraded.getOutputStream().write((head.replace("\n", "\r\n") + chunks).getBytes(UTF_8));
+      upgraded.shutdownOutput();
+      upgraded.getInputStream().readAllBytes();
+    }
+  }
+
   /** The server answers a ping only after it has handled the frames before it. */
   private String valueAfterTheRequest() throws IOException {
     frame(PING, 0, new byte[8]);
