@@ -1,0 +1,44 @@
+package synod.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.CorruptedFrameException;
+import java.util.ArrayList;
+import java.util.List;
+import synod.FuzzTarget;
+import synod.kv.ByteReader;
+import synod.kv.StoreFuzzTargets;
+
+/** The fuzz targets of the channel between nodes. */
+public final class ChannelFuzzTargets {
+  public static final List<FuzzTarget> ALL =
+      List.of(
+          StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
+          new FuzzTarget(
+              "channel-frames",
+              CorruptedFrameException.class,
+              32,
+              FuzzTarget.SMALL,
+              ChannelFuzzTargets::frames));
+
+  private ChannelFuzzTargets() {}
+
+  private static void message(byte[] frame) {
+    ByteReader from = new ByteReader(frame);
+    if (from.oneByte() == Frame.HELLO) {
+      Hello.read(from);
+    } else {
+      MessageCodec.read(from);
+    }
+  }
+
+  private static void frames(byte[] input) {
+    FrameCodec codec = new FrameCodec(PeerChannels.MAX_FRAME_BYTES);
+    ByteBuf from = Unpooled.wrappedBuffer(input);
+    List<Object> frames = new ArrayList<>();
+    do {
+      frames.clear();
+      codec.decode(null, from, frames);
+    } while (!frames.isEmpty());
+  }
+}

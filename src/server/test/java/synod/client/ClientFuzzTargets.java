@@ -1,0 +1,30 @@
+package synod.client;
+
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
+import synod.FuzzTarget;
+import synod.gateway.ClientCodec;
+import synod.kv.StoreFuzzTargets;
+
+/** The fuzz targets of what a client reads from a node. */
+public final class ClientFuzzTargets {
+  public static final List<FuzzTarget> ALL =
+      List.of(
+          StoreFuzzTargets.binary("replies", ClientCodec::decodeReplies),
+          new FuzzTarget(
+              "reply-frames", IOException.class, 32, FuzzTarget.SMALL, ClientFuzzTargets::frames));
+
+  private ClientFuzzTargets() {}
+
+  /** The input arrives in chunks of seven bytes. */
+  private static void frames(byte[] input) throws IOException {
+    RepliesReader reader = new RepliesReader();
+    for (int at = 0; at < input.length; at += 7) {
+      var chunk = Unpooled.wrappedBuffer(input, at, Math.min(7, input.length - at));
+      while (chunk.isReadable()) {
+        reader.next(chunk);
+      }
+    }
+  }
+}
