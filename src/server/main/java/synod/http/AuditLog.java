@@ -3,6 +3,7 @@ package synod.http;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -52,12 +53,13 @@ public final class AuditLog {
   public void refused(Caller caller, String address, String request, String reason) {
     refusals.add(
         () ->
-            "refused %s for %s from %s: %s"
-                .formatted(
-                    quoted(request),
-                    caller == null ? "a client" : caller,
-                    address,
-                    quoted(reason)));
+            String.format(
+                Locale.ROOT,
+                "refused %s for %s from %s: %s",
+                quoted(request),
+                caller == null ? "a client" : caller,
+                address,
+                quoted(reason)));
   }
 
   /**
@@ -77,7 +79,7 @@ public final class AuditLog {
     StringBuilder safe = new StringBuilder("\"");
     for (char c : text.substring(0, Math.min(text.length(), MAX_CHARACTERS)).toCharArray()) {
       boolean isPlain = c >= ' ' && c <= '~' && c != '"' && c != '\\';
-      safe.append(isPlain ? String.valueOf(c) : "\\u%04x".formatted((int) c));
+      safe.append(isPlain ? String.valueOf(c) : String.format(Locale.ROOT, "\\u%04x", (int) c));
     }
     return safe.append(text.length() > MAX_CHARACTERS ? "\"..." : "\"").toString();
   }
