@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -267,7 +268,8 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     ClientCore asked = core;
-    for (byte[] list = replies.next(bytes); list != null; list = replies.next(bytes)) {
+    ByteBuffer arrived = bytes.nioBuffer();
+    for (byte[] list = replies.next(arrived); list != null; list = replies.next(arrived)) {
       byte[] whole = list;
       worker.run(() -> asked.replies(leader, whole));
     }

@@ -1,6 +1,5 @@
 package synod.client;
 
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -28,12 +27,12 @@ final class RepliesReader {
    * @return the next list; null if it isn't complete
    * @throws IOException if this isn't a node's response
    */
-  byte[] next(ByteBuf from) throws IOException {
-    int bytes = Math.min(from.readableBytes(), expected - filled);
+  byte[] next(ByteBuffer from) throws IOException {
+    int bytes = Math.min(from.remaining(), expected - filled);
     if (filled + bytes > buffer.length) {
       buffer = Arrays.copyOf(buffer, Math.min(expected, 4 * (filled + bytes)));
     }
-    from.readBytes(buffer, filled, bytes);
+    from.get(buffer, filled, bytes);
     filled += bytes;
     if (filled < expected) {
       return null;

@@ -1,7 +1,7 @@
 package synod.client;
 
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import synod.FuzzTarget;
 import synod.gateway.ClientCodec;
@@ -21,8 +21,8 @@ public final class ClientFuzzTargets {
   private static void frames(byte[] input) throws IOException {
     RepliesReader reader = new RepliesReader();
     for (int at = 0; at < input.length; at += 7) {
-      var chunk = Unpooled.wrappedBuffer(input, at, Math.min(7, input.length - at));
-      while (chunk.isReadable()) {
+      var chunk = ByteBuffer.wrap(input, at, Math.min(7, input.length - at));
+      while (chunk.hasRemaining()) {
         reader.next(chunk);
       }
     }
