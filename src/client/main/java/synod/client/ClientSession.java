@@ -2,8 +2,8 @@ package synod.client;
 
 import java.util.TreeSet;
 import synod.gateway.Request;
+import synod.kv.KvLimits;
 import synod.kv.SessionId;
-import synod.kv.Sessions;
 
 /**
  * Sequence numbers of one open session: the next one, and the one up to which the client has all
@@ -27,7 +27,7 @@ final class ClientSession {
 
   /** Whether another write fits into the window that the store remembers. */
   boolean hasRoom() {
-    return next - acknowledged() <= Sessions.WINDOW;
+    return next - acknowledged() <= KvLimits.SESSION_WINDOW;
   }
 
   /** Assigns the next sequence number to a write; only if {@link #hasRoom}. */

@@ -29,8 +29,8 @@ import synod.gateway.Operation;
 import synod.gateway.Outcome;
 
 /** The client's single thread, with its connections to the nodes' HTTP servers. */
-final class HttpWorker implements SynodClient.Worker, ClientCore.Shell {
-  private static final Logger LOG = LoggerFactory.getLogger(SynodClient.class);
+final class HttpWorker implements Worker, ClientCore.Shell {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpWorker.class);
   private static final int CONNECT_MILLIS = 2_000;
 
   private final ClientSettings settings;

@@ -29,7 +29,6 @@ import synod.kv.KvLimits;
 import synod.kv.Query;
 import synod.kv.Result;
 import synod.kv.SessionId;
-import synod.kv.Sessions;
 
 /** Requests and outcomes of a client while gateways and connections fail. */
 class ClientCoreTest {
@@ -109,14 +108,15 @@ class ClientCoreTest {
 
   @Test
   void atMostAWindowOfWritesIsUnderWay() {
-    cluster.client(builder -> builder.inFlightMax(2 * Sessions.WINDOW), "n1");
-    for (int i = 0; i < Sessions.WINDOW + 1; i++) {
+    cluster.client(builder -> builder.inFlightMax(2 * KvLimits.SESSION_WINDOW), "n1");
+    for (int i = 0; i < KvLimits.SESSION_WINDOW + 1; i++) {
       execute(put("a"));
     }
     cluster.openSession("n1");
     Message batch = cluster.receive("n1");
     List<Long> sequences = batch.requests().stream().map(r -> r.session().sequence()).toList();
-    assertThat(sequences).isEqualTo(LongStream.rangeClosed(1, Sessions.WINDOW).boxed().toList());
+    assertThat(sequences)
+        .isEqualTo(LongStream.rangeClosed(1, KvLimits.SESSION_WINDOW).boxed().toList());
 
     cluster.reply(applied(batch.requests().get(1), 1));
     execute(get("a"));
@@ -124,7 +124,7 @@ class ClientCoreTest {
 
     cluster.reply(applied(batch.requests().get(0), 2));
     Request last = cluster.receive("n1").only();
-    assertThat(last.session().sequence()).isEqualTo(Sessions.WINDOW + 1);
+    assertThat(last.session().sequence()).isEqualTo(KvLimits.SESSION_WINDOW + 1);
     assertThat(last.session().acknowledged()).isEqualTo(2);
   }
 

@@ -19,7 +19,6 @@ import synod.kv.Query;
 import synod.kv.Result;
 import synod.kv.SessionCommand;
 import synod.kv.SessionId;
-import synod.kv.Sessions;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
@@ -631,7 +630,8 @@ public final class Gateway {
 
   /** Whether the gateway's session may number one more write. */
   private boolean hasRoom() {
-    return outstanding.isEmpty() || lastSequence + 1 - outstanding.first() < Sessions.WINDOW;
+    return outstanding.isEmpty()
+        || lastSequence + 1 - outstanding.first() < KvLimits.SESSION_WINDOW;
   }
 
   private void submit(Submission submission) {

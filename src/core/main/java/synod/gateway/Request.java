@@ -31,7 +31,7 @@ public record Request(long id, Operation operation, Stamp session, long timeoutM
    *
    * @param sequence from 1; a retry of the same command carries the same one
    * @param acknowledged the client has the result of every command up to this sequence; between
-   *     {@code sequence - Sessions.WINDOW} and {@code sequence - 1}
+   *     {@code sequence - KvLimits.SESSION_WINDOW} and {@code sequence - 1}
    */
   public record Stamp(SessionId session, long sequence, long acknowledged) {
     public Stamp {

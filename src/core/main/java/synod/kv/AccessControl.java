@@ -274,8 +274,8 @@ public record AccessControl(
     return to.toBytes();
   }
 
-  static AccessControl load(OrderedStore store) {
-    byte[] stored = store.get(StoreKeys.access());
+  /** Reads what {@link #encode} wrote. Null means that no user or role was ever stored. */
+  static AccessControl decode(byte[] stored) {
     if (stored == null) {
       return NONE;
     }

@@ -127,4 +127,19 @@ public final class CommandCodec {
     }
     return size;
   }
+
+  /**
+   * Checks that replicas which know format versions up to this one can apply a batch of commands,
+   * so that it may be proposed: one that they can't apply stops them all.
+   *
+   * @throws CodecException that says why they can't
+   */
+  public static void requireApplicable(byte[] batch, int known) {
+    for (SessionCommand sent : decode(batch).commands()) {
+      FormatVersion.requireKnown(sent.command().since(), known);
+      if (sent.command() instanceof Command.RaiseVersion raise) {
+        FormatVersion.requireKnown(raise.version(), known);
+      }
+    }
+  }
 }

@@ -31,7 +31,7 @@ public final class EntryCodec {
   /**
    * @param timestampMillis 0 to {@link #MAX_TIMESTAMP_MILLIS}
    * @param batches each from {@link CommandCodec#encode}; not looked into. One that can't be
-   *     applied stops every replica: see {@link FormatVersion#requireApplicable}
+   *     applied stops every replica: see {@link CommandCodec#requireApplicable}
    */
   public static byte[] encode(long timestampMillis, List<byte[]> batches) {
     if (timestampMillis < 0 || timestampMillis > MAX_TIMESTAMP_MILLIS) {

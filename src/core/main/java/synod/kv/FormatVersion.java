@@ -67,21 +67,6 @@ public final class FormatVersion {
 
   private FormatVersion() {}
 
-  /**
-   * Checks that replicas which know format versions up to this one can apply a batch of commands,
-   * so that it may be proposed: one that they can't apply stops them all.
-   *
-   * @throws CodecException that says why they can't
-   */
-  public static void requireApplicable(byte[] batch, int known) {
-    for (SessionCommand sent : CommandCodec.decode(batch).commands()) {
-      requireKnown(sent.command().since(), known);
-      if (sent.command() instanceof Command.RaiseVersion raise) {
-        requireKnown(raise.version(), known);
-      }
-    }
-  }
-
   static void requireKnown(int needed, int known) {
     if (needed > known) {
       throw new CodecException(

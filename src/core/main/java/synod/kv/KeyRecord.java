@@ -11,8 +11,6 @@ import java.util.function.UnaryOperator;
  * when the version ends, and an entry that ends many versions needs little memory.
  */
 final class KeyRecord {
-  /** Larger values have a record of their own, from {@link FormatVersion#PAST_VERSIONS} on. */
-  static final int MAX_INLINE_BYTES = 1024;
 
   /** The version of a record from before {@link FormatVersion#PAST_VERSIONS}. */
   private static final int UNCOUNTED = 1;

@@ -88,7 +88,7 @@ final class Keys {
     long version = old == null ? 1 : old.version() + 1;
     EarlierChanges earlier = history.earlierThanNext(present);
     byte[] record;
-    if (earlier != null && value.length > KeyRecord.MAX_INLINE_BYTES) {
+    if (earlier != null && value.length > KvLimits.MAX_INLINE_BYTES) {
       long hash = records.putOnce(StoreKeys.value(revision, key), value);
       record =
           KeyRecord.encodeSeparate(created, revision, version, lease, earlier, value.length, hash);

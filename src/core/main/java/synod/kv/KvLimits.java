@@ -66,6 +66,12 @@ public final class KvLimits {
   /** The list of members, with their addresses. */
   public static final int MAX_MEMBERS_BYTES = 64 * 1024;
 
+  /** A command's sequence number is at most this far above the one that it acknowledges. */
+  public static final int SESSION_WINDOW = 1024;
+
+  /** Values up to this size are stored in their key's record, and count towards a lease's size. */
+  static final int MAX_INLINE_BYTES = 1024;
+
   private KvLimits() {}
 
   /** The problem with a command, if there is one. */
@@ -225,7 +231,7 @@ public final class KvLimits {
    * commands too, with {@link Result.OutsideWindow}.
    */
   public static Optional<String> checkPlace(long sequence, long acknowledged) {
-    if (Sessions.inWindow(sequence, acknowledged)) {
+    if (inWindow(sequence, acknowledged)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -235,7 +241,7 @@ public final class KvLimits {
                 + " one is at least 0 and 1 to %d below the sequence",
             sequence,
             acknowledged,
-            Sessions.WINDOW));
+            SESSION_WINDOW));
   }
 
   static Optional<String> checkKey(byte[] key) {
@@ -271,5 +277,15 @@ public final class KvLimits {
     return value >= min && value <= max
         ? Optional.empty()
         : Optional.of(what + " is " + value + "; it must be from " + min + " to " + max);
+  }
+
+  /**
+   * Whether a command's numbers fit each other. It depends on nothing else, so that all copies of a
+   * command are judged alike wherever they stand in the log.
+   */
+  static boolean inWindow(long sequence, long acknowledged) {
+    return acknowledged >= 0
+        && acknowledged < sequence
+        && sequence - acknowledged <= SESSION_WINDOW;
   }
 }

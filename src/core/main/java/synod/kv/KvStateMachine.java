@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  * <p>Sessions: a retry of an applied command is not applied again; it gets the first attempt's
  * result. A command of a session that is unknown, expired or closed is never applied. Sessions
  * expire by the log's time, which entries carry and which goes up by at most {@link
- * #MAX_STEP_MILLIS} with each; a no-op doesn't move it. Closing a session deletes its results,
- * including that of the close: a retry of {@link Command.CloseSession} is answered {@link
+ * LogClock#MAX_STEP_MILLIS} with each; a no-op doesn't move it. Closing a session deletes its
+ * results, including that of the close: a retry of {@link Command.CloseSession} is answered {@link
  * Result.SessionExpired}, which to its client is as good as {@link Result.Done}.
  *
  * <p>For one thread at a time; calls block on the store unless {@link #mayBlock} says otherwise.
@@ -28,12 +28,6 @@ import java.util.function.Predicate;
  * <p>The {@link FormatVersion} determines which commands the log may hold.
  */
 public final class KvStateMachine {
-  /**
-   * Limit on how far one entry advances the log's time. During a rolling upgrade the leader may be
-   * an older program, which stamps entries with a wall clock: this keeps it from expiring sessions
-   * with a longer ttl at once.
-   */
-  public static final long MAX_STEP_MILLIS = 10_000;
 
   /** From here on the changes of a run of entries are committed before it ends. */
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
@@ -112,7 +106,7 @@ public final class KvStateMachine {
     ranges = new Ranges(store, history);
     sessions = Sessions.load(store, records);
     restores = Restores.load(store);
-    access = AccessControl.load(store);
+    access = AccessControl.decode(store.get(StoreKeys.access()));
     forecast = new DiskForecast(store, sessions, leases, history);
     applied = state.applied();
     revision = state.revision();
@@ -475,7 +469,7 @@ public final class KvStateMachine {
     if (logTime == StateRecord.NO_TIME) {
       return proposed;
     }
-    return Math.max(logTime, Math.min(proposed, logTime + MAX_STEP_MILLIS));
+    return Math.max(logTime, Math.min(proposed, logTime + LogClock.MAX_STEP_MILLIS));
   }
 
   /**
@@ -497,7 +491,7 @@ public final class KvStateMachine {
               : null;
       return refusal != null ? refusal : sessions.open(opened, open.ttlMillis(), holder, logTime);
     }
-    if (!Sessions.inWindow(sent.sequence(), sent.acknowledged())) {
+    if (!KvLimits.inWindow(sent.sequence(), sent.acknowledged())) {
       return new Result.OutsideWindow();
     }
     Session session = sessions.get(sent.session());

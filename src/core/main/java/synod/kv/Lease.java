@@ -13,7 +13,7 @@ record Lease(long id, long ttlMillis, long renewedAt, int size, String client) {
 
   /** The size of a key in its lease, with the most that its record has beside it. */
   static int sizeOf(byte[] key) {
-    return key.length + KeyRecord.MAX_INLINE_BYTES;
+    return key.length + KvLimits.MAX_INLINE_BYTES;
   }
 
   /** The last moment of the log's time at which the lease is still open. */

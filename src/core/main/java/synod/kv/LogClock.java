@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
  * The clock of one leadership: the log's own time when it began, plus the time that a monotonic
  * clock has measured since. It uses no wall clock, so a wrong one can neither expire a session
  * early nor keep one open, whoever leads next. Time without a leader doesn't count, nor does time
- * between two entries beyond the {@linkplain KvStateMachine#MAX_STEP_MILLIS limit} on one entry's
- * step: later entries would catch up on it at once, and so expire sessions that had just been used.
+ * between two entries beyond the {@linkplain #MAX_STEP_MILLIS limit} on one entry's step: later
+ * entries would catch up on it at once, and so expire sessions that had just been used.
  *
  * <p>So an entry that was never chosen may have a later time than the next leader's. Proposers must
  * keep it from being chosen behind those: the log's time would jump, and leases would end early.
@@ -16,6 +16,13 @@ import java.util.function.LongSupplier;
  * <p>For one thread at a time.
  */
 public final class LogClock {
+  /**
+   * Limit on how far one entry advances the log's time. During a rolling upgrade the leader may be
+   * an older program, which stamps entries with a wall clock: this keeps it from expiring sessions
+   * with a longer ttl at once.
+   */
+  public static final long MAX_STEP_MILLIS = 10_000;
+
   private final LongSupplier logTime;
   private final LongSupplier nanoTime;
 
@@ -41,7 +48,7 @@ public final class LogClock {
   long millis() {
     long passed = (nanoTime.getAsLong() - measuredAt) / 1_000_000;
     measuredAt += passed * 1_000_000;
-    time += Math.min(passed, KvStateMachine.MAX_STEP_MILLIS);
+    time += Math.min(passed, MAX_STEP_MILLIS);
     // The replica may apply entries of earlier leaders only now. Those of this leader change
     // nothing: their timestamps are lower.
     time = Math.max(time, logTime.getAsLong());

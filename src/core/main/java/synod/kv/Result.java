@@ -146,9 +146,9 @@ public sealed interface Result {
   record VersionTooLow(int cluster, int required) implements Result {}
 
   /**
-   * The command's sequence isn't one of the {@link Sessions#WINDOW} after the acknowledged one that
-   * it carries. It changed nothing, and no retry of it ever will. Gateways refuse such commands
-   * before they are proposed.
+   * The command's sequence isn't one of the {@link KvLimits#SESSION_WINDOW} after the acknowledged
+   * one that it carries. It changed nothing, and no retry of it ever will. Gateways refuse such
+   * commands before they are proposed.
    */
   record OutsideWindow() implements Result {}
 

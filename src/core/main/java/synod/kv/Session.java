@@ -7,7 +7,7 @@ import java.util.List;
  * An open session: when it was last used, what it has acknowledged, and which results are kept for
  * it. The results themselves are in the store, but for those of the present entry.
  *
- * <p>Invariant: a kept result's sequence is one of the {@link Sessions#WINDOW} after {@code
+ * <p>Invariant: a kept result's sequence is one of the {@link KvLimits#SESSION_WINDOW} after {@code
  * acknowledged}, so that no two of them share a bit.
  *
  * <p>Invariant: a stored record has the results of consecutive sequences, so that the one with a
@@ -25,10 +25,10 @@ final class Session {
   private final SessionId id;
   private final long ttlMillis;
   private Holder holder;
-  private final long[] kept = new long[Sessions.WINDOW / Long.SIZE];
+  private final long[] kept = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
   /** The kept results that are the last of their records. */
-  private final long[] last = new long[Sessions.WINDOW / Long.SIZE];
+  private final long[] last = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
   /** Results of consecutive sequences that aren't stored yet, and the last one's sequence. */
   private List<Result> fresh = new ArrayList<>();
@@ -181,9 +181,9 @@ final class Session {
 
   /** The highest sequence whose result may be kept now. */
   long windowEnd() {
-    return acknowledged > Long.MAX_VALUE - Sessions.WINDOW
+    return acknowledged > Long.MAX_VALUE - KvLimits.SESSION_WINDOW
         ? Long.MAX_VALUE
-        : acknowledged + Sessions.WINDOW;
+        : acknowledged + KvLimits.SESSION_WINDOW;
   }
 
   boolean keeps(long sequence) {
@@ -278,7 +278,7 @@ final class Session {
   }
 
   private static int word(long sequence) {
-    return (int) (sequence % Sessions.WINDOW) / Long.SIZE;
+    return (int) (sequence % KvLimits.SESSION_WINDOW) / Long.SIZE;
   }
 
   private static long bit(long sequence) {

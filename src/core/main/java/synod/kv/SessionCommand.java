@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param session null for {@link Command.OpenSession} only
  * @param sequence the command's number within its session, from 1; a retry carries the same one
  * @param acknowledged every command of the session up to this sequence was answered: their results
- *     may be forgotten; at least {@code sequence - Sessions.WINDOW}
+ *     may be forgotten; at least {@code sequence - KvLimits.SESSION_WINDOW}
  */
 public record SessionCommand(
     long tag, SessionId session, long sequence, long acknowledged, Command command) {

@@ -15,8 +15,6 @@ import java.util.TreeSet;
  * store.
  */
 public final class Sessions {
-  /** A command's sequence is at most this far above the acknowledged one that it carries. */
-  public static final int WINDOW = 1024;
 
   /** Limit on open sessions. */
   public static final int MAX_OPEN = 10_000;
@@ -88,14 +86,6 @@ public final class Sessions {
       }
     }
     return sessions;
-  }
-
-  /**
-   * Whether a command's numbers fit each other. It depends on nothing else, so that all copies of a
-   * command are judged alike wherever they stand in the log.
-   */
-  static boolean inWindow(long sequence, long acknowledged) {
-    return acknowledged >= 0 && acknowledged < sequence && sequence - acknowledged <= WINDOW;
   }
 
   /**

@@ -1,5 +1,6 @@
 package synod.kv;
 
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class TransactionCheck {
 
   /** The possible changes of one way's steps. */
   private static final class Touched {
-    private final Set<Changes.Key> puts = new HashSet<>();
+    private final Set<ByteBuffer> puts = new HashSet<>();
     private final Set<KeyRange> deletes = new HashSet<>();
 
     /** Whether no key of these steps is changed twice, together with those added before. */
@@ -90,7 +91,7 @@ final class TransactionCheck {
       for (Step step : steps) {
         Touched touched = new Touched();
         if (step instanceof Transaction.Put put) {
-          touched.puts.add(new Changes.Key(put.key()));
+          touched.puts.add(ByteBuffer.wrap(put.key()));
         } else if (step instanceof Transaction.Delete delete) {
           touched.deletes.add(delete.range());
         } else if (step instanceof Transaction.Nested nested) {
@@ -116,7 +117,9 @@ final class TransactionCheck {
     private boolean touches(Touched others) {
       return others.puts.stream()
           .anyMatch(
-              key -> puts.contains(key) || deletes.stream().anyMatch(range -> key.isWithin(range)));
+              key ->
+                  puts.contains(key)
+                      || deletes.stream().anyMatch(range -> range.contains(key.array())));
     }
   }
 }

@@ -29,7 +29,7 @@ public record PaxosSettings(
    * A replica has caught up if it knows of at most this many chosen slots that it hasn't applied: a
    * new leader recovers that many as fast as one.
    */
-  public static final int CAUGHT_UP_SLOTS = Phase2.RECOVERY_WINDOW;
+  public static final int CAUGHT_UP_SLOTS = 32;
 
   /** The longest interval between two repeats, in retransmit intervals. */
   public static final int MAX_BACKOFF = 10;

@@ -27,7 +27,7 @@ final class Phase2 {
    * values reach {@link #RECOVERY_BYTES}. They can't be batched, and no client is served until they
    * are chosen.
    */
-  static final int RECOVERY_WINDOW = 32;
+  static final int RECOVERY_WINDOW = PaxosSettings.CAUGHT_UP_SLOTS;
 
   static final long RECOVERY_BYTES = 1L << 20;
 

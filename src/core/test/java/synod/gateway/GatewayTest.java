@@ -22,7 +22,6 @@ import synod.kv.Query;
 import synod.kv.Result;
 import synod.kv.SessionCommand;
 import synod.kv.SessionId;
-import synod.kv.Sessions;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
@@ -227,7 +226,8 @@ class GatewayTest {
         new Request(0, write(put(bytes("k"), new byte[KvLimits.MAX_VALUE_BYTES + 1])), null, 100),
         new Request(0, write(putOf("v")), new Request.Stamp(CLIENTS, 0, 0), 100),
         new Request(0, write(putOf("v")), new Request.Stamp(CLIENTS, 5, 5), 100),
-        new Request(0, write(putOf("v")), new Request.Stamp(CLIENTS, Sessions.WINDOW + 1, 0), 100),
+        new Request(
+            0, write(putOf("v")), new Request.Stamp(CLIENTS, KvLimits.SESSION_WINDOW + 1, 0), 100),
         new Request(
             0, write(new Command.OpenSession(5_000)), new Request.Stamp(CLIENTS, 1, 0), 100),
         new Request(0, write(new Command.OpenSession(0)), null, 100),
@@ -449,11 +449,11 @@ class GatewayTest {
   @Test
   void theGatewaysWritesStayWithinTheSessionsWindow() {
     serving();
-    for (int i = 0; i < Sessions.WINDOW + 10; i++) {
+    for (int i = 0; i < KvLimits.SESSION_WINDOW + 10; i++) {
       put("v", 10_000);
     }
     gateway.flush(now);
-    assertThat(output.commands()).hasSize(Sessions.WINDOW);
+    assertThat(output.commands()).hasSize(KvLimits.SESSION_WINDOW);
     assertThat(output.commands())
         .allMatch(sent -> KvLimits.checkPlace(sent.sequence(), sent.acknowledged()).isEmpty());
 
@@ -462,7 +462,7 @@ class GatewayTest {
     applied(first.tag(), DONE);
     gateway.flush(now);
     assertThat(output.commands()).hasSize(1);
-    assertThat(output.lastCommand().sequence()).isEqualTo(Sessions.WINDOW + 1);
+    assertThat(output.lastCommand().sequence()).isEqualTo(KvLimits.SESSION_WINDOW + 1);
     assertThat(output.lastCommand().acknowledged()).isEqualTo(1);
   }
 

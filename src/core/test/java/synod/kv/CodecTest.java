@@ -194,7 +194,7 @@ class CodecTest {
     byte[] whole = CommandCodec.encode(1, "n1", effective);
     for (byte[] batch : List.of(whole, damage.applyTo(whole))) {
       try {
-        FormatVersion.requireApplicable(batch, FormatVersion.LATEST);
+        CommandCodec.requireApplicable(batch, FormatVersion.LATEST);
       } catch (CodecException refused) {
         continue;
       }

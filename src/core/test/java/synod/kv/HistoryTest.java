@@ -36,7 +36,7 @@ class HistoryTest {
   void aChangeTellsTheVersionThatItHasEndedIfAskedFor() {
     raise();
     client.put("a", "1");
-    client.put("a", "x".repeat(KeyRecord.MAX_INLINE_BYTES + 1));
+    client.put("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1));
     client.delete("a");
     client.put("a", "2");
     Query query = new Query.ListChanges(bytes("a"), 1, 10, true);
@@ -45,7 +45,7 @@ class HistoryTest {
         .containsExactly(
             null,
             Replica.keyValue("a", "1", 2, 2, 1),
-            Replica.keyValue("a", "x".repeat(KeyRecord.MAX_INLINE_BYTES + 1), 2, 3, 2),
+            Replica.keyValue("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1), 2, 3, 2),
             null);
   }
 
@@ -210,7 +210,7 @@ class HistoryTest {
   @Test
   void aLargeValueStaysInItsPlaceUntilItsEndIsCompacted() {
     raise();
-    byte[] large = new byte[KeyRecord.MAX_INLINE_BYTES + 1];
+    byte[] large = new byte[KvLimits.MAX_INLINE_BYTES + 1];
     for (int i = 0; i < 3; i++) {
       client.apply(new Command.Put(bytes("a"), large, Command.Condition.NONE, false));
     }

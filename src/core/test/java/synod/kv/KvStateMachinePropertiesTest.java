@@ -402,7 +402,7 @@ class KvStateMachinePropertiesTest {
     script.used.forEach(
         (id, sequences) -> {
           Set<Long> around = new TreeSet<>(sequences);
-          sequences.forEach(sequence -> around.add(sequence + Sessions.WINDOW));
+          sequences.forEach(sequence -> around.add(sequence + KvLimits.SESSION_WINDOW));
           for (long sequence : around) {
             assertThat(replica.machine.lookup(id, sequence)).isEqualTo(known(model, id, sequence));
           }

@@ -24,7 +24,7 @@ import synod.kv.Command.Condition;
  */
 final class Script {
   /** Has a record of its own from version 6 on. */
-  private static final String LARGE = "large".repeat(KeyRecord.MAX_INLINE_BYTES / 4);
+  private static final String LARGE = "large".repeat(KvLimits.MAX_INLINE_BYTES / 4);
 
   private static final Transaction READS_THE_FUTURE =
       new Transaction(

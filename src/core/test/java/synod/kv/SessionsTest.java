@@ -98,7 +98,7 @@ class SessionsTest {
   void commandsMayComeOutOfOrder() {
     SessionId id = replica.open(TTL);
     List<Long> sequences = new ArrayList<>();
-    for (long sequence = 1; sequence <= Sessions.WINDOW; sequence++) {
+    for (long sequence = 1; sequence <= KvLimits.SESSION_WINDOW; sequence++) {
       sequences.add(sequence);
     }
     Collections.reverse(sequences);
@@ -107,7 +107,7 @@ class SessionsTest {
       assertThat(result).isInstanceOf(Result.Applied.class);
     }
     for (long sequence : sequences) {
-      long revision = Sessions.WINDOW + 1 - sequence;
+      long revision = KvLimits.SESSION_WINDOW + 1 - sequence;
       assertThat(replica.machine.lookup(id, sequence))
           .contains(new Result.Applied(revision, 1, null));
     }
@@ -152,7 +152,7 @@ class SessionsTest {
   @Test
   void theWindowIsJudgedByTheCommandAlone() {
     SessionId id = replica.open(TTL);
-    int window = Sessions.WINDOW;
+    int window = KvLimits.SESSION_WINDOW;
     assertThat(replica.applyOne(sent(id, window, 0, put("a", "1"))))
         .isInstanceOf(Result.Applied.class);
     SessionCommand outside = sent(id, window + 1, 0, put("a", "2"));
@@ -270,7 +270,7 @@ class SessionsTest {
 
   @Test
   void theLogsTimeFollowsTheLeadersClockInBoundedStepsAndNeverBack() {
-    SessionId id = replica.open(3 * KvStateMachine.MAX_STEP_MILLIS - 1);
+    SessionId id = replica.open(3 * LogClock.MAX_STEP_MILLIS - 1);
     replica.time += 1_000_000_000;
     replica.apply();
     replica.apply();
@@ -286,7 +286,7 @@ class SessionsTest {
   @Test
   void theFirstEntryMaySetAnyTimeEvenTheEarliest() {
     replica.time = 0;
-    SessionId id = replica.open(KvStateMachine.MAX_STEP_MILLIS);
+    SessionId id = replica.open(LogClock.MAX_STEP_MILLIS);
     replica.time = 1_000_000_000;
     replica.apply();
     // The second step is bounded although the first time was 0.
@@ -532,7 +532,7 @@ class SessionsTest {
     assertThat(replica.machine.lookup(id, 1)).contains(ACKNOWLEDGED);
     assertThat(replica.machine.lookup(id, 2)).contains(new Result.Applied(1, 1, null));
     assertThat(replica.machine.lookup(id, 3)).isEmpty();
-    assertThat(replica.machine.lookup(id, 2 + Sessions.WINDOW)).isEmpty();
+    assertThat(replica.machine.lookup(id, 2 + KvLimits.SESSION_WINDOW)).isEmpty();
     assertThat(replica.machine.lookup(new SessionId(1, 1), 1)).contains(EXPIRED);
     // That session may be opened by an entry that this replica hasn't seen.
     assertThat(replica.machine.lookup(new SessionId(3, 0), 1)).isEmpty();

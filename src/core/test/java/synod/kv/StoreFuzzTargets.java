@@ -21,7 +21,7 @@ public final class StoreFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
           binary("requests", ClientCodec::decodeRequests),
-          binary("commands", batch -> FormatVersion.requireApplicable(batch, FormatVersion.LATEST)),
+          binary("commands", batch -> CommandCodec.requireApplicable(batch, FormatVersion.LATEST)),
           binary("entries", EntryCodec::decode),
           binary("records", StoreFuzzTargets::record));
 

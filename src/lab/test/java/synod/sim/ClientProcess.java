@@ -14,7 +14,7 @@ import synod.client.Batch;
 import synod.client.ClientCore;
 import synod.client.ClientSettings;
 import synod.client.Scheduler;
-import synod.client.SynodClient;
+import synod.client.Worker;
 import synod.gateway.ClientCodec;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
@@ -26,7 +26,7 @@ import synod.gateway.Request;
  * is paused, cut off and deprived of answers, also for longer than leases last. Its clock is up to
  * 5 % fast or slow, and jumps ahead.
  */
-final class ClientProcess implements SynodClient.Worker, ClientCore.Shell, Scheduler {
+final class ClientProcess implements Worker, ClientCore.Shell, Scheduler {
   private static final long LONGEST_FAULT = 2_500 * Swarm.MILLI;
 
   private enum Fault {

@@ -119,7 +119,7 @@ public final class ConfigReader {
         "akka.cluster.roles", node.self().roles().stream().map(Role::label).sorted().toList());
     derived.put(
         "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
-        node.timing().drainTime().plus(Node.STEP_TIMEOUT));
+        node.timing().drainTime().plus(NodeConfig.SHUTDOWN_STEP_TIMEOUT));
     derived.put(FINGERPRINT, node.fingerprint());
     node.security().tls().ifPresent(tls -> derived.putAll(tls.akkaSettings()));
     return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);

@@ -29,6 +29,9 @@ import synod.paxos.Formation.Standing;
  * node's identity, which blocks.
  */
 final class FormationActor extends AbstractBehavior<FormationActor.Command> {
+  /** The name of this actor below the guardian. */
+  static final String NAME = "formation";
+
   private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
 
   /** The interval once this node votes, while others lack the latest mark on its disk. */
@@ -382,8 +385,6 @@ final class FormationActor extends AbstractBehavior<FormationActor.Command> {
 
   private ActorRef<CborSerializable> peer(String name) {
     return ActorRefResolver.get(getContext().getSystem())
-        .resolveActorRef(
-            Peers.path(
-                node.config(), node.members().known(name).orElseThrow(), NodeGuardian.FORMATION));
+        .resolveActorRef(Peers.path(node.config(), node.members().known(name).orElseThrow(), NAME));
   }
 }

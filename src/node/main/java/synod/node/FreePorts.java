@@ -26,7 +26,7 @@ public final class FreePorts {
   public static synchronized List<Integer> find(int count) {
     List<Integer> found = new ArrayList<>();
     while (found.size() < count) {
-      if (Synod.whyTaken("127.0.0.1", next).isEmpty()) {
+      if (Addresses.whyTaken("127.0.0.1", next).isEmpty()) {
         found.add(next);
       }
       next = next + 1 < TO ? next + 1 : FROM;

@@ -51,7 +51,7 @@ public final class LocalGateway implements AutoCloseable {
             .systemActorOf(
                 GatewayBridge.create(services.gateway(), services.status(), answers),
                 "local-gateway-" + COUNTER.incrementAndGet(),
-                NodeGuardian.LOOP);
+                NodeDispatchers.LOOP);
     stopListening = services.events().listen(this::watch);
   }
 

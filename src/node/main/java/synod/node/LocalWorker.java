@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import synod.client.SynodClient;
+import synod.client.Worker;
 import synod.gateway.Operation;
 import synod.gateway.Outcome;
 
 /** Carries out a client's operations by the gateway of a replica in the same JVM. */
-final class LocalWorker implements SynodClient.Worker {
+final class LocalWorker implements Worker {
   private final LocalGateway gateway;
   private final Duration patience;
   private final CompletableFuture<Object> stopped = new CompletableFuture<>();

@@ -2,6 +2,7 @@ package synod.node;
 
 import java.time.Duration;
 import synod.kv.KvStateMachine;
+import synod.kv.LogClock;
 
 /**
  * The log's time at a node's replica. Only entries move it, so that leases would never end while
@@ -14,9 +15,9 @@ import synod.kv.KvStateMachine;
 record LogTime(long millis, long nextLeaseEnd, long seenAt) {
   /**
    * The longest time between two entries while there are leases. Beyond {@link
-   * KvStateMachine#MAX_STEP_MILLIS} time is lost, and leases would end late.
+   * LogClock#MAX_STEP_MILLIS} time is lost, and leases would end late.
    */
-  static final Duration MAX_PAUSE = Duration.ofMillis(KvStateMachine.MAX_STEP_MILLIS / 2);
+  static final Duration MAX_PAUSE = Duration.ofMillis(LogClock.MAX_STEP_MILLIS / 2);
 
   static LogTime of(KvStateMachine machine, long now) {
     return new LogTime(machine.logTime(), machine.nextLeaseEnd(), now);

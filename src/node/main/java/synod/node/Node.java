@@ -39,8 +39,6 @@ import synod.wire.PeerChannels;
  * <p>May be used by any thread.
  */
 public final class Node {
-  /** Timeout of each shutdown step that waits for a role. */
-  static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
 
   /** Timeout for the actor system to end after the node's roles have. */
   private static final Duration REST_TIMEOUT = Duration.ofSeconds(3);
@@ -203,7 +201,7 @@ public final class Node {
           address,
           Peers.hosts(node),
           config.security().tls().map(tls -> tls),
-          system.dispatchers().lookup(NodeGuardian.STORAGE),
+          system.dispatchers().lookup(NodeDispatchers.STORAGE),
           new PeerChannels.Local() {
             @Override
             public String clusterId() {
@@ -295,7 +293,7 @@ public final class Node {
           name,
           () ->
               AskPattern.<RoleMessage, RoleMessage.Done>ask(
-                      role, message::apply, STEP_TIMEOUT, system.scheduler())
+                      role, message::apply, NodeConfig.SHUTDOWN_STEP_TIMEOUT, system.scheduler())
                   .handle((done, error) -> Done.done()));
     }
   }

@@ -49,6 +49,8 @@ public record NodeConfig(
     Chaos chaos,
     Security security,
     Upkeep upkeep) {
+  /** Timeout of each shutdown step that waits for a role. */
+  static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
   /** The version of the nodes' messages and files. */
   private static final int FORMAT = 1;

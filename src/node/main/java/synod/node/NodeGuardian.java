@@ -3,7 +3,6 @@ package synod.node;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -24,16 +23,6 @@ import synod.storage.DiskUse;
  * is not restarted; if that is the learner, the proposer is stopped too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
-  static final String FORMATION = "formation";
-
-  /** The dispatcher for actors and tasks that block on the disk. */
-  static final DispatcherSelector STORAGE =
-      DispatcherSelector.fromConfig("synod.storage-dispatcher");
-
-  /**
-   * The thread of the roles, which is the one that serves the channels. Nothing on it may block.
-   */
-  static final DispatcherSelector LOOP = DispatcherSelector.fromConfig("synod.loop-dispatcher");
 
   private static final Duration SPACE_INTERVAL = Duration.ofSeconds(1);
 
@@ -64,7 +53,10 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     spawn(Role.ACCEPTOR, AcceptorShell::new);
     spawn(Role.PROPOSER, ProposerShell::new);
     spawn(Role.GATEWAY, GatewayShell::new);
-    context.spawn(Supervision.restarting(FormationActor.create(node)), FORMATION, STORAGE);
+    context.spawn(
+        Supervision.restarting(FormationActor.create(node)),
+        FormationActor.NAME,
+        NodeDispatchers.STORAGE);
     context.spawn(Supervision.restarting(membership), "membership");
     context.spawn(Supervision.restarting(UpkeepActor.create(node)), UpkeepActor.NAME);
     started.complete(context.spawn(Supervision.resuming(ChaosActor.create(node)), "chaos"));
@@ -88,7 +80,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private void spawn(Role role, RoleActor.ShellFactory factory) {
     if (node.config().has(role)) {
       ActorRef<RoleMessage> actor =
-          getContext().spawn(RoleActor.create(node, role, factory), role.label(), LOOP);
+          getContext()
+              .spawn(RoleActor.create(node, role, factory), role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
       node.role(role, actor);
@@ -139,7 +132,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     getContext()
         .getSystem()
         .dispatchers()
-        .lookup(STORAGE)
+        .lookup(NodeDispatchers.STORAGE)
         .execute(() -> self.tell(new SpaceChecked(node.storage().diskUse())));
     return this;
   }

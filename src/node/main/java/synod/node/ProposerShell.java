@@ -7,8 +7,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kv.CodecException;
+import synod.kv.CommandCodec;
 import synod.kv.EntryCodec;
-import synod.kv.FormatVersion;
 import synod.kv.LogClock;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -46,7 +46,7 @@ final class ProposerShell implements RoleShell {
   public List<Effect> receive(String from, Message message, long now) {
     if (message instanceof Message.Submit submit && proposer.phase() == Proposer.Phase.LEADING) {
       try {
-        FormatVersion.requireApplicable(submit.commands(), node.formatVersion());
+        CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
       } catch (CodecException e) {
         return refuse(from, submit, e.getMessage());
       }

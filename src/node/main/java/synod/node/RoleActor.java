@@ -308,7 +308,7 @@ final class RoleActor extends AbstractBehavior<RoleMessage> {
   /** Does some work on a thread that may block, and tells this actor how it ended. */
   private <T> void block(Supplier<T> work, BiFunction<T, Throwable, RoleMessage> report) {
     var self = getContext().getSelf();
-    Executor threads = getContext().getSystem().dispatchers().lookup(NodeGuardian.STORAGE);
+    Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
     lifecycle.blocks(
         CompletableFuture.supplyAsync(work, threads)
             .whenComplete((result, failure) -> self.tell(report.apply(result, failure))));

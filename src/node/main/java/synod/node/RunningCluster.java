@@ -63,7 +63,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
       List<String> addresses,
       Predicate<RunningCluster> isWanted,
       Duration patience) {
-    Synod.checkAddresses(config.listening(), false);
+    Addresses.check(config.listening(), false);
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),

@@ -25,8 +25,8 @@ import synod.kv.Principal;
 import synod.kv.Query;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
-import synod.storage.DataDirectory;
 import synod.storage.DiskUse;
+import synod.storage.StateStorage;
 
 /**
  * The cluster's upkeep, through commands in the log: every node reports its replica's state for the
@@ -339,7 +339,7 @@ final class UpkeepActor extends AbstractBehavior<UpkeepActor.Message> {
         List.of(node.status().view().revision(), replica.compacted(), replica.historyBytes());
     if (reclaiming.isDue(!node.status().overQuota().isEmpty(), held, node.now())) {
       DiskUse use = node.status().diskUse();
-      long state = use.usedBytes().getOrDefault(DataDirectory.STATE, 0L);
+      long state = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, 0L);
       boolean fits = !use.low() && use.freeBytes() > state;
       node.tell(Role.LEARNER, new RoleMessage.ReclaimSpace(use.overQuota() && fits));
     }

@@ -30,9 +30,6 @@ public final class DataDirectory implements AutoCloseable {
 
   static final String ACCEPTOR = "acceptor";
 
-  /** The learner's database. */
-  public static final String STATE = "state";
-
   /** Standings in which a missing acceptor's log can't have been lost. */
   private static final Set<Standing> MAY_LACK_LOG =
       EnumSet.of(Standing.UNFORMED, Standing.FORGOTTEN, Standing.LEARNER);
@@ -122,7 +119,7 @@ public final class DataDirectory implements AutoCloseable {
     if (Files.exists(path.resolve(Identity.FILE))) {
       return Identity.read(path, cluster, node, fingerprint);
     }
-    for (String database : new String[] {ACCEPTOR, STATE}) {
+    for (String database : new String[] {ACCEPTOR, StateStorage.DIRECTORY}) {
       if (Files.exists(path.resolve(database))) {
         throw new StorageRefusedException(
             "data directory "
@@ -176,8 +173,8 @@ public final class DataDirectory implements AutoCloseable {
    */
   public StateStorage openState() {
     NativeLibrary.load(path);
-    finishSwap(path.resolve(STATE));
-    return StateStorage.open(path.resolve(STATE));
+    finishSwap(path.resolve(StateStorage.DIRECTORY));
+    return StateStorage.open(path.resolve(StateStorage.DIRECTORY));
   }
 
   private static void finishSwap(Path directory) {
@@ -214,10 +211,10 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StorageRefusedException if the node runs, or there is no state to read
    */
   public static StateStorage openStateReadOnly(Path path) {
-    Path database = path.resolve(STATE);
+    Path database = path.resolve(StateStorage.DIRECTORY);
     if (!new DirectorySwap(database, step -> {}).exists()) {
       throw new StorageRefusedException(
-          "data directory " + path + " holds no " + STATE + "/ to read");
+          "data directory " + path + " holds no " + StateStorage.DIRECTORY + "/ to read");
     }
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {

@@ -68,7 +68,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   IncomingSnapshot(Path data, Supplier<Optional<String>> clusterId, Consumer<String> step) {
     this.directory = data.resolve("incoming");
     this.clusterId = clusterId;
-    this.swap = new DirectorySwap(data.resolve(DataDirectory.STATE), step);
+    this.swap = new DirectorySwap(data.resolve(StateStorage.DIRECTORY), step);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.kv.FormatVersion;
 import synod.kv.Renumbering;
+import synod.node.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.paxos.Snapshot;
 
@@ -54,6 +55,17 @@ public final class Restore {
     into(data, cluster, node, fingerprint, backup, step -> {});
   }
 
+  /** Restores into the data directory of the configured node. Blocks until the data is durable. */
+  public static void into(NodeConfig config, SnapshotFile backup) {
+    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+    into(
+        config.dataDirectory(),
+        config.clusterName(),
+        config.self().name(),
+        config.fingerprint(),
+        backup);
+  }
+
   /**
    * @param step called before each step with its name; for tests, which throw there
    */
@@ -78,7 +90,7 @@ public final class Restore {
         incoming.install(snapshot);
       }
       step.accept("mark");
-      try (StateStorage state = StateStorage.openBriefly(data.resolve(DataDirectory.STATE))) {
+      try (StateStorage state = StateStorage.openBriefly(data.resolve(StateStorage.DIRECTORY))) {
         Renumbering.require(state);
       }
       step.accept("trim the acceptor's log");

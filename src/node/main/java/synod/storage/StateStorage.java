@@ -14,6 +14,9 @@ import synod.kv.OrderedStore;
  * thread at a time; reads may come from any.
  */
 public final class StateStorage implements OrderedStore, AutoCloseable {
+  /** The name of the directory, within the data directory, that holds the state. */
+  public static final String DIRECTORY = "state";
+
   private static final long WRITE_BUFFER = 16L << 20;
   private static final long CACHE = 16L << 20;
 

@@ -3,7 +3,7 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import synod.kv.KvStateMachine;
+import synod.kv.LogClock;
 
 /** When an entry is due because of leases. */
 class LogTimeTest {
@@ -28,7 +28,7 @@ class LogTimeTest {
   void entriesAreNeverSoFarApartThatTimeIsLost() {
     for (long end : new long[] {1_000_000, 1L << 62}) {
       long longest = new LogTime(1_000, end, 0).untilDue(0) / MILLI;
-      assertThat(longest).isBetween(1_000L, KvStateMachine.MAX_STEP_MILLIS - 2_000);
+      assertThat(longest).isBetween(1_000L, LogClock.MAX_STEP_MILLIS - 2_000);
     }
   }
 }

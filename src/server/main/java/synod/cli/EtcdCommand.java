@@ -67,7 +67,7 @@ final class EtcdCommand implements Runnable {
     }
     if (flags.contains("--version") || flags.contains("-version")) {
       out.println("etcd Version: " + EtcdServer.VERSION);
-      out.println(new Main.Version().getVersion()[0]);
+      out.println(new Version().getVersion()[0]);
       out.flush();
       return;
     }

@@ -28,6 +28,7 @@ import synod.node.ConfigurationException;
 import synod.node.LocalAccess;
 import synod.paxos.Role;
 import synod.storage.DurableFiles;
+import synod.storage.Restore;
 import synod.storage.SnapshotFile;
 
 /**
@@ -155,7 +156,7 @@ public final class LocalCluster {
                 Map.of("synod.data-directory", files.data().toString()))
             .load();
     for (LocalNode node : nodes) {
-      RestoreCommand.restore(ConfigReader.read(config, node.name()), backup);
+      Restore.into(ConfigReader.read(config, node.name()), backup);
       say.accept("restored " + node.name());
     }
   }

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.store.ConsoleCommand;
+import synod.cli.store.StoreCommand;
 import synod.cli.store.StoreCommands;
 import synod.cli.store.Streams;
 
@@ -27,7 +27,7 @@ import synod.cli.store.Streams;
 @Command(
     name = "synod",
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class,
+    versionProvider = Version.class,
     description = "A strongly consistent key-value store replicated by Multi-Paxos.",
     synopsisSubcommandLabel = "COMMAND")
 public final class Main implements Runnable {
@@ -147,21 +147,14 @@ public final class Main implements Runnable {
   }
 
   private static boolean isClient(CommandLine command) {
-    return command.getCommand().getClass().getPackage() == StoreCommands.class.getPackage();
+    return command.getCommand() instanceof StoreCommand
+        || command.getCommand() instanceof ConsoleCommand
+        || command.getSubcommands().values().stream().anyMatch(Main::isClient);
   }
 
   /** Without a subcommand the command line is wrong: prints an error and the usage. */
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "Missing command");
-  }
-
-  /** Reads the version from the jar's manifest. */
-  static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      String version = Main.class.getPackage().getImplementationVersion();
-      return new String[] {"synod " + (version == null ? "(not packaged)" : version)};
-    }
   }
 }

@@ -27,7 +27,7 @@ import java.util.Map;
 public record NodeLauncher(
     String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers, Path build) {
   /** Starts a node as {@code scripts/synod node} does. */
-  public static final NodeLauncher REAL = new NodeLauncher(Main.class.getName(), List.of());
+  public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
   /**
    * Starts nodes side by side on one machine. Much of a JVM's startup goes into optimizing code

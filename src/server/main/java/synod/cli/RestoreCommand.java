@@ -9,7 +9,6 @@ import picocli.CommandLine.Spec;
 import synod.node.ConfigReader;
 import synod.node.NodeConfig;
 import synod.storage.DataDirectory;
-import synod.storage.NativeLibrary;
 import synod.storage.Restore;
 import synod.storage.SnapshotFile;
 
@@ -39,18 +38,7 @@ final class RestoreCommand implements Runnable {
     NodeConfig config = ConfigReader.read(node.load(), node.name());
     SnapshotFile backup = SnapshotFile.open(file);
     DataDirectory.makeParent(config.dataDirectory());
-    restore(config, backup);
+    Restore.into(config, backup);
     spec.commandLine().getOut().println(backup);
-  }
-
-  /** Blocks until the restored data is durable. */
-  static void restore(NodeConfig config, SnapshotFile backup) {
-    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
-    Restore.into(
-        config.dataDirectory(),
-        config.clusterName(),
-        config.self().name(),
-        config.fingerprint(),
-        backup);
   }
 }

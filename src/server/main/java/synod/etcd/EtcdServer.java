@@ -37,11 +37,11 @@ import synod.http.SharedResources;
 import synod.http.TlsGuard;
 import synod.kv.Principal;
 import synod.kv.Query;
+import synod.node.Addresses;
 import synod.node.ClientTls;
 import synod.node.Hosts;
 import synod.node.NodeConfig;
 import synod.node.NodeServices;
-import synod.node.Synod;
 import synod.paxos.Role;
 
 /**
@@ -191,7 +191,7 @@ public final class EtcdServer {
   private CompletionStage<?> listen(
       String host, int port, Optional<ClientTls> tls, Set<Service> served) {
     // Vert.x would let two servers share an address and hand each connection to either of them.
-    Optional<String> taken = Synod.whyTaken(host, port);
+    Optional<String> taken = Addresses.whyTaken(host, port);
     if (taken.isPresent()) {
       return CompletableFuture.failedFuture(new BindException(taken.get()));
     }

@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -202,7 +203,7 @@ final class JsonMessages {
       throw new IllegalArgumentException(field.getName() + " is a single value");
     }
     return switch (field.getType()) {
-      case BYTES -> Conversion.shared(bytes(text));
+      case BYTES -> UnsafeByteOperations.unsafeWrap(bytes(text));
       case ENUM -> enumValue(field, text);
       case STRING -> text;
       case BOOL -> flag(field, text);

@@ -72,7 +72,7 @@ final class Authorization {
 
   private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
     if (decision == Caller.Decision.NOT_KNOWN) {
-      String why = StatusJson.notReady(status.view());
+      String why = Problems.whyNotReady(status.view());
       return new Problem(
           Problem.Type.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN + (why == null ? "" : ": " + why));
     }

@@ -115,9 +115,12 @@ final class BatchHandler {
     long gets = requests.stream().filter(each -> query(each.operation()) != null).count();
     return gets <= 1
         ? answerSoon(request, requests)
-        : budgets
-            .answers()
-            .answer(request, gets * Reads.SMALL, maxTimeout, () -> answerSoon(request, requests));
+        : HttpResponse.within(
+            budgets.answers(),
+            request,
+            gets * Reads.SMALL,
+            maxTimeout,
+            () -> answerSoon(request, requests));
   }
 
   private CompletionStage<HttpResponse> answerSoon(HttpRequest request, List<Request> requests) {
@@ -316,16 +319,15 @@ final class BatchHandler {
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();
       if (operation instanceof Operation.Write) {
-        return budgets
-            .previous()
-            .answer(
-                request,
-                KvLimits.MAX_VALUE_BYTES,
-                timeout,
-                () ->
-                    gateway
-                        .submit(request.principal(), operation, each.session(), timeout)
-                        .thenApply(outcome -> response(each, outcome)));
+        return HttpResponse.within(
+            budgets.previous(),
+            request,
+            KvLimits.MAX_VALUE_BYTES,
+            timeout,
+            () ->
+                gateway
+                    .submit(request.principal(), operation, each.session(), timeout)
+                    .thenApply(outcome -> response(each, outcome)));
       }
       return reads.large(
           request,

@@ -1,8 +1,12 @@
 package synod.http;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** A response under construction. Belongs to one thread at a time, and is sent once. */
 final class HttpResponse {
@@ -113,5 +117,45 @@ final class HttpResponse {
 
   long length() {
     return length;
+  }
+
+  /**
+   * Builds a response once memory is available for it, and releases the memory when the response
+   * has been sent.
+   *
+   * @param bytes needed for the response and the data that it is built from
+   * @param timeout limit on the wait for memory
+   */
+  static CompletionStage<HttpResponse> within(
+      MemoryBudget budget,
+      HttpRequest request,
+      long bytes,
+      Duration timeout,
+      Supplier<CompletionStage<HttpResponse>> make) {
+    CompletableFuture<MemoryBudget.Reservation> reservation = budget.reserve(bytes);
+    if (!reservation.isDone()) {
+      request.onDisconnect(() -> reservation.completeExceptionally(full()));
+      budget.loop().after(timeout, () -> reservation.completeExceptionally(full()));
+      request.setWaiting(true);
+      reservation.whenComplete((reserved, failure) -> request.setWaiting(false));
+    }
+    return reservation.thenCompose(
+        reserved ->
+            // As a stage of its own, so that the memory is released if it throws, too.
+            reservation
+                .thenCompose(same -> make.get())
+                .whenComplete(
+                    (response, failure) -> {
+                      if (failure == null) {
+                        response.withReservation(reserved);
+                      } else {
+                        reserved.release();
+                      }
+                    }));
+  }
+
+  private static Problem full() {
+    return new Problem(
+        Problem.Type.OVERLOADED, "this node sends as many large answers as it has room for");
   }
 }

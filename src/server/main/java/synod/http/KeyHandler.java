@@ -184,7 +184,7 @@ final class KeyHandler {
       Duration timeout,
       Supplier<CompletionStage<HttpResponse>> answer) {
     return prev
-        ? previous.answer(request, KvLimits.MAX_VALUE_BYTES, timeout, answer)
+        ? HttpResponse.within(previous, request, KvLimits.MAX_VALUE_BYTES, timeout, answer)
         : answer.get();
   }
 

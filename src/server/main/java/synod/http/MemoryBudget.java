@@ -7,9 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * A limit on the memory of large responses. A response reserves memory before its data is read from
@@ -155,45 +153,6 @@ public final class MemoryBudget {
     return reservation;
   }
 
-  /**
-   * Builds a response once memory is available for it, and releases the memory when the response
-   * has been sent.
-   *
-   * @param bytes needed for the response and the data that it is built from
-   * @param timeout limit on the wait for memory
-   */
-  CompletionStage<HttpResponse> answer(
-      HttpRequest request,
-      long bytes,
-      Duration timeout,
-      Supplier<CompletionStage<HttpResponse>> make) {
-    CompletableFuture<Reservation> reservation = reserve(bytes);
-    if (!reservation.isDone()) {
-      request.onDisconnect(() -> reservation.completeExceptionally(full()));
-      loop.after(timeout, () -> reservation.completeExceptionally(full()));
-      request.setWaiting(true);
-      reservation.whenComplete((reserved, failure) -> request.setWaiting(false));
-    }
-    return reservation.thenCompose(
-        reserved ->
-            // As a stage of its own, so that the memory is released if it throws, too.
-            reservation
-                .thenCompose(same -> make.get())
-                .whenComplete(
-                    (response, failure) -> {
-                      if (failure == null) {
-                        response.withReservation(reserved);
-                      } else {
-                        reserved.release();
-                      }
-                    }));
-  }
-
-  private static Problem full() {
-    return new Problem(
-        Problem.Type.OVERLOADED, "this node sends as many large answers as it has room for");
-  }
-
   private void admit() {
     while (!waiting.isEmpty()
         && (waiting.peek().reservation.isDone()
@@ -220,5 +179,9 @@ public final class MemoryBudget {
       }
     }
     loop.after(TICK, this::tick);
+  }
+
+  EventLoop loop() {
+    return loop;
   }
 }

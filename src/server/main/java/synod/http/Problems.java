@@ -1,9 +1,14 @@
 package synod.http;
 
+import java.util.List;
+import java.util.Locale;
 import synod.gateway.Outcome;
 import synod.kv.KvLimits;
 import synod.kv.Query;
 import synod.kv.Result;
+import synod.node.NodeStatus;
+import synod.paxos.Ballot;
+import synod.paxos.Role;
 
 /** The problems that tell a client why an operation failed. */
 final class Problems {
@@ -156,5 +161,43 @@ final class Problems {
     return new Problem(
         Problem.Type.CONFLICT,
         "the session used this sequence number for another command, whose result stands");
+  }
+
+  /** Why the node can't serve linearizable requests; null if it can. */
+  static String whyNotReady(NodeStatus.View view) {
+    if (view.ready()) {
+      return null;
+    }
+    if (view.membership() == NodeStatus.Membership.FORMING && view.live()) {
+      return "the cluster has not formed yet, or has not been found";
+    }
+    if (view.membership() == NodeStatus.Membership.REMOVED) {
+      return "this node is no member any more: it may be switched off";
+    }
+    for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
+      if (!view.roles().containsKey(role)) {
+        return "this node runs no " + role.label();
+      }
+      if (!view.isUp(role)) {
+        NodeStatus.RoleView down = view.roles().get(role);
+        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
+        return "the " + role.label() + " is " + down.state().name().toLowerCase(Locale.ROOT) + why;
+      }
+    }
+    if (view.stopping()) {
+      return "the node is stopping";
+    }
+    if (view.leader().equals(Ballot.NONE)) {
+      return "no leader is known";
+    }
+    if (view.leadership().isHeard() && view.hasCaughtUp()) {
+      return "the cluster is new, and waits for all nodes to announce their format version";
+    }
+    return view.leadership().isHeard()
+        ? "the replica is catching up: it has applied slot "
+            + view.appliedSlot()
+            + " of "
+            + view.progress().chosenSlot()
+        : "no leader with a quorum is heard";
   }
 }

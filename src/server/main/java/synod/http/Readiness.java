@@ -48,7 +48,7 @@ final class Readiness {
 
   /** The reason why the node isn't ready; empty if it is. */
   CompletionStage<Optional<String>> whyNot() {
-    String known = StatusJson.notReady(status.view());
+    String known = Problems.whyNotReady(status.view());
     return known == null ? whyNotServed() : CompletableFuture.completedFuture(Optional.of(known));
   }
 

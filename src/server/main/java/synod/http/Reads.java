@@ -130,7 +130,8 @@ final class Reads {
       Duration timeout,
       Function<Outcome, CompletionStage<HttpResponse>> answer) {
     Operation read = new Operation.StaleRead(query, revision);
-    return budget.answer(
+    return HttpResponse.within(
+        budget,
         request,
         bytes,
         timeout,

@@ -481,15 +481,12 @@ final class Routes {
         .whyNot()
         .thenCompose(
             fault ->
-                budgets
-                    .metrics()
-                    .answer(
-                        request,
-                        METRICS_BYTES,
-                        options.timeout(request, Target.of(request)),
-                        () ->
-                            CompletableFuture.supplyAsync(
-                                () -> metrics(fault.isEmpty()), executor)));
+                HttpResponse.within(
+                    budgets.metrics(),
+                    request,
+                    METRICS_BYTES,
+                    options.timeout(request, Target.of(request)),
+                    () -> CompletableFuture.supplyAsync(() -> metrics(fault.isEmpty()), executor)));
   }
 
   private HttpResponse metrics(boolean isReady) {
@@ -519,7 +516,7 @@ final class Routes {
       if (isRefusal && !Target.path(request).equals(LoginHandler.PATH)) {
         authorization.refused(request, problem.getMessage());
       }
-      String why = StatusJson.notReady(services.status().view());
+      String why = Problems.whyNotReady(services.status().view());
       return problem.type() == Problem.Type.OUTCOME_UNKNOWN && why != null
           ? new Problem(problem.type(), problem.getMessage() + ": " + why).toResponse()
           : problem.toResponse();

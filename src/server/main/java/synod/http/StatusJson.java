@@ -188,7 +188,7 @@ record StatusJson(
         new Cluster(config.clusterName(), view.clusterId(), lower(view.membership())),
         view.live(),
         view.ready(),
-        notReady(view),
+        Problems.whyNotReady(view),
         BallotJson.of(view.leader()),
         view.leading(),
         BallotJson.of(view.promised()),
@@ -212,44 +212,6 @@ record StatusJson(
         new TreeSet<>(view.members()),
         new TreeSet<>(view.unreachable()),
         configuration(config, members));
-  }
-
-  /** Why the node can't serve linearizable requests; null if it can. */
-  static String notReady(NodeStatus.View view) {
-    if (view.ready()) {
-      return null;
-    }
-    if (view.membership() == NodeStatus.Membership.FORMING && view.live()) {
-      return "the cluster has not formed yet, or has not been found";
-    }
-    if (view.membership() == NodeStatus.Membership.REMOVED) {
-      return "this node is no member any more: it may be switched off";
-    }
-    for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
-      if (!view.roles().containsKey(role)) {
-        return "this node runs no " + role.label();
-      }
-      if (!view.isUp(role)) {
-        NodeStatus.RoleView down = view.roles().get(role);
-        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
-        return "the " + role.label() + " is " + lower(down.state()) + why;
-      }
-    }
-    if (view.stopping()) {
-      return "the node is stopping";
-    }
-    if (view.leader().equals(Ballot.NONE)) {
-      return "no leader is known";
-    }
-    if (view.leadership().isHeard() && view.hasCaughtUp()) {
-      return "the cluster is new, and waits for all nodes to announce their format version";
-    }
-    return view.leadership().isHeard()
-        ? "the replica is catching up: it has applied slot "
-            + view.appliedSlot()
-            + " of "
-            + view.progress().chosenSlot()
-        : "no leader with a quorum is heard";
   }
 
   /** Which role has failed for good, and why; null if none. */

@@ -84,8 +84,8 @@ final class TransactionHandler {
             small ->
                 small != null
                     ? CompletableFuture.completedFuture(respond.apply(small))
-                    : previous
-                        .answer(
+                    : HttpResponse.within(
+                            previous,
                             request,
                             ListHandler.PAGE_MEMORY,
                             timeout,

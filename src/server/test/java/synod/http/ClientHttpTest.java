@@ -38,6 +38,7 @@ import synod.client.RefusedException;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.Watch;
+import synod.client.Worker;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.recipe.Cache;
@@ -266,8 +267,7 @@ class ClientHttpTest {
   }
 
   /** Counts the operations of another client. */
-  private record CountingWorker(SynodClient behind, AtomicInteger requests)
-      implements SynodClient.Worker {
+  private record CountingWorker(SynodClient behind, AtomicInteger requests) implements Worker {
     @Override
     public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       requests.incrementAndGet();

@@ -48,7 +48,7 @@ class MemoryBudgetTest {
           throw Problem.invalid("too large");
         };
 
-    LOOP.execute(() -> budget.answer(null, 60, Duration.ofSeconds(1), refusing));
+    LOOP.execute(() -> HttpResponse.within(budget, null, 60, Duration.ofSeconds(1), refusing));
 
     assertThat(
             CompletableFuture.supplyAsync(() -> budget.tryReserve(100), LOOP)

@@ -41,6 +41,9 @@ import synod.node.Hosts;
  * may close it at any time, and it then starts nothing more.
  */
 final class Lab implements AutoCloseable {
+  /** Time limit for nodes to recover by themselves. */
+  static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
+
   /** Free disk space below which nodes refuse new values. */
   static final long LOW_SPACE_BYTES = 48L << 20;
 
@@ -231,7 +234,7 @@ final class Lab implements AutoCloseable {
    */
   void change(Consumer<LocalMembers> change) {
     LocalMembers members =
-        new LocalMembers(cluster.directory(), launcher(), Nemesis.PATIENCE, line -> {});
+        new LocalMembers(cluster.directory(), launcher(), RECOVERY_TIMEOUT, line -> {});
     long start = System.nanoTime();
     boolean done = false;
     while (!done) {
@@ -239,7 +242,7 @@ final class Lab implements AutoCloseable {
         change.accept(members);
         done = true;
       } catch (CommandFailedException e) {
-        if (System.nanoTime() - start > Nemesis.PATIENCE.toNanos()) {
+        if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
           throw e;
         }
         LockSupport.parkNanos(PAUSE_NANOS);
@@ -425,7 +428,7 @@ final class Lab implements AutoCloseable {
   <T> T ask(String what, List<LocalNode> nodes, Question<T> question) {
     long start = System.nanoTime();
     String last = "";
-    while (System.nanoTime() - start < Nemesis.PATIENCE.toNanos()) {
+    while (System.nanoTime() - start < RECOVERY_TIMEOUT.toNanos()) {
       for (LocalNode node : nodes) {
         try {
           T answer = question.ask(node);
@@ -439,7 +442,7 @@ final class Lab implements AutoCloseable {
       }
     }
     throw new CommandFailedException(
-        "not within %d s: %s%s".formatted(Nemesis.PATIENCE.toSeconds(), what, last));
+        "not within %d s: %s%s".formatted(RECOVERY_TIMEOUT.toSeconds(), what, last));
   }
 
   /** Moves leadership to a node. */

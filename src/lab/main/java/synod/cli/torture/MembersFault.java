@@ -128,7 +128,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
         lab.start(node);
         joined.add(node);
       }
-      lab.cluster().awaitServing(joined, Nemesis.PATIENCE, waiting -> {});
+      lab.cluster().awaitServing(joined, Lab.RECOVERY_TIMEOUT, waiting -> {});
       return joined;
     }
 
@@ -142,7 +142,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       List<LocalNode> staying = new ArrayList<>(lab.nodes());
       staying.removeIf(node -> spared.stream().anyMatch(one -> one.name().equals(node.name())));
       // With one more down, too few of the new members might be up for the change.
-      lab.cluster().awaitServing(staying, Nemesis.PATIENCE, waiting -> {});
+      lab.cluster().awaitServing(staying, Lab.RECOVERY_TIMEOUT, waiting -> {});
       LocalNode victim = staying.get(random.nextInt(staying.size()));
       int delay = random.nextInt(LATEST_KILL_MILLIS);
       int absence = random.nextInt(SHORTEST_ABSENCE_MILLIS, LONGEST_ABSENCE_MILLIS);

@@ -2,7 +2,6 @@ package synod.cli.torture;
 
 import java.io.IOException;
 import java.net.http.HttpTimeoutException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,8 +18,6 @@ import synod.cli.workload.NodeStatuses;
  * determines the faults and their order, but not the leader.
  */
 final class Nemesis {
-  /** Time limit for nodes to recover by themselves. */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int SHORTEST_REST_MILLIS = 1_000;
@@ -89,7 +86,7 @@ final class Nemesis {
 
   private void awaitHealthy(String after) {
     try {
-      lab.cluster().awaitServing(lab.nodes(), PATIENCE, waiting -> {});
+      lab.cluster().awaitServing(lab.nodes(), Lab.RECOVERY_TIMEOUT, waiting -> {});
     } catch (CommandFailedException e) {
       throw new CommandFailedException("after " + after + ": " + e.getMessage(), e);
     }
@@ -100,7 +97,7 @@ final class Nemesis {
   }
 
   private void requireLive(LocalNode node, String after) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + Lab.RECOVERY_TIMEOUT.toNanos();
     while (true) {
       try {
         var answer = lab.http().get(node, "/health/live");

@@ -46,7 +46,7 @@ record RestartFault(Lab lab) implements Fault {
     public void heal() {
       List<String> killed =
           new RollingRestart(
-                  lab.cluster(), lab::start, Nemesis.PATIENCE, Lab.STOP_PATIENCE, line -> {})
+                  lab.cluster(), lab::start, Lab.RECOVERY_TIMEOUT, Lab.STOP_PATIENCE, line -> {})
               .run();
       if (!killed.isEmpty()) {
         throw new CommandFailedException(

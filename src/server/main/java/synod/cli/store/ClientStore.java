@@ -21,6 +21,7 @@ import synod.client.SynodClient;
 import synod.client.Txn;
 import synod.client.TxnResult;
 import synod.client.UnknownOutcomeException;
+import synod.client.Worker;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.gateway.Operation;
@@ -64,7 +65,7 @@ final class ClientStore implements Store, AutoCloseable {
   }
 
   /** Has the client actor carry out what the console asks. */
-  private record Actor(ActorSystem<ClientActor.Command> system) implements SynodClient.Worker {
+  private record Actor(ActorSystem<ClientActor.Command> system) implements Worker {
     /** The actor answers every operation by its own deadline, which is earlier. */
     private static final Duration LONGEST = Duration.ofHours(1);
 

@@ -15,7 +15,7 @@ import synod.client.UnknownOutcomeException;
  * Base of all commands that use a running cluster: a timeout, output for people or programs, and
  * for each kind of failure one line on the error output and a separate exit code.
  */
-abstract class StoreCommand implements Callable<Integer> {
+public abstract class StoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
