@@ -20,14 +20,19 @@
   </licenses>
 
   <modules>
-    <module>src/core</module>
+    <module>src/testkit</module>
+    <module>src/paxos</module>
+    <module>src/model</module>
+    <module>src/store</module>
     <module>src/client</module>
     <module>src/node</module>
     <module>src/akka</module>
     <module>src/etcd-messages</module>
     <module>src/server</module>
     <module>src/junit</module>
+    <module>src/cli</module>
     <module>src/lab</module>
+    <module>src/bench</module>
   </modules>
 
   <properties>
@@ -128,7 +133,17 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-core</artifactId>
+        <artifactId>synod-paxos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -158,7 +173,34 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-core</artifactId>
+        <artifactId>synod-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-testkit</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-paxos</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-store</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -176,13 +218,19 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-akka</artifactId>
+        <artifactId>synod-server</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-server</artifactId>
+        <artifactId>synod-cli</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-lab</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -445,7 +493,7 @@
   </dependencies>
 
   <build>
-    <!-- A module's folder holds main/ and test/ at once: src/core/main/java. -->
+    <!-- A module's folder holds main/ and test/ at once: src/paxos/main/java. -->
     <sourceDirectory>${project.basedir}/main/java</sourceDirectory>
     <testSourceDirectory>${project.basedir}/test/java</testSourceDirectory>
     <resources>
@@ -490,6 +538,30 @@
               </goals>
             </execution>
           </executions>
+        </plugin>
+        <!-- Not part of the build: scripts/mutation. -->
+        <plugin>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>${pitest.plugin.version}</version>
+          <configuration>
+            <outputFormats>
+              <param>HTML</param>
+              <param>CSV</param>
+            </outputFormats>
+            <timestampedReports>false</timestampedReports>
+            <threads>2</threads>
+            <!-- On a busy machine a slow test is not a sign of an endless loop. -->
+            <timeoutConstant>20000</timeoutConstant>
+            <mutationThreshold>85</mutationThreshold>
+          </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-junit5-plugin</artifactId>
+              <version>${pitest.junit5.plugin.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
       </plugins>
     </pluginManagement>

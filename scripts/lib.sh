@@ -85,7 +85,7 @@ find_build_tools() {
 # True if a build would change nothing. Directories count too: deleting a file changes its directory's date.
 is_built() {
   # A build of only some modules, as by mvn -pl, leaves the jar without the laboratory.
-  [[ -f "$SYNOD_JAR" && -f "$SYNOD_BUILT/lib/synod-lab.jar" && -f "$SYNOD_STAMP" ]] || return 1
+  [[ -f "$SYNOD_JAR" && -f "$SYNOD_BUILT/lib-lab/synod-bench.jar" && -f "$SYNOD_STAMP" ]] || return 1
   [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,application.conf,cluster.conf,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
     -newer "$SYNOD_STAMP" -print -quit)" ]]
 }
@@ -238,5 +238,5 @@ run_test_tool() {
   local more=(${SYNOD_JAVA_OPTS:-})
   # Scripts read their reports, so numbers must look the same in every locale.
   exec "$JAVA" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${flags[@]+"${flags[@]}"} ${more[@]+"${more[@]}"} \
-    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{core,node,akka,server,lab}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
+    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab,bench}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
 }

@@ -13,12 +13,12 @@
 
   <artifactId>synod-client</artifactId>
   <name>Synod: client</name>
-  <description>The client for any Java program. Needs nothing but the core and SLF4J.</description>
+  <description>The client for any Java program. Needs nothing but the data model and SLF4J.</description>
 
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-core</artifactId>
+      <artifactId>synod-model</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

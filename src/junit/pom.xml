@@ -19,19 +19,11 @@
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-server</artifactId>
-      <!-- For the command line, and a log that the application may write in another way. -->
+      <!-- The application chooses its own logging library. -->
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jline</groupId>
-          <artifactId>jline</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -65,6 +57,11 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-akka</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-lab</artifactId>
   <name>Synod: laboratory</name>
-  <description>What proves and measures: checker, simulators, explorer, demo, torture, benchmarks.</description>
+  <description>What proves and measures: checker, simulators, explorer, demo, torture.</description>
 
   <properties>
     <!-- No other project depends on this module. -->
@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>synod-server</artifactId>
+      <artifactId>synod-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -52,11 +52,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>
@@ -66,40 +61,10 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- Only JMH's processor runs, for synod.jmh; every other annotation is unclaimed. -->
-              <proc>full</proc>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:${lint},-processing</arg>
-                <arg>-Werror</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -122,19 +87,6 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- What scripts/bench, scripts/jmh and scripts/screenshots need beside the program; none of it is in the package. -->
-          <execution>
-            <id>tools</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,org.openjdk.jmh,net.sf.jopt-simple,org.apache.commons,org.seleniumhq.selenium,com.google.guava,io.opentelemetry,org.jspecify</includeGroupIds>
-              <silent>true</silent>
-              <outputDirectory>${project.basedir}/../../target/lib-lab</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -237,7 +189,19 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-core</artifactId>
+          <artifactId>synod-testkit</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-paxos</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-store</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
@@ -256,6 +220,12 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-server</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-cli</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -13,21 +13,12 @@
 
   <artifactId>synod-server</artifactId>
   <name>Synod: server</name>
-  <description>The faces of a node: HTTP, the live page, etcd's interface, the command line.</description>
+  <description>The network APIs of a node: HTTP with the live page, and etcd's interface.</description>
 
   <dependencies>
-    <!-- First on the class path: its classes are too old for Java's class data archive, so each command looks for them there. -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-node</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-akka</artifactId>
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -57,10 +48,6 @@
       <artifactId>spring-security-crypto</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
@@ -85,70 +72,10 @@
       <artifactId>grpc-netty-shaded</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>${project.basedir}/main/resources</directory>
-      </resource>
-      <!-- Whoever starts nodes, script or not, starts them with the same flags. -->
-      <resource>
-        <directory>${project.basedir}/../../scripts</directory>
-        <targetPath>synod</targetPath>
-        <includes>
-          <include>node.jvmopts</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>${project.basedir}/../..</directory>
-        <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-          <include>NOTICE</include>
-        </includes>
-      </resource>
-    </resources>
-
     <plugins>
-      <!-- What an earlier build left there would go into the package. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.basedir}/../../target/lib</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -176,61 +103,12 @@
               <outputDirectory>${project.build.outputDirectory}/synod/page</outputDirectory>
             </configuration>
           </execution>
-          <execution>
-            <id>lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <silent>true</silent>
-              <outputDirectory>${project.basedir}/../../target/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- The program: target/synod.jar at the top, with its libraries in lib/ beside it. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <finalName>synod</finalName>
-              <outputDirectory>${project.basedir}/../../target</outputDirectory>
-              <archive>
-                <manifest>
-                  <mainClass>synod.cli.Main</mainClass>
-                  <addClasspath>true</addClasspath>
-                  <classpathPrefix>lib/</classpathPrefix>
-                </manifest>
-                <manifestEntries>
-                  <!-- RocksDB and JLine load native code; newer JDKs want to be told. -->
-                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Only scripts/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
-    <profile>
-      <id>fuzz</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
     <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
     <profile>
       <id>tests</id>
@@ -242,7 +120,19 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-core</artifactId>
+          <artifactId>synod-testkit</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-paxos</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-store</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

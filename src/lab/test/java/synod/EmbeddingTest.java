@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.Ports;
 import synod.client.Range;
 import synod.client.RemoteGateway;
 import synod.client.SynodClient;
 import synod.http.HttpEndpoint;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 import synod.node.Synod;
+import synod.node.config.Ports;
 
 /**
  * Foreign projects that know Synod by its coordinates alone: the examples, built by Maven with what
@@ -101,7 +101,16 @@ class EmbeddingTest {
     run(Path.of(""), "rm", "-rf", group.toString());
     install(group, "synod", Path.of(""));
     for (String module :
-        List.of("core", "client", "node", "akka", "etcd-messages", "server", "junit")) {
+        List.of(
+            "paxos",
+            "model",
+            "store",
+            "client",
+            "node",
+            "akka",
+            "etcd-messages",
+            "server",
+            "junit")) {
       install(group, "synod-" + module, Path.of("src", module));
     }
     project = copy("embedded");

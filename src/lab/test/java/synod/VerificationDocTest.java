@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.sim.Mistake;
+import synod.sim.mutant.Mistake;
 
 /** docs/verification.md names a test for every known mistake, and names only tests that exist. */
 class VerificationDocTest {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.Certificates.Ended;
+import synod.testkit.Certificates;
+import synod.testkit.Certificates.Ended;
 
 /** {@code scripts/certs}: makes what is missing, keeps what is there, and says what is wrong. */
 class CertsScriptTest {

@@ -5,23 +5,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
-import synod.client.ClientSettings;
 import synod.client.Lease;
 import synod.client.Range;
 import synod.client.ReadOptions;
-import synod.client.RefusedException;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
-import synod.client.UnknownOutcomeException;
 import synod.client.Watch;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
+import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.Cache;
 import synod.client.recipe.Counter;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /** The examples of docs/java.md, in their order. */
 public final class Tour {

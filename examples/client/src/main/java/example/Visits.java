@@ -1,8 +1,8 @@
 package example;
 
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
-import synod.kv.KeyValue;
+import synod.client.config.ClientSettings;
+import synod.model.KeyValue;
 
 /** Counts its own runs in the store, however many run at the same time. */
 public final class Visits {

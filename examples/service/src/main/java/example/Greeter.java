@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.client.recipe.Cache;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /** A web service that follows its configuration in the store, without a restart. */
 public final class Greeter implements AutoCloseable {

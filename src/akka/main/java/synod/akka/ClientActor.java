@@ -8,10 +8,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
+import synod.client.config.ClientSettings;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /**
  * The client as an actor, in any actor system: it takes operations as messages and answers each

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 
 /** The clients of an actor system's leases: one for each store, whatever the number of leases. */
 final class LeaseClients implements Extension {

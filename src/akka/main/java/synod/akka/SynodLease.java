@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import synod.client.SynodClient;
-import synod.gateway.Operation;
-import synod.kv.Command;
-import synod.kv.Query.KeyAnswer;
+import synod.model.Command;
+import synod.model.Query.KeyAnswer;
+import synod.model.request.Operation;
 
 /**
  * Akka's coordination lease on Synod, for Cluster Singleton, Cluster Sharding and the Split Brain

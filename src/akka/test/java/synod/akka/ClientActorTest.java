@@ -9,15 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.client.ClientSettings;
 import synod.client.RemoteGateway;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.Query;
-import synod.kv.Result;
+import synod.client.config.ClientSettings;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
-/** What {@link synod.client.ClientCore} decides is tested beside it; this is the way to it. */
+/**
+ * What {@link synod.client.internal.ClientCore} decides is tested beside it; this is the way to it.
+ */
 class ClientActorTest {
   private static final byte[] KEY = "a".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -6,10 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.Result;
+import synod.client.exception.Refusals;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.model.Command;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /**
  * A lease that this client keeps alive until it is revoked or the client is closed. Its keys are

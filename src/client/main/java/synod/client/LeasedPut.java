@@ -3,14 +3,14 @@ package synod.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import synod.kv.Command.Condition;
-import synod.kv.KeyRange;
-import synod.kv.KeyValue;
-import synod.kv.Transaction;
-import synod.kv.Transaction.Comparison;
-import synod.kv.Transaction.Relation;
-import synod.kv.Transaction.Step;
-import synod.kv.Transaction.Target;
+import synod.model.Command.Condition;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Step;
+import synod.model.Transaction.Target;
 
 /** A put that gives its key to a lease, which only transactions can do. */
 record LeasedPut(byte[] key, byte[] value, WriteOptions options) {

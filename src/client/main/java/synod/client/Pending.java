@@ -9,6 +9,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import synod.client.exception.CompactedException;
+import synod.client.exception.LeaseEndedException;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 
 /**
  * A result that the store is still to give: {@link #await} waits for it, and the methods of {@link

@@ -1,11 +1,11 @@
 package synod.client;
 
 import java.nio.charset.StandardCharsets;
-import synod.kv.KeyRange;
-import synod.kv.Selection;
-import synod.kv.Selection.Bounds;
-import synod.kv.Selection.Content;
-import synod.kv.Selection.Order;
+import synod.model.KeyRange;
+import synod.model.Selection;
+import synod.model.Selection.Bounds;
+import synod.model.Selection.Content;
+import synod.model.Selection.Order;
 
 /**
  * Keys to read, with the order and the parts in which they are wanted:

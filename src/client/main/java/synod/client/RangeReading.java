@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.gateway.Operation;
-import synod.gateway.Outcome.Reason;
-import synod.kv.KeyRange;
-import synod.kv.KeyValue;
-import synod.kv.Query;
-import synod.kv.Selection;
+import synod.client.exception.CompactedException;
+import synod.client.exception.RefusedException;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.Selection;
+import synod.model.request.Operation;
+import synod.model.request.Outcome.Reason;
 
 /**
  * Reads a range part by part, as nodes limit the size of an answer. All parts are read as of the

@@ -1,7 +1,7 @@
 package synod.client;
 
 import java.util.List;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /**
  * The keys of a {@link Range}, all as of one revision.

@@ -1,9 +1,11 @@
 package synod.client;
 
 import java.time.Duration;
-import synod.gateway.Operation;
-import synod.kv.Query;
-import synod.kv.Query.Range;
+import synod.client.exception.CompactedException;
+import synod.client.exception.RefusedException;
+import synod.model.Query;
+import synod.model.Query.Range;
+import synod.model.request.Operation;
 
 /**
  * Consistency and timeout of a read; {@link #LINEARIZABLE} sees every write that was acknowledged

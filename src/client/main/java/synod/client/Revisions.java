@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Query;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /**
  * Waits for the store's next revision, on behalf of all watches of a client: one request waits at a

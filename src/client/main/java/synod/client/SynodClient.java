@@ -15,16 +15,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.KeyRange;
-import synod.kv.Query;
-import synod.kv.Query.KeyAnswer;
-import synod.kv.Query.PageAnswer;
-import synod.kv.Result;
-import synod.kv.Selection;
-import synod.kv.Transaction;
+import synod.client.config.ClientSettings;
+import synod.client.exception.LeaseEndedException;
+import synod.client.exception.Refusals;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.client.internal.HttpWorker;
+import synod.client.internal.Worker;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.Query;
+import synod.model.Query.KeyAnswer;
+import synod.model.Query.PageAnswer;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /**
  * A client of the store for Java programs: sessions, retries and failover are its business. Make
@@ -189,7 +196,7 @@ public final class SynodClient implements AutoCloseable {
    * @param prefix empty for all keys
    * @param after only keys after this one, the last key of the previous page; empty for the first
    *     page
-   * @param limit at most this many, 1 to {@link synod.kv.KvLimits#MAX_LIST_LIMIT}
+   * @param limit at most this many, 1 to {@link synod.model.KvLimits#MAX_LIST_LIMIT}
    */
   public Pending<PageAnswer> list(byte[] prefix, byte[] after, int limit, ReadOptions options) {
     if (options.isOfPast()) {

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import synod.kv.KeyRange;
-import synod.kv.Transaction;
-import synod.kv.Transaction.Comparison;
-import synod.kv.Transaction.Relation;
-import synod.kv.Transaction.Step;
-import synod.kv.Transaction.Target;
+import synod.model.KeyRange;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Step;
+import synod.model.Transaction.Target;
 
 /**
  * Several steps that take place in one revision: those before {@link #orElse} if all conditions

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.client.TxnResult.StepResult;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.Transaction;
-import synod.kv.Transaction.Step;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Transaction;
+import synod.model.Transaction.Step;
 
 /**
  * Reads what the steps of a transaction have seen. It isn't part of the transaction's own result,

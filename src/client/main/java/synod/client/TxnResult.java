@@ -2,7 +2,7 @@ package synod.client;
 
 import java.util.List;
 import java.util.Optional;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /**
  * The result of a {@link Txn}.

@@ -7,12 +7,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Outcome.Reason;
-import synod.kv.KeyChange;
-import synod.kv.KvLimits;
-import synod.kv.Query;
+import synod.client.exception.CompactedException;
+import synod.client.exception.RefusedException;
+import synod.model.KeyChange;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Outcome.Reason;
 
 /**
  * A watch of all keys with a prefix: its listener gets every change once, in the order of

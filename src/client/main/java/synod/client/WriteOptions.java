@@ -2,7 +2,7 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.Objects;
-import synod.kv.Command.Condition;
+import synod.model.Command.Condition;
 
 /**
  * Options of a put or delete; {@link #DEFAULT} has no condition.

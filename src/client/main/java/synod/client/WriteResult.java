@@ -1,7 +1,7 @@
 package synod.client;
 
 import java.util.Optional;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /** The result of a write that the store has decided. */
 public sealed interface WriteResult {

@@ -14,23 +14,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
-import synod.gateway.ClientCodec;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Reply;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.Command.Condition;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.SessionId;
+import synod.client.config.ClientSettings;
+import synod.client.internal.Batch;
+import synod.client.internal.ClientCore;
+import synod.model.Command;
+import synod.model.Command.Condition;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
 
 /** Simulates gateways, connections and the clock for a client that starts with n1. */
-final class FakeCluster implements ClientCore.Shell {
+public final class FakeCluster implements ClientCore.Shell {
   /** The time to live that the client's keep-alives assume. */
-  static final Duration TTL = Duration.ofSeconds(60);
+  public static final Duration TTL = Duration.ofSeconds(60);
 
-  final List<ClientSettings.Failover> failovers = new ArrayList<>();
+  public final List<ClientSettings.Failover> failovers = new ArrayList<>();
   private final Map<String, Deque<Message>> received = new HashMap<>();
   private ClientCore core;
   private Duration keepAliveInterval;
@@ -41,17 +44,17 @@ final class FakeCluster implements ClientCore.Shell {
   private long sessions;
 
   /** The leader that the gateways report with every reply. */
-  String leader = "";
+  public String leader = "";
 
   /** A message received by a gateway. */
-  record Message(Batch batch, List<Request> requests) {
-    Request only() {
+  public record Message(Batch batch, List<Request> requests) {
+    public Request only() {
       assertThat(requests).hasSize(1);
       return requests.get(0);
     }
   }
 
-  void client(UnaryOperator<ClientSettings.Builder> change, String... nodes) {
+  public void client(UnaryOperator<ClientSettings.Builder> change, String... nodes) {
     ClientSettings.Builder builder = ClientSettings.builder().sessionTtl(TTL);
     for (String node : nodes) {
       received.put(node, new ArrayDeque<>());
@@ -65,17 +68,17 @@ final class FakeCluster implements ClientCore.Shell {
     keepAliveAt = keepAliveInterval.toNanos();
   }
 
-  void client(String... nodes) {
+  public void client(String... nodes) {
     client(builder -> builder, nodes);
   }
 
   /** Submits operations together, before the client can react to any of them. */
-  void submit(List<Operation> operations, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(List<Operation> operations, Duration timeout, Consumer<Outcome> whenDone) {
     operations.forEach(operation -> core.submit(operation, timeout, whenDone));
     settle();
   }
 
-  void close(Runnable whenDone) {
+  public void close(Runnable whenDone) {
     core.close(whenDone);
     settle();
   }
@@ -88,7 +91,7 @@ final class FakeCluster implements ClientCore.Shell {
   }
 
   /** Advances the clock, then runs the timers that are due. */
-  void pass(Duration duration) {
+  public void pass(Duration duration) {
     nanos += duration.toNanos();
     if (ticking) {
       ticking = false;
@@ -118,32 +121,32 @@ final class FakeCluster implements ClientCore.Shell {
   }
 
   /** The next message to a node. */
-  Message receive(String node) {
+  public Message receive(String node) {
     assertThat(received.get(node)).as("messages to " + node).isNotEmpty();
     return received.get(node).remove();
   }
 
-  void expectNothing(String node) {
+  public void expectNothing(String node) {
     assertThat(received.get(node)).as("messages to " + node).isEmpty();
   }
 
-  void reply(Reply... replies) {
+  public void reply(Reply... replies) {
     answer(ClientCodec.encodeReplies(List.of(replies)));
   }
 
-  void answer(byte[] replies) {
+  public void answer(byte[] replies) {
     core.replies(leader, replies);
     settle();
   }
 
   /** Ends the connection that carried this message. */
-  void fail(Message message, boolean isRefused) {
+  public void fail(Message message, boolean isRefused) {
     core.finished(message.batch(), isRefused, "for a test");
     settle();
   }
 
   /** Answers the request to open a session at a node. */
-  SessionId openSession(String node) {
+  public SessionId openSession(String node) {
     Request open = receive(node).only();
     assertThat(open.operation())
         .isEqualTo(new Operation.Write(new Command.OpenSession(TTL.toMillis())));
@@ -153,29 +156,29 @@ final class FakeCluster implements ClientCore.Shell {
     return session;
   }
 
-  static Reply applied(Request request, long revision) {
+  public static Reply applied(Request request, long revision) {
     return new Reply(
         request.id(), new Outcome.Written(new Result.Applied(revision, 1, null), revision));
   }
 
-  static Reply written(Request request, Result result) {
+  public static Reply written(Request request, Result result) {
     return new Reply(request.id(), new Outcome.Written(result, 1));
   }
 
-  static Reply refused(Request request, Outcome.Reason reason) {
+  public static Reply refused(Request request, Outcome.Reason reason) {
     return new Reply(request.id(), new Outcome.Refused(reason, "for a test"));
   }
 
-  static Operation put(String key) {
+  public static Operation put(String key) {
     return put(key, 1);
   }
 
-  static Operation put(String key, int valueBytes) {
+  public static Operation put(String key, int valueBytes) {
     return new Operation.Write(
         new Command.Put(bytes(key), new byte[valueBytes], Condition.NONE, false));
   }
 
-  static Operation get(String key) {
+  public static Operation get(String key) {
     return new Operation.LinearizableRead(new Query.Get(bytes(key)));
   }
 

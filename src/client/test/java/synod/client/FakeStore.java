@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.KeyValue;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.SessionId;
+import synod.model.Command;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
 
 /** A minimal store, to check that requests arrive as intended. */
 public final class FakeStore implements Function<Request, Outcome> {

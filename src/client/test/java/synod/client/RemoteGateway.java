@@ -15,10 +15,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import synod.gateway.ClientCodec;
-import synod.gateway.Outcome;
-import synod.gateway.Reply;
-import synod.gateway.Request;
+import synod.model.request.ClientCodec;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
 
 /** A simulated node for clients: answers batches over HTTP with a test's function. */
 public final class RemoteGateway implements AutoCloseable {

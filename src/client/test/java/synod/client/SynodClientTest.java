@@ -20,12 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.client.ClientSettings.Failover;
-import synod.gateway.Outcome.Reason;
-import synod.kv.KeyValue;
-import synod.kv.KvLimits;
-import synod.kv.Query.KeyAnswer;
-import synod.kv.Query.PageAnswer;
+import synod.client.config.ClientSettings;
+import synod.client.config.ClientSettings.Failover;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query.KeyAnswer;
+import synod.model.Query.PageAnswer;
+import synod.model.request.Outcome.Reason;
 
 /** The client with simulated nodes over real connections. */
 class SynodClientTest {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
-import synod.node.NodeStatus;
 import synod.node.Synod;
+import synod.node.status.NodeStatus;
 
 /**
  * A node of the cluster of a {@link SynodExtension}, and its connections to the other nodes.

@@ -17,19 +17,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import synod.cli.Ports;
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.AccessControl;
-import synod.kv.Command;
-import synod.kv.KeyRange;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.Transaction;
-import synod.node.NodeStatus;
+import synod.client.config.ClientSettings;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.node.Synod;
+import synod.node.config.Ports;
+import synod.node.status.NodeStatus;
 
 /** The nodes of a {@link SynodExtension}, with their files and their client. */
 final class TestCluster implements AutoCloseable {

@@ -20,7 +20,7 @@ import synod.paxos.Configuration;
  * every object of Synod's is in it, found by reflection, except those named here with the reason;
  * an object of a type that it doesn't know is refused, so that a new field can't be overlooked.
  */
-final class Encoder {
+public final class Encoder {
   /** Fields that can't make a difference in a world where the clock stands still. */
   static final Set<String> LEFT_OUT =
       Set.of(
@@ -95,7 +95,7 @@ final class Encoder {
   /**
    * @param firstWrite the number of the first write under way, 0 if there is none
    */
-  static byte[] encode(long firstWrite, Object... parts) {
+  public static byte[] encode(long firstWrite, Object... parts) {
     return new Encoder(firstWrite).bytes(Arrays.asList(parts));
   }
 

@@ -23,13 +23,13 @@ class EncoderTest {
     List<String> fields = new ArrayList<>();
     for (String type :
         List.of(
-            "Acceptor",
-            "Acceptor$PendingWrite",
-            "Proposer",
-            "Phase1",
-            "Phase2",
-            "Phase2$InFlight",
-            "ReadRounds",
+            "acceptor.Acceptor",
+            "acceptor.Acceptor$PendingWrite",
+            "proposer.Proposer",
+            "proposer.Phase1",
+            "proposer.Phase2",
+            "proposer.Phase2$InFlight",
+            "proposer.ReadRounds",
             "Effect$Persist")) {
       for (Field field : Encoder.fields(Class.forName("synod.paxos." + type))) {
         fields.add(Encoder.name(field));

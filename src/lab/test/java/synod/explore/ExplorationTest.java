@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.explore.Explorer.Exploration;
+import synod.explore.world.World;
+import synod.explore.world.Worlds;
 
 /**
  * Every state of small worlds keeps every rule, and every known mistake shows in one of them.

@@ -10,6 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.explore.world.World;
+import synod.explore.world.Worlds;
 
 /**
  * The command behind scripts/explore. Exit codes: 0 every world was explored to its end and no rule

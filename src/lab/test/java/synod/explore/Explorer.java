@@ -3,6 +3,11 @@ package synod.explore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.explore.world.Cast;
+import synod.explore.world.Move;
+import synod.explore.world.Situation;
+import synod.explore.world.Successors;
+import synod.explore.world.World;
 
 /**
  * Visits every state of a world, nearest first, so that the first state that breaks a rule is one

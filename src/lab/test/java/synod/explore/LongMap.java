@@ -1,19 +1,19 @@
 package synod.explore;
 
 /** A map from numbers to objects that makes no objects of its own. Nothing is ever removed. */
-final class LongMap<V> {
+public final class LongMap<V> {
   private long[] keys = new long[1 << 12];
   private Object[] values = new Object[1 << 12];
   private int size;
 
   /** Null if there is none. */
   @SuppressWarnings("unchecked") // only put writes there
-  V get(long key) {
+  public V get(long key) {
     return (V) values[place(key, keys, values)];
   }
 
   /** The key must be new. */
-  void put(long key, V value) {
+  public void put(long key, V value) {
     if (2 * ++size > keys.length) {
       grow();
     }

@@ -2,6 +2,7 @@ package synod.explore;
 
 import java.util.List;
 import java.util.function.BiConsumer;
+import synod.explore.world.World;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -11,7 +12,7 @@ import synod.paxos.Values;
  * A deliberate mistake, made between the cores and the rest of the world. Without one, everything
  * passes as it is. It remembers nothing: what a role will do follows from the role's state alone.
  */
-interface Mutant {
+public interface Mutant {
   /** No mistake. */
   Mutant NONE = new Mutant() {};
 

@@ -1,12 +1,18 @@
 package synod.explore;
 
 import java.util.List;
+import synod.explore.world.Block;
+import synod.explore.world.Cast;
+import synod.explore.world.Header;
+import synod.explore.world.Order;
+import synod.explore.world.Situation;
+import synod.explore.world.World;
 
 /**
  * A state of the world in two numbers, exactly, so that no state is ever taken for another; the
  * first of those that differ only by the acceptors' names, which stands for all of them.
  */
-final class Packing {
+public final class Packing {
   private static final int BITS = 24;
   private static final int P_BITS = Cast.PROPOSER_BITS;
   private static final long MASK = (1 << BITS) - 1;
@@ -35,7 +41,7 @@ final class Packing {
   }
 
   /** Packs a state; the answers are {@link #high}, {@link #low} and the others here. */
-  void pack(Situation state) {
+  public void pack(Situation state) {
     for (int i = 0; i < 3; i++) {
       numbers[i] = blocks.number(state.blocks[i]);
     }

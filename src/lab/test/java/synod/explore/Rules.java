@@ -2,6 +2,12 @@ package synod.explore;
 
 import java.util.ArrayList;
 import java.util.List;
+import synod.explore.world.Block;
+import synod.explore.world.Cast;
+import synod.explore.world.LocalRole;
+import synod.explore.world.Messages;
+import synod.explore.world.Situation;
+import synod.explore.world.World;
 import synod.paxos.Message;
 
 /**
@@ -9,19 +15,19 @@ import synod.paxos.Message;
  * have held; a ballot proposes one value at a slot; whoever proposes has a quorum of promises that
  * report on the slot; what a proposer says is chosen is.
  */
-final class Rules {
+public final class Rules {
   private final Messages messages;
   private final World world;
   private final boolean harmOnly;
 
-  Rules(Cast cast) {
+  public Rules(Cast cast) {
     this.messages = cast.messages;
     this.world = cast.world;
     this.harmOnly = cast.world.has(World.Option.HARM_ONLY);
   }
 
   /** Takes the votes that have just become durable into account. */
-  void voted(Situation state, int[] votes) {
+  public void voted(Situation state, int[] votes) {
     for (int number : votes) {
       Messages.Vote vote = messages.voteOf(number);
       int count = 0;
@@ -55,7 +61,7 @@ final class Rules {
   }
 
   /** A proposer that was preparing proposes. */
-  void leads(Situation before, int accept) {
+  public void leads(Situation before, int accept) {
     long slot = ((Message.Accept) messages.message(accept)).slot();
     List<String> promised = new ArrayList<>();
     for (int i = 0; i < before.blocks.length; i++) {
@@ -78,7 +84,7 @@ final class Rules {
     }
   }
 
-  void claimed(Situation before, int[] claims) {
+  public void claimed(Situation before, int[] claims) {
     for (int claim : claims) {
       int slot = LocalRole.Outcome.slotOf(claim);
       if (!harmOnly && before.header.chosen(slot) != LocalRole.Outcome.valueOf(claim)) {

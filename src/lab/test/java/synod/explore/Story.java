@@ -5,6 +5,14 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import synod.explore.world.Cast;
+import synod.explore.world.Input;
+import synod.explore.world.LocalRole;
+import synod.explore.world.Machine;
+import synod.explore.world.Messages;
+import synod.explore.world.Move;
+import synod.explore.world.Order;
+import synod.explore.world.World;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 

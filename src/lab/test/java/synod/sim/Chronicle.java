@@ -4,20 +4,23 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import synod.kv.AppliedCommand;
-import synod.kv.Command;
-import synod.kv.CommandCodec;
-import synod.kv.EntryCodec;
-import synod.kv.Result;
-import synod.kv.SessionCommand;
-import synod.kv.SessionId;
+import synod.model.Command;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.sim.client.Payloads;
+import synod.sim.client.Watcher;
+import synod.sim.node.SimNode;
+import synod.store.log.AppliedCommand;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /**
  * Which command made which revision, as the first replica that came to each slot says. Rules: a
  * command of a session takes effect once, however often it stands in the log; and what a client was
  * told is what happened.
  */
-final class Chronicle implements Watcher {
+public final class Chronicle implements Watcher {
   private final Map<Long, Command> byRevision = new HashMap<>();
   private final Map<Place, Long> revisions = new HashMap<>();
   private long knownUpTo;
@@ -31,7 +34,7 @@ final class Chronicle implements Watcher {
   }
 
   /** A replica, whoever's it is, applied the values of consecutive slots. */
-  void learn(long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
+  public void learn(long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
     if (firstSlot + values.size() - 1 <= knownUpTo) {
       return;
     }

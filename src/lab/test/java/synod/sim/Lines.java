@@ -1,12 +1,13 @@
 package synod.sim;
 
 import java.util.List;
-import synod.kv.CodecException;
-import synod.kv.CommandCodec;
-import synod.kv.EntryCodec;
-import synod.kv.SessionCommand;
+import synod.bytes.CodecException;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.sim.client.Payloads;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /** Messages as a person wants to read them in a trace: values by what is in them. */
 public final class Lines {

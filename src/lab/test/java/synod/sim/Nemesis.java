@@ -8,9 +8,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import synod.paxos.Role;
 import synod.sim.Swarm.Fault;
+import synod.sim.node.Computer;
 
 /** Does the harm that the schedule asks for, at random times, and in the end puts all right. */
-final class Nemesis {
+public final class Nemesis {
   private static final long MILLI = Swarm.MILLI;
   private static final long AT_ONCE = MILLI / 20;
   private static final long LONGEST_PAUSE = 600 * MILLI;
@@ -117,12 +118,12 @@ final class Nemesis {
   }
 
   /** The process is gone and comes back some time later. */
-  void crashed(Computer node) {
+  public void crashed(Computer node) {
     sim.queue().after(millis(5, 400), node::start);
   }
 
   /** The process lives on without its disk until somebody looks after it. */
-  void storageLost(Computer node) {
+  public void storageLost(Computer node) {
     sim.queue().after(millis(5, 400), () -> replaceDisk(node));
   }
 

@@ -11,6 +11,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import synod.sim.client.ClientProcess;
+import synod.sim.client.RecipeUser;
+import synod.sim.mutant.Mutant;
+import synod.sim.mutant.RecipeMistake;
+import synod.sim.rule.RecipeRules;
 
 /**
  * Applications with the production client, its leases and its recipes, in the schedules of a {@link

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * @param clients at most so many
  */
 public record Reduction(boolean small, Set<String> without, int operations, int clients) {
-  static final Reduction NONE =
+  public static final Reduction NONE =
       new Reduction(false, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
   static final Reduction SMALL =
       new Reduction(true, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);

@@ -10,15 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import synod.check.Budget;
-import synod.check.History;
-import synod.check.LinearizabilityChecker;
-import synod.check.Verdict;
-import synod.gateway.Operation;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.Query;
+import synod.lab.check.LinearizabilityChecker;
+import synod.lab.check.Verdict;
+import synod.lab.history.History;
+import synod.lab.search.Budget;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Request;
 import synod.paxos.ProtocolEvent;
+import synod.sim.client.Client;
+import synod.sim.client.Watchers;
+import synod.sim.client.Workload;
+import synod.sim.mutant.Mutant;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNetwork;
 
 /**
  * One schedule: a whole cluster with its clients on one thread, in virtual time, from one seed.
@@ -97,7 +103,7 @@ public abstract class Schedule {
    *
    * @return whether a second node gets it too, so that it may take effect although one refuses it
    */
-  protected abstract boolean ask(Client client, Computer gateway, Request request);
+  public abstract boolean ask(Client client, Computer gateway, Request request);
 
   /**
    * @throws SimulationFailure if a rule was broken
@@ -226,7 +232,7 @@ public abstract class Schedule {
   }
 
   /** The mistake that is made on purpose. */
-  Mutant mutant() {
+  public Mutant mutant() {
     return Mutant.NONE;
   }
 
@@ -238,7 +244,7 @@ public abstract class Schedule {
     return trace;
   }
 
-  final History history() {
+  public final History history() {
     return history;
   }
 
@@ -250,7 +256,7 @@ public abstract class Schedule {
     return network;
   }
 
-  final Nemesis nemesis() {
+  public final Nemesis nemesis() {
     return nemesis;
   }
 
@@ -259,7 +265,7 @@ public abstract class Schedule {
   }
 
   /** The nodes whose machines aren't lost for good. */
-  final List<Computer> present() {
+  public final List<Computer> present() {
     return nodes.stream().filter(node -> !node.isLost()).toList();
   }
 
@@ -287,7 +293,7 @@ public abstract class Schedule {
   }
 
   /** How long the next write of a disk takes. */
-  final long diskLatency() {
+  public final long diskLatency() {
     long latency = disk.latency() + random.nextLong(disk.jitter());
     boolean stalls = disk.stallPerMille() > 0 && random.nextInt(1000) < disk.stallPerMille();
     return stalls ? latency + random.nextLong(disk.stallFor()) : latency;

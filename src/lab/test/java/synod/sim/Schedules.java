@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 import java.util.function.LongFunction;
+import synod.sim.mutant.Mutant;
 
 /**
  * Adds up what many schedules were like. The sums can be kept in a file, so that runs of many hours

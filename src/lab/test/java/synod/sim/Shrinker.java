@@ -3,6 +3,8 @@ package synod.sim;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import synod.sim.mutant.Mistake;
+import synod.sim.mutant.Mutant;
 
 /**
  * Makes a failed schedule smaller: leaves out kinds of harm, operations and clients one after the

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.junit.jupiter.api.Test;
+import synod.sim.mutant.Mistake;
 
 /** A failing schedule becomes smaller, and fails in the same way. */
 class ShrinkerTest {

@@ -16,6 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.sim.mutant.Mistake;
+import synod.sim.mutant.Mutant;
 
 /**
  * The command behind scripts/simulate. Exit codes: 0 no rule was broken, 1 one was, 2 wrong use.

@@ -3,14 +3,19 @@ package synod.sim;
 import java.util.EnumSet;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import synod.gateway.Outcome;
-import synod.gateway.Request;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
 import synod.paxos.InvariantViolation;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.sim.client.Client;
+import synod.sim.client.Operator;
+import synod.sim.mutant.Mutant;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
 
 /** Schedules of nodes that are made of the production cores, with as little as possible around. */
-final class Simulation extends Schedule {
+public final class Simulation extends Schedule {
   /** Every so many seeds the members change. */
   static final int SEEDS_PER_CHANGING = 3;
 
@@ -47,7 +52,7 @@ final class Simulation extends Schedule {
    * @param readable whether the report shall hold a trace for people
    * @throws SimulationFailure if a rule was broken
    */
-  static Report run(long seed, Mutant mutant, Reduction reduction, boolean readable) {
+  public static Report run(long seed, Mutant mutant, Reduction reduction, boolean readable) {
     SplittableRandom random = new SplittableRandom(seed);
     Swarm swarm = reduction.of(draw(seed, random));
     Simulation simulation = new Simulation(random, swarm, mutant, readable);
@@ -75,7 +80,7 @@ final class Simulation extends Schedule {
   }
 
   @Override
-  Mutant mutant() {
+  public Mutant mutant() {
     return mutant;
   }
 
@@ -95,13 +100,13 @@ final class Simulation extends Schedule {
   }
 
   /** Whether a node and another hear each other at the moment. */
-  boolean canReach(SimNode node, String other) {
+  public boolean canReach(SimNode node, String other) {
     SimNode there = node(other);
     return there.isUp() && !network().isCut(node, there) && !network().isCut(there, node);
   }
 
   @Override
-  protected boolean ask(Client client, Computer gateway, Request request) {
+  public boolean ask(Client client, Computer gateway, Request request) {
     Consumer<Outcome> asker =
         outcome -> network().carryForClient(() -> client.answered(request.id(), outcome));
     network()

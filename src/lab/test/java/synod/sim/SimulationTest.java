@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.sim.mutant.Mutant;
 
 /**
  * Whole clusters under faults, with seeds that nobody has seen before. scripts/simulate runs more

@@ -11,20 +11,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import synod.kv.Command;
-import synod.kv.CommandCodec;
-import synod.kv.EntryCodec;
-import synod.kv.SessionCommand;
-import synod.kv.SessionId;
-import synod.paxos.Acceptor;
+import synod.model.Command;
+import synod.model.SessionId;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
-import synod.paxos.Proposer;
 import synod.paxos.Quorums;
 import synod.paxos.Values;
+import synod.paxos.acceptor.Acceptor;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.paxos.proposer.Proposer;
+import synod.sim.mutant.Mutant;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /**
  * Proposers and acceptors that do what a story says, for what chance finds too rarely. Each step

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import synod.sim.mutant.EpochMutants;
 
 /**
  * Changes of members and leaders that somebody thought of, since chance finds them too rarely. Each

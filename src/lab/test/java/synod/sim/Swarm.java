@@ -94,7 +94,7 @@ public record Swarm(
       int latePerMille,
       long lateBy,
       Set<String> slow) {
-    Net healthy() {
+    public Net healthy() {
       return new Net(delay, jitter, 0, 0, 0, 1, Set.of());
     }
   }
@@ -112,7 +112,7 @@ public record Swarm(
    */
   public record Snapshots(long everySlots, int damagePerMille) {}
 
-  static final long MILLI = 1_000_000;
+  public static final long MILLI = 1_000_000;
 
   public static Swarm draw(SplittableRandom random) {
     int n = pick(random, 1, 3, 3, 3, 5, 5, 5, 5, 5, 7);
@@ -214,7 +214,7 @@ public record Swarm(
   }
 
   /** The names of all nodes. */
-  List<String> nodes() {
+  public List<String> nodes() {
     List<String> all = new ArrayList<>(acceptors);
     all.addAll(learners);
     all.addAll(spares);

@@ -24,11 +24,33 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
-import synod.kv.FormatVersion;
+import synod.model.FormatVersion;
+import synod.node.cluster.CredentialRenewal;
+import synod.node.cluster.LeaderActor;
+import synod.node.cluster.MembersActor;
+import synod.node.cluster.MembershipActor;
+import synod.node.cluster.RelayActor;
+import synod.node.config.ConfigReader;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.framing.FrameReader;
+import synod.node.message.ChaosMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.Disturbance;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Peers;
+import synod.node.runtime.Supervision;
+import synod.node.service.NodeServices;
+import synod.node.status.EventLogger;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeEvents;
+import synod.node.status.NodeStatus;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.storage.AcceptorLogWriter;
-import synod.storage.StorageFailure;
+import synod.storage.DiskStorage;
+import synod.storage.file.StorageFailure;
+import synod.storage.log.AcceptorLogWriter;
 import synod.wire.NodeLoop;
 import synod.wire.PeerChannels;
 
@@ -61,7 +83,7 @@ public final class Node {
    *
    * @param akka the actor system's whole configuration, as {@link ConfigReader} makes it
    * @param listener of all events, from the first on; see {@link NodeEvents}
-   * @throws synod.storage.StorageRefusedException if the data directory can't be used
+   * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    * @throws RuntimeException if the Akka port can't be bound
    */
   public static Node start(NodeConfig config, Config akka, Consumer<NodeEvent> listener) {

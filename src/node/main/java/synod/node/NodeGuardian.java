@@ -14,8 +14,24 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import synod.node.actor.AcceptorShell;
+import synod.node.actor.ChaosActor;
+import synod.node.actor.GatewayShell;
+import synod.node.actor.LearnerShell;
+import synod.node.actor.ProposerShell;
+import synod.node.actor.RoleActor;
+import synod.node.cluster.FormationActor;
+import synod.node.cluster.MembershipActor;
+import synod.node.cluster.UpkeepActor;
+import synod.node.message.ChaosMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Peers;
+import synod.node.runtime.Supervision;
+import synod.node.status.NodeEvent;
 import synod.paxos.Role;
-import synod.storage.DiskUse;
+import synod.storage.file.DiskUse;
 
 /**
  * The root of a node's actors: starts the roles that the configuration names, formation,

@@ -5,6 +5,17 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import synod.client.SynodClient;
+import synod.node.config.Addresses;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
+import synod.node.config.NodeConfig;
+import synod.node.config.StartException;
+import synod.node.runtime.Disturbance;
+import synod.node.service.Endpoint;
+import synod.node.service.LocalWorker;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 
@@ -40,7 +51,7 @@ public final class Synod implements AutoCloseable {
    * @param faces the replica's interfaces in addition to the one for Java clients; may be none
    * @throws ConfigurationException with everything that is wrong with the settings
    * @throws StartException if an address can't be listened on
-   * @throws synod.storage.StorageRefusedException if the data directory can't be used
+   * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    */
   public static Synod start(String name, Config settings, Endpoint... faces) {
     Config config = ConfigFiles.embedded(settings);

@@ -8,7 +8,18 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.paxos.Formation.Standing;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.storage.file.DirectoryLock;
+import synod.storage.file.DirectorySwap;
+import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.log.AcceptorDatabase;
+import synod.storage.log.AcceptorStorage;
+import synod.storage.rocksdb.NativeLibrary;
+import synod.storage.rocksdb.StateStorage;
+import synod.storage.snapshot.Checkpoints;
+import synod.storage.snapshot.IncomingSnapshot;
 
 /**
  * A node's data directory, locked for this process until it is closed. It belongs to this node,

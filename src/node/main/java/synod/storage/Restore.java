@@ -9,11 +9,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.kv.FormatVersion;
-import synod.kv.Renumbering;
-import synod.node.NodeConfig;
+import synod.model.FormatVersion;
+import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.paxos.Snapshot;
+import synod.storage.file.DirectoryLock;
+import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.log.AcceptorStorage;
+import synod.storage.rocksdb.NativeLibrary;
+import synod.storage.rocksdb.StateStorage;
+import synod.storage.snapshot.IncomingSnapshot;
+import synod.storage.snapshot.SnapshotException;
+import synod.storage.snapshot.SnapshotFile;
+import synod.store.Renumbering;
 
 /**
  * Restores a backup as the state of a node that has never run, for a new cluster. The file {@code

@@ -4,7 +4,7 @@
  *
  * <p>All classes here follow these rules: a method that promises durability returns only after
  * fsync; a failed write is final and never retried; a directory that is foreign, damaged or has
- * lost acknowledged writes is refused at opening ({@link synod.storage.StorageRefusedException})
- * and never repaired by guessing.
+ * lost acknowledged writes is refused at opening ({@link
+ * synod.storage.file.StorageRefusedException}) and never repaired by guessing.
  */
 package synod.storage;

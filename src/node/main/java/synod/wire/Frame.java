@@ -1,6 +1,6 @@
 package synod.wire;
 
-import synod.kv.ByteWriter;
+import synod.bytes.ByteWriter;
 
 /** The first byte of a frame: its kind. The numbers are part of the format. */
 final class Frame {

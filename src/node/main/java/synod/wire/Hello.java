@@ -1,7 +1,7 @@
 package synod.wire;
 
-import synod.kv.ByteReader;
-import synod.kv.ByteWriter;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
 
 /**
  * The first frame of a connection, from the node that opened it. The answer is a {@link

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.kv.ByteReader;
-import synod.kv.CodecException;
+import synod.bytes.ByteReader;
+import synod.bytes.CodecException;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import synod.kv.ByteReader;
-import synod.kv.ByteWriter;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -15,7 +15,7 @@ import synod.paxos.Snapshot;
 
 /**
  * The binary form of the protocol's messages, with the role that a message is for. Strict: bytes
- * that are no such message are refused with a {@link synod.kv.CodecException} and nothing else.
+ * that are no such message are refused with a {@link synod.bytes.CodecException} and nothing else.
  */
 public final class MessageCodec {
   /** At least the bytes that a message or an entry takes beside its values, with usual names. */

@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.kv.ByteReader;
+import synod.bytes.ByteReader;
 
 /**
  * The connection over which this node sends to another. It is reopened whenever it breaks, as long

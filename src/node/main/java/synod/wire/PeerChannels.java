@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import synod.kv.ByteWriter;
+import synod.bytes.ByteWriter;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -7,13 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Outcome;
-import synod.kv.FormatVersion;
-import synod.kv.OrderedStore;
-import synod.kv.Result;
+import synod.model.FormatVersion;
+import synod.model.Result;
+import synod.model.request.Outcome;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
-import synod.storage.StateStorage;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.backend.OrderedStore;
 
 /** A replica whose state was changed by something other than the log. */
 class AgreementClusterTest {

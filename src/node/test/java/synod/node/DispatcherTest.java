@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import synod.node.config.ConfigFiles;
 
 /** The threads of Akka's connections and membership, as application.conf sets them up. */
 class DispatcherTest {

@@ -2,16 +2,16 @@ package synod.node;
 
 import java.util.function.Consumer;
 import synod.paxos.Snapshot;
-import synod.sim.MemorySnapshotStore;
-import synod.sim.MemoryStore;
+import synod.storage.snapshot.MemorySnapshotStore;
+import synod.store.backend.MemoryStore;
 
 /**
  * Snapshots in memory, of a state in memory: everything is done at once, on the caller's thread.
  */
-final class FakeSnapshots extends MemorySnapshotStore {
+public final class FakeSnapshots extends MemorySnapshotStore {
   private final MemoryStore state;
 
-  FakeSnapshots(MemoryStore state) {
+  public FakeSnapshots(MemoryStore state) {
     this.state = state;
   }
 

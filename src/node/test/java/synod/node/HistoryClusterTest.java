@@ -7,10 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.KeyChange;
-import synod.kv.Query;
+import synod.model.KeyChange;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.status.ReplicaView;
 
 /** The history of changes that a cluster keeps by itself. */
 class HistoryClusterTest {

@@ -13,6 +13,10 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import synod.node.config.ConfigFiles;
+import synod.node.config.FreePorts;
+import synod.node.message.CborSerializable;
+import synod.node.message.Envelope;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 

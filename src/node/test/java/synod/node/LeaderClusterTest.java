@@ -8,8 +8,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Outcome;
-import synod.kv.Result;
+import synod.model.Result;
+import synod.model.request.Outcome;
+import synod.node.message.LeaderMessage;
+import synod.node.service.NodeServices;
 
 /** Leadership transfers in clusters of real nodes. */
 class LeaderClusterTest {

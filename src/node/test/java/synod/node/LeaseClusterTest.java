@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.Result;
-import synod.kv.Transaction;
+import synod.model.Command;
+import synod.model.Result;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.paxos.Role;
 
 /** Leases in a cluster to which nobody writes. */

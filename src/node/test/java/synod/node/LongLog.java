@@ -6,21 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import synod.kv.Command;
-import synod.kv.CommandCodec;
-import synod.kv.EntryCodec;
-import synod.kv.KvStateMachine;
-import synod.kv.SessionCommand;
-import synod.kv.SessionId;
+import synod.model.Command;
+import synod.model.SessionId;
+import synod.store.KvStateMachine;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /** An endless log with commands of every kind, in which a slot's entry is always the same. */
-final class LongLog {
+public final class LongLog {
   private static final SessionId SESSION = new SessionId(1, 0);
 
   private LongLog() {}
 
   /** Applies the next entries. */
-  static void apply(KvStateMachine machine, int count) {
+  public static void apply(KvStateMachine machine, int count) {
     List<byte[]> entries = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
       entries.add(entry(machine.applied() + i));
@@ -29,7 +29,7 @@ final class LongLog {
   }
 
   /** Whether the stored records are what the log made of them. */
-  static boolean isSound(KvStateMachine machine) {
+  public static boolean isSound(KvStateMachine machine) {
     Optional<Boolean> sound = machine.scrub(1 << 20);
     while (sound.isEmpty()) {
       sound = machine.scrub(1 << 20);

@@ -17,8 +17,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Outcome;
-import synod.kv.Result;
+import synod.model.Result;
+import synod.model.request.Outcome;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.node.message.RoleMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.MemberStates;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 

@@ -19,18 +19,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.CommandCodec;
-import synod.kv.FormatVersion;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.SessionCommand;
-import synod.kv.SessionId;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.message.RoleMessage;
+import synod.node.status.NodeStatus;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.store.log.CommandCodec;
+import synod.store.log.SessionCommand;
 
 /** Real nodes with real sockets and disks: acknowledged writes survive all failures. */
 class NodeClusterTest {

@@ -11,10 +11,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.Result;
+import synod.model.Command;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** While a node is over its disk quota, all nodes refuse puts, and nothing else. */
 class QuotaClusterTest {

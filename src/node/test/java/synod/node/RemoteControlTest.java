@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.config.NodeConfig;
 
 /** A program that reaches a node's Akka port can neither create nor stop actors there. */
 class RemoteControlTest {

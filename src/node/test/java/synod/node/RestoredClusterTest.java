@@ -10,16 +10,19 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.SessionId;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.config.NodeConfig;
+import synod.node.message.RoleMessage;
+import synod.node.service.NodeServices;
 import synod.paxos.Snapshot;
 import synod.storage.Restore;
-import synod.storage.SnapshotFile;
+import synod.storage.snapshot.SnapshotFile;
 
 /**
  * Session ids and revisions from one cluster, used at another that was restored from its backup.

@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.kv.Command;
-import synod.kv.FormatVersion;
-import synod.kv.Query;
-import synod.kv.Result;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
 import synod.paxos.Role;
 
 /** Nodes whose programs support different format versions, in one cluster. */

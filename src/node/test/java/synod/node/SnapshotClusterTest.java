@@ -8,7 +8,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.gateway.Outcome;
+import synod.model.request.Outcome;
+import synod.node.status.NodeEvent;
 import synod.paxos.ProtocolEvent;
 
 /** Real nodes that take snapshots and trim their logs. */

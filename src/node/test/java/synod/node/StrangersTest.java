@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.Programs;
+import synod.testkit.Programs;
 
 /** Anybody may connect to the Akka port of a node without TLS, and send anything. */
 @Timeout(120)

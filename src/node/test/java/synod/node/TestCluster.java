@@ -22,16 +22,28 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Request;
-import synod.kv.Command;
-import synod.kv.FormatVersion;
-import synod.kv.Query;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.FreePorts;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.MembersMessage;
+import synod.node.message.RoleMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
+import synod.node.status.ReplicaView;
 import synod.paxos.Role;
 
 /** Whole nodes, with real actors, disks and sockets, in this process and on free ports. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final Path directory;
@@ -42,7 +54,7 @@ final class TestCluster implements AutoCloseable {
   /**
    * @param overrides settings beyond the shipped ones, in HOCON
    */
-  TestCluster(Path directory, int size, String overrides) throws IOException {
+  public TestCluster(Path directory, int size, String overrides) throws IOException {
     this(directory, size, 0, overrides);
   }
 
@@ -112,7 +124,7 @@ final class TestCluster implements AutoCloseable {
     return directory.resolve(name);
   }
 
-  Node start(String name) {
+  public Node start(String name) {
     return start(name, FormatVersion.LATEST);
   }
 
@@ -167,17 +179,17 @@ final class TestCluster implements AutoCloseable {
     return start(newcomer.name());
   }
 
-  TestCluster startAll() {
+  public TestCluster startAll() {
     ConfigReader.read(config, "n1").nodes().forEach(node -> start(node.name()));
     running.keySet().forEach(name -> await(() -> status(name).ready(), name + " serves"));
     return this;
   }
 
-  void stop(String name) throws Exception {
+  public void stop(String name) throws Exception {
     running.remove(name).stop().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
-  Node node(String name) {
+  public Node node(String name) {
     return running.get(name);
   }
 
@@ -185,7 +197,7 @@ final class TestCluster implements AutoCloseable {
     return node(name).services().status().replica();
   }
 
-  NodeStatus.View status(String name) {
+  public NodeStatus.View status(String name) {
     return node(name).services().status().view();
   }
 
@@ -209,7 +221,7 @@ final class TestCluster implements AutoCloseable {
     return send(name, request).join();
   }
 
-  CompletableFuture<Outcome> send(String name, Command command) {
+  public CompletableFuture<Outcome> send(String name, Command command) {
     return send(name, new Request(1, new Operation.Write(command), null, PATIENCE.toMillis()));
   }
 
@@ -291,7 +303,7 @@ final class TestCluster implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  static void await(BooleanSupplier condition, String what) {
+  public static void await(BooleanSupplier condition, String what) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {

@@ -15,10 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import synod.gateway.Request;
+import synod.model.request.Request;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.message.Envelope;
+import synod.node.message.GatewayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.storage.StorageFailure;
+import synod.storage.NodeStorage;
+import synod.storage.file.StorageFailure;
 
 /**
  * A whole node as production starts it, but on a disk, clocks, randomness and an actor system that

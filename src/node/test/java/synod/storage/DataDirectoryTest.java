@@ -14,8 +14,11 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.Programs;
-import synod.paxos.Formation.Standing;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.rocksdb.StateStorage;
+import synod.testkit.Programs;
 
 class DataDirectoryTest {
   private static final String CLUSTER = "synod";

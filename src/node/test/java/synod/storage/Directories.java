@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Operations on directories that tests do without the storage's knowledge. */
-final class Directories {
+public final class Directories {
   private Directories() {}
 
   /**
@@ -22,7 +22,7 @@ final class Directories {
    * database that merges files meanwhile is copied again, since a crash happens at one moment. The
    * copy replaces the target's contents.
    */
-  static Path copy(Path source, Path target) {
+  public static Path copy(Path source, Path target) {
     try {
       Map<String, Long> before = null;
       for (Map<String, Long> now = sizes(source); !now.equals(before); now = sizes(source)) {
@@ -76,7 +76,7 @@ final class Directories {
     return sizes;
   }
 
-  static void delete(Path directory) {
+  public static void delete(Path directory) {
     if (!Files.exists(directory)) {
       return;
     }
@@ -90,7 +90,7 @@ final class Directories {
   }
 
   /** The files whose name matches, in the order of their names. */
-  static List<Path> files(Path directory, String name) {
+  public static List<Path> files(Path directory, String name) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.getFileName().toString().matches(name)).sorted().toList();
     } catch (IOException e) {
@@ -98,7 +98,7 @@ final class Directories {
     }
   }
 
-  static Path only(Path directory, String name) {
+  public static Path only(Path directory, String name) {
     List<Path> files = files(directory, name);
     if (files.size() != 1) {
       throw new AssertionError("expected one " + name + " in " + directory + ": " + files);
@@ -106,7 +106,7 @@ final class Directories {
     return files.get(0);
   }
 
-  static byte[] read(Path file) {
+  public static byte[] read(Path file) {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
@@ -114,7 +114,7 @@ final class Directories {
     }
   }
 
-  static void write(Path file, byte[] content) {
+  public static void write(Path file, byte[] content) {
     try {
       Files.write(file, content);
     } catch (IOException e) {

@@ -12,10 +12,17 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.kv.Renumbering;
-import synod.kv.StoredPosition;
-import synod.paxos.Formation.Standing;
 import synod.paxos.Snapshot;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.log.AcceptorStorage;
+import synod.storage.rocksdb.StateNode;
+import synod.storage.rocksdb.StateStorage;
+import synod.storage.snapshot.SnapshotException;
+import synod.storage.snapshot.SnapshotFile;
+import synod.storage.snapshot.SnapshotFrame;
+import synod.store.Renumbering;
+import synod.store.StoredPosition;
 
 class RestoreTest {
   @TempDir Path temporary;

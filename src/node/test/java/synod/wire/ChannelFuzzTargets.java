@@ -5,9 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.ArrayList;
 import java.util.List;
-import synod.FuzzTarget;
-import synod.kv.ByteReader;
-import synod.kv.StoreFuzzTargets;
+import synod.bytes.ByteReader;
+import synod.store.expiry.StoreFuzzTargets;
+import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the channel between nodes. */
 public final class ChannelFuzzTargets {

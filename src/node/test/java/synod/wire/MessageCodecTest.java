@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.kv.ByteReader;
-import synod.kv.ByteWriter;
-import synod.kv.CodecException;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -25,11 +25,11 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.Certificates;
-import synod.node.Tls;
+import synod.node.security.Tls;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.testkit.Certificates;
 
 class PeerChannelsTest {
   private static final String HOST = "127.0.0.1";
@@ -259,7 +259,7 @@ class PeerChannelsTest {
     List<byte[]> frames = new ArrayList<>();
     frames.add(new Hello("fingerprint", "cluster", "a", "b", 1).toBytes());
     for (int slot = 1; slot <= 2; slot++) {
-      var to = new synod.kv.ByteWriter().oneByte(Frame.MESSAGE);
+      var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);
       MessageCodec.write(to, Role.ACCEPTOR, accept(slot, 20));
       frames.add(to.toBytes());
     }

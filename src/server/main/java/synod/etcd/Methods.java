@@ -1,15 +1,15 @@
 package synod.etcd;
 
-import static synod.http.Requirement.ADMIN;
-import static synod.http.Requirement.BACKUP;
-import static synod.http.Requirement.COMPACT;
-import static synod.http.Requirement.DISCOVER;
-import static synod.http.Requirement.INSPECT;
-import static synod.http.Requirement.MEMBERS;
-import static synod.http.Requirement.NONE;
-import static synod.http.Requirement.READ_KEYS;
-import static synod.http.Requirement.WATCH;
-import static synod.http.Requirement.WRITE_KEYS;
+import static synod.server.Requirement.ADMIN;
+import static synod.server.Requirement.BACKUP;
+import static synod.server.Requirement.COMPACT;
+import static synod.server.Requirement.DISCOVER;
+import static synod.server.Requirement.INSPECT;
+import static synod.server.Requirement.MEMBERS;
+import static synod.server.Requirement.NONE;
+import static synod.server.Requirement.READ_KEYS;
+import static synod.server.Requirement.WATCH;
+import static synod.server.Requirement.WRITE_KEYS;
 
 import com.google.protobuf.Message;
 import java.util.HashMap;
@@ -18,7 +18,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import synod.etcd.Method.Answer;
+import synod.etcd.admin.AuthMethods;
+import synod.etcd.admin.AuthService;
+import synod.etcd.admin.ClusterService;
+import synod.etcd.admin.EtcdOptions;
+import synod.etcd.admin.MaintenanceService;
+import synod.etcd.admin.SnapshotCall;
+import synod.etcd.kv.Identity;
+import synod.etcd.kv.KvService;
+import synod.etcd.kv.LeaseService;
+import synod.etcd.kv.RangeReader;
+import synod.etcd.lock.Contender;
+import synod.etcd.lock.ElectionService;
+import synod.etcd.lock.LockService;
 import synod.etcd.messages.AlarmRequest;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.CampaignResponse;
@@ -56,8 +68,15 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.http.Requirement;
-import synod.http.SharedResources;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Requests;
+import synod.etcd.watch.ReplicaChanges;
+import synod.etcd.watch.WatchCall;
+import synod.etcd.watch.Watches;
+import synod.server.Requirement;
+import synod.server.SharedResources;
 
 /** The calls that clients can make, by their names in gRPC and by their paths in JSON. */
 final class Methods {

@@ -21,6 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.http.io.Exchange;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.NettyAdapter;
+import synod.http.io.Problem;
+import synod.server.EventLoop;
+import synod.server.Sockets;
 
 /**
  * All connections to the HTTP server and their requests. At the limit a new connection replaces the

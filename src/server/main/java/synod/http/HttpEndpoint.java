@@ -3,9 +3,11 @@ package synod.http;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.node.Endpoint;
-import synod.node.NodeEvent;
-import synod.node.NodeServices;
+import synod.http.admin.Metrics;
+import synod.node.service.Endpoint;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeEvent;
+import synod.server.SharedResources;
 
 /** A replica's HTTP interface with its live page; one for each replica. */
 public final class HttpEndpoint implements Endpoint {

@@ -13,11 +13,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import synod.node.ClientGateway;
-import synod.node.Hosts;
-import synod.node.LocalGateway;
-import synod.node.NodeConfig;
-import synod.node.NodeServices;
+import synod.http.admin.Metrics;
+import synod.http.admin.RemoteChaos;
+import synod.http.io.Bodies;
+import synod.http.live.ClusterView;
+import synod.http.live.RecentSlots;
+import synod.node.config.Hosts;
+import synod.node.config.NodeConfig;
+import synod.node.service.ClientGateway;
+import synod.node.service.LocalGateway;
+import synod.node.service.NodeServices;
+import synod.server.Callers;
+import synod.server.EventLoop;
+import synod.server.MemoryBudgets;
+import synod.server.RequestMemory;
+import synod.server.SharedResources;
+import synod.server.TlsGuard;
 
 /**
  * A node's HTTP interface: the store, sessions, status, events, health, metrics and chaos. It

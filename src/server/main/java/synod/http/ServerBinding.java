@@ -1,6 +1,7 @@
 package synod.http;
 
 import java.net.InetSocketAddress;
+import synod.server.SharedResources;
 
 /**
  * A running HTTP server.

@@ -17,13 +17,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.Certificates;
-import synod.cli.Ports;
 import synod.etcd.messages.RangeRequest;
 import synod.http.HttpEndpoint;
-import synod.node.ConfigFiles;
 import synod.node.Synod;
-import synod.node.Tls;
+import synod.node.config.ConfigFiles;
+import synod.node.config.Ports;
+import synod.node.security.Tls;
+import synod.testkit.Certificates;
 
 /** A node with TLS, whose clients may show by a certificate which user they are. */
 @Timeout(120)

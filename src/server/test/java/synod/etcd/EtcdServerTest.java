@@ -48,10 +48,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.Ports;
-import synod.client.ClientSettings;
-import synod.client.RefusedException;
 import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
+import synod.etcd.lock.Contender;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
@@ -84,11 +84,12 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.http.HttpEndpoint;
-import synod.http.MemoryBudget;
-import synod.http.SharedResources;
-import synod.node.ConfigFiles;
 import synod.node.Synod;
-import synod.storage.SnapshotFile;
+import synod.node.config.ConfigFiles;
+import synod.node.config.Ports;
+import synod.server.MemoryBudget;
+import synod.server.SharedResources;
+import synod.storage.snapshot.SnapshotFile;
 
 /** A node answers programs for etcd: over gRPC, as most of them ask, and over JSON. */
 class EtcdServerTest {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.cli.Ports;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.PutRequest;
@@ -31,11 +30,14 @@ import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
+import synod.etcd.rpc.Clients;
+import synod.etcd.rpc.GrpcFormat;
 import synod.http.HttpEndpoint;
-import synod.http.MemoryBudget;
-import synod.http.RequestMemory;
-import synod.http.SharedResources;
 import synod.node.Synod;
+import synod.node.config.Ports;
+import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
+import synod.server.SharedResources;
 
 /** No client of etcd's port can use up the node's memory or displace authenticated clients. */
 class HostileClientsTest {

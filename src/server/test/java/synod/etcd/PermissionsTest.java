@@ -41,14 +41,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
-import synod.cli.Ports;
-import synod.client.ClientSettings;
 import synod.client.SynodClient;
 import synod.client.WriteResult;
+import synod.client.config.ClientSettings;
+import synod.etcd.admin.EtcdOptions;
+import synod.etcd.rpc.Refusal;
 import synod.http.HttpEndpoint;
-import synod.http.SharedResources;
-import synod.node.ConfigFiles;
 import synod.node.Synod;
+import synod.node.config.ConfigFiles;
+import synod.node.config.Ports;
+import synod.server.SharedResources;
 
 /** Who may make which call while users are enabled. The expectations are those of etcd 3.5.30. */
 @Timeout(60)

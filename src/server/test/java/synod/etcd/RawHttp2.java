@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import synod.etcd.rpc.GrpcFormat;
 
 /** An HTTP/2 client that can misbehave: it never grants a flow control window for responses. */
 final class RawHttp2 implements AutoCloseable {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture.Answer;
-import synod.node.AccessTokens;
-import synod.node.NodeConfig;
+import synod.node.config.NodeConfig;
+import synod.node.security.AccessTokens;
 
 /** Requests with no token, a wrong one, and each kind of token. */
 class AuthorizationHttpTest {

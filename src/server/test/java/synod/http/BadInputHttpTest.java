@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import synod.http.ServerFixture.Answer;
-import synod.kv.KvLimits;
+import synod.http.io.Bodies;
+import synod.model.KvLimits;
 
 /**
  * Invalid input gets one clear answer; nothing is proposed or logged, and the next request is

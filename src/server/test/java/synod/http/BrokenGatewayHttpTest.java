@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture.Answer;
 import synod.node.NodeControls;
-import synod.node.NodeEvent;
-import synod.node.NodeStatus.RoleState;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus.RoleState;
 import synod.paxos.Role;
 
 /**

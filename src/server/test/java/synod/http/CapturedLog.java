@@ -12,11 +12,11 @@ import org.slf4j.LoggerFactory;
  * Captures what a logger and its children log at WARN or above while this is open, and keeps it
  * from the console.
  */
-final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
   private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
-  CapturedLog(String name) {
+  public CapturedLog(String name) {
     logger = (Logger) LoggerFactory.getLogger(name);
     setContext(logger.getLoggerContext());
     start();
@@ -24,7 +24,7 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
     logger.addAppender(this);
   }
 
-  List<ILoggingEvent> warnings() {
+  public List<ILoggingEvent> warnings() {
     return events;
   }
 

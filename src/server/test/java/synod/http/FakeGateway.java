@@ -5,39 +5,39 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import synod.gateway.Operation;
-import synod.gateway.Outcome;
-import synod.gateway.Reply;
-import synod.gateway.Request;
-import synod.kv.AppliedCommand;
-import synod.kv.Command;
-import synod.kv.CommandCodec;
-import synod.kv.EntryCodec;
-import synod.kv.FormatVersion;
-import synod.kv.KvStateMachine;
-import synod.kv.Query;
-import synod.kv.Result;
-import synod.kv.SessionCommand;
-import synod.kv.SessionId;
-import synod.node.GatewayMessage;
-import synod.sim.MemoryStore;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.message.GatewayMessage;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+import synod.store.log.AppliedCommand;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /**
  * A gateway with a single replica in memory: every write is chosen at once. Tests may answer
  * instead, or make it silent. The state machine belongs to the actor.
  */
-final class FakeGateway {
+public final class FakeGateway {
   /** Answers instead of the state machine; null for the state machine. */
-  volatile Function<Request, Outcome> answer;
+  public volatile Function<Request, Outcome> answer;
 
   /** Whether it gives no answers, like a stopped gateway. */
-  volatile boolean silent;
+  public volatile boolean silent;
 
   /** Number of messages that contained requests. */
   volatile int messages;
 
   /** Number of requests in them. */
-  volatile int requests;
+  public volatile int requests;
 
   private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
   private final SessionId own;
@@ -76,7 +76,7 @@ final class FakeGateway {
   }
 
   /** Carries out a request on the state machine. */
-  Outcome serve(Request request) {
+  public Outcome serve(Request request) {
     if (request.operation() instanceof Operation.LinearizableRead read) {
       return new Outcome.Answered(machine.read(read.query()), machine.applied());
     }

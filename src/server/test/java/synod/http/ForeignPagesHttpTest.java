@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.node.NodeConfig;
+import synod.node.config.NodeConfig;
 
 /** Without tokens, foreign web sites can't use a node through a browser on the same machine. */
 class ForeignPagesHttpTest {

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.Certificates;
-import synod.node.NodeConfig;
-import synod.node.TestCredentials;
-import synod.node.Tls;
+import synod.node.config.NodeConfig;
+import synod.node.security.TestCredentials;
+import synod.node.security.Tls;
+import synod.testkit.Certificates;
 
 /** TLS at the ports for clients, and files that change while the server runs. */
 class HttpsTest {

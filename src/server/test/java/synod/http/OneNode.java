@@ -14,23 +14,25 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import synod.node.ConfigFiles;
-import synod.node.ConfigReader;
-import synod.node.FreePorts;
+import synod.http.admin.Metrics;
+import synod.http.io.Json;
 import synod.node.Node;
-import synod.node.NodeConfig;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.FreePorts;
+import synod.node.config.NodeConfig;
 
 /**
  * A real node that is a cluster of its own, with its HTTP interface; ready when the constructor
  * returns.
  */
-final class OneNode {
-  static final HttpClient CLIENT = HttpClient.newHttpClient();
+public final class OneNode {
+  public static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final Node node;
   private final ServerBinding binding;
 
-  OneNode(Path directory) throws Exception {
+  public OneNode(Path directory) throws Exception {
     this(directory, Runtime.getRuntime().maxMemory());
   }
 
@@ -69,7 +71,7 @@ final class OneNode {
   /**
    * @param headers names and values alternate
    */
-  HttpResponse<String> send(String method, String target, String body, String... headers) {
+  public HttpResponse<String> send(String method, String target, String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri(target)).method(method, BodyPublishers.ofString(body));
     if (headers.length > 0) {
@@ -82,7 +84,7 @@ final class OneNode {
     }
   }
 
-  static JsonNode json(HttpResponse<String> response) {
+  public static JsonNode json(HttpResponse<String> response) {
     try {
       return Json.mapper().readTree(response.body());
     } catch (IOException e) {
@@ -94,11 +96,11 @@ final class OneNode {
     return node.services().system();
   }
 
-  URI uri(String target) {
+  public URI uri(String target) {
     return URI.create("http://127.0.0.1:" + binding.localAddress().getPort() + target);
   }
 
-  void close() throws Exception {
+  public void close() throws Exception {
     node.stop().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import synod.kv.KvLimits;
+import synod.model.KvLimits;
 import synod.paxos.Role;
 
 /** HTTP with a real node that is a cluster of its own: disk, actors and sockets. */

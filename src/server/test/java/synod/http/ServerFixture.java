@@ -26,59 +26,61 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import synod.kv.AccessControl;
-import synod.node.ChaosMessage;
-import synod.node.ConfigFiles;
-import synod.node.GatewayMessage;
-import synod.node.LeaderMessage;
-import synod.node.NodeConfig;
+import synod.http.admin.Metrics;
+import synod.http.io.Json;
+import synod.model.AccessControl;
 import synod.node.NodeControls;
-import synod.node.NodeEvents;
-import synod.node.NodeServices;
-import synod.node.NodeStatus;
-import synod.node.RelayMessage;
-import synod.node.RoleMessage;
+import synod.node.config.ConfigFiles;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LeaderMessage;
+import synod.node.message.RelayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeEvents;
+import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /** An HTTP server on a free port, with a node whose actors the test plays. */
-final class ServerFixture implements AutoCloseable {
+public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  final FakeGateway gateway = new FakeGateway();
-  final NodeEvents events = new NodeEvents();
-  final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
+  public final FakeGateway gateway = new FakeGateway();
+  public final NodeEvents events = new NodeEvents();
+  public final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
   final ActorSystem<Void> system;
   final NodeServices services;
-  final int port;
+  public final int port;
 
   private static final NodeConfig.EtcdPort ETCD_PORT = new NodeConfig.EtcdPort(2379, false);
 
   /** The last request to the chaos scheduler, and its answer. */
   volatile ChaosMessage lastChaos;
 
-  volatile LeaderMessage.Move lastMove;
+  public volatile LeaderMessage.Move lastMove;
 
-  volatile LeaderMessage.Result moveResult = LeaderMessage.Result.MOVED;
+  public volatile LeaderMessage.Result moveResult = LeaderMessage.Result.MOVED;
 
   volatile ChaosMessage.Answer chaosAnswer = new ChaosMessage.Answer(true, "as you wish");
 
   /** The learner's answer to a request for a snapshot, and the snapshot's content. */
-  volatile RoleMessage.SnapshotReply snapshotAnswer =
+  public volatile RoleMessage.SnapshotReply snapshotAnswer =
       new RoleMessage.SnapshotReply(null, "none in this test");
 
-  volatile SnapshotBytes snapshot = (offset, length) -> Optional.empty();
+  public volatile SnapshotBytes snapshot = (offset, length) -> Optional.empty();
 
   /** A snapshot's content. */
-  interface SnapshotBytes {
+  public interface SnapshotBytes {
     Optional<byte[]> read(long offset, int length);
   }
 
-  final ServerBinding binding;
+  public final ServerBinding binding;
   private final HttpClient client = HttpClient.newHttpClient();
 
-  ServerFixture() {
+  public ServerFixture() {
     this(config(0));
   }
 
@@ -126,7 +128,7 @@ final class ServerFixture implements AutoCloseable {
     port = binding.localAddress().getPort();
   }
 
-  static NodeConfig config(int httpPort) {
+  public static NodeConfig config(int httpPort) {
     return config(httpPort, new NodeConfig.Security(Optional.empty(), Optional.empty(), true));
   }
 
@@ -167,14 +169,14 @@ final class ServerFixture implements AutoCloseable {
         NodeConfig.Upkeep.DEFAULT);
   }
 
-  URI uri(String target) {
+  public URI uri(String target) {
     return URI.create("http://127.0.0.1:" + port + target);
   }
 
   /**
    * @param headers names and values alternate
    */
-  Answer send(String method, String target, BodyPublisher body, String... headers) {
+  public Answer send(String method, String target, BodyPublisher body, String... headers) {
     HttpRequest.Builder request = HttpRequest.newBuilder(uri(target)).method(method, body);
     if (headers.length > 0) {
       request.headers(headers);
@@ -186,24 +188,24 @@ final class ServerFixture implements AutoCloseable {
     }
   }
 
-  Answer send(String method, String target, String body, String... headers) {
+  public Answer send(String method, String target, String body, String... headers) {
     return send(method, target, BodyPublishers.ofString(body), headers);
   }
 
-  Answer get(String target, String... headers) {
+  public Answer get(String target, String... headers) {
     return send("GET", target, BodyPublishers.noBody(), headers);
   }
 
-  Answer put(String target, String value, String... headers) {
+  public Answer put(String target, String value, String... headers) {
     return send("PUT", target, value, headers);
   }
 
-  Answer delete(String target, String... headers) {
+  public Answer delete(String target, String... headers) {
     return send("DELETE", target, BodyPublishers.noBody(), headers);
   }
 
   /** The JSON form of {@link #send}. */
-  Answer json(String method, String target, String body) {
+  public Answer json(String method, String target, String body) {
     return send(method, target, body, "Content-Type", "application/json");
   }
 
@@ -228,12 +230,12 @@ final class ServerFixture implements AutoCloseable {
     }
   }
 
-  String raw(String text) {
+  public String raw(String text) {
     return raw(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /** Waits until a condition holds, for at most ten seconds. */
-  static void await(BooleanSupplier condition) {
+  public static void await(BooleanSupplier condition) {
     long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
@@ -289,20 +291,20 @@ final class ServerFixture implements AutoCloseable {
   }
 
   /** A response, with accessors for tests. */
-  record Answer(HttpResponse<byte[]> response) {
-    int status() {
+  public record Answer(HttpResponse<byte[]> response) {
+    public int status() {
       return response.statusCode();
     }
 
-    String text() {
+    public String text() {
       return new String(response.body(), StandardCharsets.UTF_8);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
       return response.body();
     }
 
-    JsonNode json() {
+    public JsonNode json() {
       try {
         return Json.mapper().readTree(response.body());
       } catch (IOException e) {
@@ -310,12 +312,12 @@ final class ServerFixture implements AutoCloseable {
       }
     }
 
-    String header(String name) {
+    public String header(String name) {
       return response.headers().firstValue(name).orElse(null);
     }
 
     /** The problem's type without its scheme; checks that the body is a problem. */
-    String problem() {
+    public String problem() {
       JsonNode body = json();
       if (!"application/problem+json".equals(header("Content-Type"))
           || body.path("status").asInt() != status()
@@ -326,7 +328,7 @@ final class ServerFixture implements AutoCloseable {
       return body.path("type").asText().replace("urn:synod:", "");
     }
 
-    String detail() {
+    public String detail() {
       return json().path("detail").asText();
     }
   }

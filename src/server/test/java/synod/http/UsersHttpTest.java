@@ -14,17 +14,23 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.gateway.Operation;
-import synod.kv.AccessControl;
-import synod.kv.AccessControl.User;
-import synod.kv.Command;
-import synod.kv.Principal;
-import synod.node.ClientGateway;
-import synod.node.LocalGateway;
+import synod.http.admin.Metrics;
+import synod.http.admin.RemoteChaos;
+import synod.model.AccessControl;
+import synod.model.AccessControl.User;
+import synod.model.Command;
+import synod.model.Principal;
+import synod.model.request.Operation;
 import synod.node.NodeControls;
-import synod.node.NodeStatus;
-import synod.node.RoleMessage;
+import synod.node.message.RoleMessage;
+import synod.node.service.ClientGateway;
+import synod.node.service.LocalGateway;
+import synod.node.status.NodeStatus;
 import synod.paxos.Snapshot;
+import synod.server.MemoryBudgets;
+import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.UserTokens;
 
 /** What users and roles decide at a node that learns late of them. */
 class UsersHttpTest {

@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.CompactedException;
 import synod.client.Pending;
 import synod.client.Range;
 import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.Watch;
-import synod.kv.KeyChange;
-import synod.kv.KeyValue;
+import synod.client.exception.CompactedException;
+import synod.model.KeyChange;
+import synod.model.KeyValue;
 
 /**
  * All keys with a prefix in memory, as of one revision of the store that is always known and soon

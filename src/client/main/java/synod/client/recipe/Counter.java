@@ -18,8 +18,8 @@ public final class Counter {
   /**
    * Adds to the number, which begins at 0.
    *
-   * @return the sum; fails with an {@link synod.client.UnknownOutcomeException} if it may or may
-   *     not have been added
+   * @return the sum; fails with an {@link synod.client.exception.UnknownOutcomeException} if it may
+   *     or may not have been added
    */
   public Pending<Long> add(long number) {
     Pending<Long> sum = new Pending<>();

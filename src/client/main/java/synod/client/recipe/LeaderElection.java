@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import synod.client.Pending;
 import synod.client.SynodClient;
-import synod.kv.KeyValue;
+import synod.model.KeyValue;
 
 /**
  * An office that one of several processes has at a time, with a value by which others find it.

@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import synod.client.Lease;
-import synod.client.LeaseEndedException;
 import synod.client.Pending;
 import synod.client.Range;
-import synod.client.RefusedException;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
-import synod.gateway.Outcome.Reason;
-import synod.kv.KeyRange;
-import synod.kv.KeyValue;
-import synod.kv.Selection.Order;
-import synod.kv.Transaction;
-import synod.kv.Transaction.Comparison;
-import synod.kv.Transaction.Relation;
-import synod.kv.Transaction.Target;
+import synod.client.exception.LeaseEndedException;
+import synod.client.exception.RefusedException;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Selection.Order;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Target;
+import synod.model.request.Outcome.Reason;
 
 /**
  * The line of those who want a name: the keys {@code NAME/LEASE}, in the order in which they were

@@ -45,9 +45,9 @@ public final class Lock {
    * Waits for the lock, however long that takes. To give up, cancel the result, or interrupt the
    * thread that awaits it.
    *
-   * @return fails with a {@link synod.client.RefusedException} or an {@link
-   *     synod.client.UnknownOutcomeException} if the store doesn't answer; then this process
-   *     doesn't have the lock
+   * @return fails with a {@link synod.client.exception.RefusedException} or an {@link
+   *     synod.client.exception.UnknownOutcomeException} if the store doesn't answer; then this
+   *     process doesn't have the lock
    */
   public Pending<Ownership> acquire() {
     return line.enter(NO_VALUE);

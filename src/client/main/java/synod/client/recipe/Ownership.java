@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.Lease;
 import synod.client.Pending;
-import synod.client.RefusedException;
 import synod.client.SynodClient;
-import synod.client.UnknownOutcomeException;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 
 /**
  * A {@link Lock} that this process has, or an office that it was elected for. Any thread may call.

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import synod.client.Pending;
 import synod.client.Range;
 import synod.client.RangeResult;
-import synod.client.RefusedException;
 import synod.client.SynodClient;
 import synod.client.Watch;
-import synod.gateway.Outcome.Reason;
-import synod.kv.KeyChange;
+import synod.client.exception.RefusedException;
+import synod.model.KeyChange;
+import synod.model.request.Outcome.Reason;
 
 /** A place in a line that isn't the first one yet. */
 final class Waiting {

@@ -9,26 +9,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import synod.gateway.Reply;
-import synod.gateway.Request;
-import synod.node.GatewayMessage;
-import synod.node.NodeConfig;
+import synod.model.request.Reply;
+import synod.model.request.Request;
 import synod.node.VirtualNode;
+import synod.node.config.NodeConfig;
+import synod.node.message.GatewayMessage;
 import synod.paxos.DiskHistory;
 import synod.paxos.Effect;
-import synod.paxos.Formation;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.sim.Client;
-import synod.sim.Computer;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.sim.Lines;
-import synod.sim.MemoryAcceptorLog;
 import synod.sim.Reduction;
 import synod.sim.Schedule;
 import synod.sim.SimulationFailure;
 import synod.sim.Swarm;
+import synod.sim.client.Client;
+import synod.sim.node.Computer;
 
 /** Schedules of whole nodes of real actors, each in an actor system of its own. */
 final class ActorSimulation extends Schedule {
@@ -164,7 +164,7 @@ final class ActorSimulation extends Schedule {
   // Messages
 
   @Override
-  protected boolean ask(Client client, Computer gateway, Request request) {
+  public boolean ask(Client client, Computer gateway, Request request) {
     network().carryForClient(() -> ask(client, (Host) gateway, request));
     boolean twice = request.session() != null && random().nextInt(20) == 0;
     if (twice) {

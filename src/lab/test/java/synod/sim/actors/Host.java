@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import synod.gateway.Request;
-import synod.kv.OrderedStore;
-import synod.node.NodeEvent;
-import synod.node.NodeStatus;
+import synod.model.request.Request;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
 import synod.paxos.Role;
-import synod.sim.Computer;
-import synod.sim.MemoryStore;
 import synod.sim.SimulationFailure;
+import synod.sim.node.Computer;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
 
 /** A node that is a whole process of real actors. */
 final class Host extends Computer {
@@ -73,25 +73,25 @@ final class Host extends Computer {
   }
 
   @Override
-  protected long servesUpTo() {
+  public long servesUpTo() {
     Set<Role> serving = disk().isSetBack() ? WITHOUT_VOTE : roles;
     return isUp() && serving.stream().allMatch(view()::isUp) ? view().appliedSlot() : -1;
   }
 
   @Override
-  protected boolean isLeading() {
+  public boolean isLeading() {
     return isUp() && view().leading();
   }
 
   @Override
-  protected long proposerIncarnation() {
+  public long proposerIncarnation() {
     return process() * 1_000_000L + proposerIncarnation;
   }
 
   // What is done to it
 
   @Override
-  protected void stop(Role role, long downtime) {
+  public void stop(Role role, long downtime) {
     if (isUp()) {
       machine.node().stop(role, Duration.ofNanos(downtime));
     }
@@ -99,29 +99,29 @@ final class Host extends Computer {
 
   /** Between which turns of its actors a process ends is a matter of chance anyway. */
   @Override
-  protected void crashAfter(long effects) {
+  public void crashAfter(long effects) {
     crash();
   }
 
   @Override
-  protected void handOver() {
+  public void handOver() {
     if (isUp()) {
       machine.node().handOver();
     }
   }
 
   @Override
-  protected void setLowSpace(boolean low) {
+  public void setLowSpace(boolean low) {
     disk().setSpaceLow(low);
   }
 
   @Override
-  protected long spaceCheckInterval() {
+  public long spaceCheckInterval() {
     return 1_000 * MILLI;
   }
 
   @Override
-  protected void recoverFully() {
+  public void recoverFully() {
     super.recoverFully();
     if (isUp()) {
       machine.node().calmDown();

@@ -6,10 +6,10 @@ import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import synod.node.ConfigFiles;
-import synod.node.NodeConfig;
-import synod.node.RoleMessage;
 import synod.node.VirtualNode;
+import synod.node.config.ConfigFiles;
+import synod.node.config.NodeConfig;
+import synod.node.message.RoleMessage;
 import synod.sim.Lines;
 
 /**

@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import synod.sim.SimulationFailure;
@@ -51,7 +52,12 @@ final class SabotagedNode extends ClassLoader {
   }
 
   private void compile(String className, String[] words) throws IOException {
-    String source = Files.readString(SOURCES.resolve(className + ".java"));
+    String source;
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      source =
+          Files.readString(
+              files.filter(file -> file.endsWith(className + ".java")).findAny().orElseThrow());
+    }
     for (int i = 0; i < words.length; i += 2) {
       if (source.split(java.util.regex.Pattern.quote(words[i]), -1).length != 2) {
         throw new IllegalStateException(className + " doesn't say just once: " + words[i]);

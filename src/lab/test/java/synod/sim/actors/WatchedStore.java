@@ -2,10 +2,10 @@ package synod.sim.actors;
 
 import java.util.List;
 import java.util.SplittableRandom;
-import synod.kv.KvStateMachine;
-import synod.kv.OrderedStore;
-import synod.sim.MemoryStore;
-import synod.storage.TransientStorageFailure;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
 
 /** What a node's learner has applied. Each commit is compared with what should stand there. */
 final class WatchedStore implements OrderedStore {

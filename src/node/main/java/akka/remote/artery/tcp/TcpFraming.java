@@ -1,7 +1,7 @@
 package akka.remote.artery.tcp;
 
 import akka.remote.artery.RemotingFlightRecorder;
-import synod.node.FrameReader;
+import synod.node.framing.FrameReader;
 
 /**
  * Replaces Akka's class of this name, which reads what arrives at an Akka port: nine bytes make it

@@ -1,0 +1,28 @@
+package synod.bench.load;
+
+/** The load generator's asynchronous client of a store. Thread-safe. */
+public interface Driver extends AutoCloseable {
+  /**
+   * Callback for the end of an operation; called once, by any thread. Must not block. A success is
+   * never reported from within {@link #send}.
+   */
+  interface Reply {
+    void succeeded();
+
+    void failed(String why);
+  }
+
+  /** Announces the next load; nothing is in flight. */
+  default void prepare(int outstanding) {}
+
+  /**
+   * Sends an operation.
+   *
+   * @param operation its arrays must not be modified
+   */
+  void send(KeyAccess operation, Reply reply);
+
+  /** Aborts operations in flight. */
+  @Override
+  void close();
+}

@@ -1,0 +1,10 @@
+package synod.bench.load;
+
+/** Thrown when a target has stopped serving; the message gives the evidence. */
+public final class LostException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  public LostException(String message) {
+    super(message);
+  }
+}

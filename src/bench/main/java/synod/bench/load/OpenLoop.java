@@ -1,0 +1,144 @@
+package synod.bench.load;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+
+/**
+ * An open loop: starts operations at a fixed rate, whether the earlier ones have ended or not, up
+ * to a limit on operations in flight. At the limit operations wait; latency counts from the time
+ * when an operation was due.
+ */
+public final class OpenLoop implements Generator {
+  private static final long LOOK_MILLIS = 50;
+
+  private final Workload.Source source;
+  private final Outcomes outcomes;
+  private final int rate;
+  private final Worker[] workers;
+  private final ArrayBlockingQueue<Worker> idle;
+  private final Thread pacer = new Thread(this::pace, "bench-pacer");
+  private Schedule schedule;
+  private volatile long begun;
+  private volatile boolean stopped;
+
+  /**
+   * @param clients share the operations in flight evenly
+   */
+  public OpenLoop(
+      List<Driver> clients,
+      Workload.Source source,
+      Outcomes outcomes,
+      int outstandingMax,
+      int rate) {
+    this.source = source;
+    this.outcomes = outcomes;
+    this.rate = rate;
+    this.workers = new Worker[outstandingMax];
+    this.idle = new ArrayBlockingQueue<>(outstandingMax);
+    for (int i = 0; i < outstandingMax; i++) {
+      workers[i] = new Worker(clients.get(i % clients.size()));
+      idle.add(workers[i]);
+    }
+    pacer.setDaemon(true);
+  }
+
+  @Override
+  public void start() {
+    schedule = new Schedule(System.nanoTime(), rate);
+    pacer.start();
+  }
+
+  private void pace() {
+    try {
+      for (long number = 0; !stopped; number++) {
+        long due = schedule.at(number);
+        for (long wait = due - System.nanoTime();
+            wait > 0 && !stopped;
+            wait = due - System.nanoTime()) {
+          LockSupport.parkNanos(wait);
+        }
+        Worker worker = null;
+        while (worker == null && !stopped) {
+          worker = idle.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        if (worker != null && stopped) {
+          idle.add(worker);
+        } else if (worker != null) {
+          worker.begin(due);
+          begun = number + 1;
+        }
+      }
+    } catch (InterruptedException e) {
+      // Nothing interrupts this thread; if something does, it ends like after a stop.
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+  }
+
+  @Override
+  public boolean awaitIdle(Duration patience) throws InterruptedException {
+    long deadline = System.nanoTime() + patience.toNanos();
+    pacer.join(Math.max(1, patience.toMillis()));
+    while (idle.remainingCapacity() > 0) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(1);
+    }
+    return true;
+  }
+
+  @Override
+  public void addOverdue(Histogram times, long now) {
+    for (Worker worker : workers) {
+      long due = worker.dueNanos;
+      if (due != Worker.IDLE && now - due > 0) {
+        times.recordValue(now - due);
+      }
+    }
+    long due = schedule.dueBy(now);
+    for (long number = begun; number < due; number++) {
+      times.recordValue(Math.max(1, now - schedule.at(number)));
+    }
+  }
+
+  /** Sends at most one operation at a time. */
+  private final class Worker implements Driver.Reply {
+    private static final long IDLE = Long.MIN_VALUE;
+
+    private final Driver client;
+    private volatile long dueNanos = IDLE;
+
+    private Worker(Driver client) {
+      this.client = client;
+    }
+
+    private void begin(long due) {
+      dueNanos = due;
+      client.send(source.next(), this);
+    }
+
+    @Override
+    public void succeeded() {
+      long due = dueNanos;
+      dueNanos = IDLE;
+      outcomes.succeeded(System.nanoTime() - due);
+      idle.add(this);
+    }
+
+    @Override
+    public void failed(String why) {
+      dueNanos = IDLE;
+      outcomes.failed(why);
+      idle.add(this);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package synod.bench.load;
+
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Generates a run's operations from its keys, values and distribution: cheaply, and reproducibly
+ * from a seed.
+ */
+public final class Workload {
+  private static final int VALUES_MAX = 256;
+  private static final int VALUES_BYTES_MAX = 16 << 20;
+
+  private final Keys keys;
+  private final byte[][] values;
+  private final Distribution distribution;
+  private final SplittableRandom seeds;
+
+  /** A sequence of operations for one user. */
+  public interface Source {
+    /**
+     * @return null if there are no more
+     */
+    KeyAccess next();
+  }
+
+  public Workload(Keys keys, int valueBytes, Distribution distribution, long seed) {
+    this.keys = keys;
+    this.values = values(valueBytes, seed);
+    this.distribution = distribution;
+    this.seeds = new SplittableRandom(seed);
+  }
+
+  private static byte[][] values(int bytes, long seed) {
+    int count = Math.max(1, Math.min(VALUES_MAX, VALUES_BYTES_MAX / Math.max(1, bytes)));
+    byte[][] values = new byte[count][bytes];
+    Random random = new Random(seed);
+    for (byte[] value : values) {
+      random.nextBytes(value);
+    }
+    return values;
+  }
+
+  public Keys keys() {
+    return keys;
+  }
+
+  public int valueBytes() {
+    return values[0].length;
+  }
+
+  /** An endless sequence, for one thread at a time. */
+  public synchronized Source draw(Mix mix) {
+    SplittableRandom random = seeds.split();
+    return () -> {
+      Kind kind = mix.pick(random);
+      return operation(kind, distribution.next(random), random.nextInt(values.length));
+    };
+  }
+
+  /** A sequence that puts every key once, for any number of threads. */
+  public Source fill() {
+    AtomicInteger next = new AtomicInteger();
+    return () -> {
+      int number = next.getAndIncrement();
+      return number < keys.count() ? operation(Kind.PUT, number, number % values.length) : null;
+    };
+  }
+
+  private KeyAccess operation(Kind kind, int key, int value) {
+    return new KeyAccess(
+        kind,
+        keys.key(key),
+        kind == Kind.TXN ? keys.key((key + 1) % keys.count()) : null,
+        kind == Kind.PUT || kind == Kind.TXN ? values[value] : null);
+  }
+}

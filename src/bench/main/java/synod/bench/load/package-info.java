@@ -1,0 +1,2 @@
+/** Key distributions and load generators. */
+package synod.bench.load;

@@ -1,0 +1,69 @@
+package synod.bench.report;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** A measured quantity. An unavailable value is {@link Double#NaN}. */
+public enum Figure {
+  RATE("perSecond", "OPS/S", 0),
+  P50("p50Micros", "P50 us", 0),
+  P90("p90Micros", "P90 us", 0),
+  P99("p99Micros", "P99 us", 0),
+  P999("p999Micros", "P99.9 us", 0),
+  MAX("maxMicros", "MAX us", 0),
+  /** Processor time of all servers per 1,000 operations. */
+  SERVER_CPU("serverCpuMillisPer1000", "SERVER CPU ms/1000", 1),
+  CLIENT_CPU("clientCpuMillisPer1000", "CLIENT CPU ms/1000", 1),
+  CPU("cpuMillisPer1000", "CPU ms/1000", 1),
+  /** Disk flushes per operation, of all servers together. */
+  FLUSHES("flushesPerOperation", "FLUSHES/OP", 3),
+  /** Resident memory of the server that uses the most. */
+  RESIDENT("residentMiB", "RSS MiB", 0),
+  PEAK_RESIDENT("peakResidentMiB", "PEAK RSS MiB", 0),
+  /** Leader elections during the measurement; there should be none. */
+  ELECTIONS("elections", "ELECTIONS", 0),
+  FAILED("failed", "FAILED", 0),
+  /** Size of a node's data directory. */
+  DISK("diskMiB", "DISK MiB", 1),
+  LOG_DISK("logMiB", "LOG MiB", 1),
+  STATE_DISK("stateMiB", "STATE MiB", 1),
+  /** Size of the snapshots, without files shared with the current state. */
+  SNAPSHOT_DISK("snapshotsMiB", "SNAPSHOTS MiB", 1),
+  /** Size of the history of changes, a part of the state. */
+  HISTORY("historyMiB", "HISTORY MiB", 1),
+  LOG_SLOTS("logSlots", "LOG SLOTS", 0),
+  /** Heap in use, including uncollected garbage. */
+  HEAP("heapMiB", "HEAP MiB", 1),
+  /** Heap in use after the last collection of the old generation; unknown before the first. */
+  LIVE("liveMiB", "LIVE MiB", 1),
+  /** Snapshots taken by a node since its start. */
+  SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0);
+
+  /** The quantities measured in each round. */
+  static final Set<Figure> OF_ROUNDS = Collections.unmodifiableSet(EnumSet.range(RATE, FAILED));
+
+  private final String field;
+  private final String heading;
+  private final int decimals;
+
+  Figure(String field, String heading, int decimals) {
+    this.field = field;
+    this.heading = heading;
+    this.decimals = decimals;
+  }
+
+  /** The name in JSON. */
+  String field() {
+    return field;
+  }
+
+  String heading() {
+    return heading;
+  }
+
+  String format(double value) {
+    return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,." + decimals + "f", value);
+  }
+}

@@ -1,0 +1,20 @@
+package synod.bench.report;
+
+import java.util.Map;
+import synod.bench.load.Load;
+
+/**
+ * The result of one load in one round on one target.
+ *
+ * @param round from 1
+ * @param figures a value for every figure
+ */
+public record Measurement(String target, Load load, int round, Map<Figure, Double> figures) {
+  public Measurement {
+    figures = Map.copyOf(figures);
+  }
+
+  double get(Figure figure) {
+    return figures.getOrDefault(figure, Double.NaN);
+  }
+}

@@ -1,0 +1,2 @@
+/** Measurements, as tables and as JSON. */
+package synod.bench.report;

@@ -1,0 +1,66 @@
+package synod.bench.scenario;
+
+import java.util.Arrays;
+
+/**
+ * Measures the longest time without a successful write, overall and per client. Successes may be
+ * reported in any order, by any thread; times are those of {@link System#nanoTime}.
+ */
+final class Gaps {
+  private final long[] lastOfClient;
+  private final long[] counts;
+  private long last;
+  private long longest;
+  private long longestOfClient;
+
+  /**
+   * @param start the start of the first gaps
+   */
+  Gaps(int clients, long start) {
+    this.lastOfClient = new long[clients];
+    this.counts = new long[clients];
+    Arrays.fill(lastOfClient, start);
+    this.last = start;
+  }
+
+  /** Records a successful write of a client. */
+  synchronized void succeeded(int client, long nanos) {
+    counts[client]++;
+    longest = Math.max(longest, nanos - last);
+    last = Math.max(last, nanos);
+    longestOfClient = Math.max(longestOfClient, nanos - lastOfClient[client]);
+    lastOfClient[client] = Math.max(lastOfClient[client], nanos);
+  }
+
+  /** Resets the maximum and the counts; a current gap continues. */
+  synchronized void restart() {
+    Arrays.fill(counts, 0);
+    longest = 0;
+    longestOfClient = 0;
+  }
+
+  /**
+   * The longest time without a success so far, including the current gap; then resets as {@link
+   * #restart} does.
+   */
+  synchronized long takeLongestNanos(long now) {
+    long taken = Math.max(longest, now - last);
+    restart();
+    return taken;
+  }
+
+  /** The number of successes of the client with the fewest. */
+  synchronized long fewest() {
+    return Arrays.stream(counts).min().orElse(0);
+  }
+
+  /** The longest time between two successive successes of any clients. */
+  synchronized long longestNanos() {
+    return longest;
+  }
+
+  /** The longest time between two successive successes of the same client. */
+  synchronized long longestOfClientNanos() {
+    return longestOfClient;
+  }
+}

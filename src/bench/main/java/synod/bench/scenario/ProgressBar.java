@@ -1,0 +1,108 @@
+package synod.bench.scenario;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/**
+ * Shows a run's progress: on a terminal as a bar below the last line, elsewhere as one line per
+ * step. Used by one thread.
+ */
+public final class ProgressBar {
+  private static final int WIDTH = 30;
+  private static final int TEXT = 60;
+  private static final Path STDERR = Path.of("/proc/self/fd/2");
+
+  private final PrintWriter err;
+  private final boolean terminal;
+  private long startNanos;
+
+  /** The expected duration; 0 while unknown, then the bar shows the reported share. */
+  private long expectedNanos;
+
+  private double reached;
+  private String stage = "";
+  private String doing = "";
+
+  public ProgressBar(PrintWriter err, boolean terminal) {
+    this.err = err;
+    this.terminal = terminal;
+  }
+
+  /** Whether the error output is a terminal. */
+  public static boolean onTerminal() {
+    try {
+      String file = Files.readSymbolicLink(STDERR).toString();
+      return file.startsWith("/dev/pts/") || file.startsWith("/dev/tty");
+    } catch (IOException e) {
+      return System.console() != null;
+    }
+  }
+
+  /** Lets the bar grow from now on, to be full after this time. */
+  void expect(long nanos) {
+    startNanos = System.nanoTime();
+    expectedNanos = Math.max(1, nanos);
+  }
+
+  /** Sets the bar to this share, up to 1. */
+  public void reach(double share) {
+    reached = share;
+  }
+
+  private double share() {
+    return expectedNanos == 0
+        ? reached
+        : Math.min(1, (double) (System.nanoTime() - startNanos) / expectedNanos);
+  }
+
+  /** Starts a new step of the run. */
+  public void begin(String what) {
+    if (!what.equals(stage)) {
+      stage = what;
+      if (!terminal) {
+        say(what);
+      }
+    }
+    step("");
+  }
+
+  /** Starts a part of the current step. */
+  public void step(String what) {
+    doing = what.isEmpty() ? stage : stage + ": " + what;
+    show();
+  }
+
+  /** Redraws the bar. */
+  void show() {
+    if (terminal) {
+      double share = share();
+      int full = (int) Math.round(share * WIDTH);
+      String text = doing.length() > TEXT ? doing.substring(0, TEXT) : doing;
+      err.printf(
+          Locale.ROOT,
+          "\r[%s%s] %3.0f %%  %-" + TEXT + "s",
+          "#".repeat(full),
+          ".".repeat(WIDTH - full),
+          100 * share,
+          text);
+      err.flush();
+    }
+  }
+
+  /** Prints a line above the bar. */
+  void say(String line) {
+    clear();
+    err.println("synod: " + line);
+    err.flush();
+  }
+
+  public void clear() {
+    if (terminal) {
+      err.print("\r" + " ".repeat(WIDTH + TEXT + 12) + "\r");
+      err.flush();
+    }
+  }
+}

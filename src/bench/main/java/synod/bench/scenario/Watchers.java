@@ -1,0 +1,180 @@
+package synod.bench.scenario;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+import synod.bench.load.Kind;
+import synod.bench.load.LostException;
+import synod.bench.load.Outcomes;
+import synod.bench.load.Schedule;
+
+/**
+ * Watches of one prefix at one server, through etcd's gRPC interface. Each client has a connection,
+ * and on it one call for all its watches, as etcd's own client library does. Used by one thread.
+ */
+public final class Watchers implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final long LOOK_MILLIS = 1;
+  private static final int KEYS = 100;
+  private static final int VALUE_BYTES = 100;
+
+  private final String prefix;
+  private final int count;
+  private final List<ManagedChannel> clients = new ArrayList<>();
+
+  /** Its successes are watches that have begun. */
+  private final Outcomes begun = new Outcomes();
+
+  /** Its successes are events, with their delays. */
+  private final Outcomes events = new Outcomes();
+
+  /**
+   * Begins the watches.
+   *
+   * @param count a multiple of the number of clients
+   */
+  public Watchers(InetSocketAddress server, String prefix, int count, int clients) {
+    this.prefix = prefix;
+    this.count = count;
+    for (int i = 0; i < clients; i++) {
+      ManagedChannel client =
+          NettyChannelBuilder.forAddress(server).usePlaintext().directExecutor().build();
+      this.clients.add(client);
+      StreamObserver<WatchRequest> call = WatchGrpc.newStub(client).watch(new Answers());
+      for (int watch = 0; watch < count / clients; watch++) {
+        call.onNext(request());
+      }
+    }
+  }
+
+  private WatchRequest request() {
+    byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
+    end[end.length - 1]++;
+    return WatchRequest.newBuilder()
+        .setCreateRequest(
+            WatchCreateRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(prefix))
+                .setRangeEnd(ByteString.copyFrom(end)))
+        .build();
+  }
+
+  /** Called by the network's threads. */
+  private final class Answers implements StreamObserver<WatchResponse> {
+    @Override
+    public void onNext(WatchResponse answer) {
+      if (answer.getCanceled()) {
+        begun.failed("a watch was refused: " + answer.getCancelReason());
+      } else if (answer.getCreated()) {
+        begun.succeeded(0);
+      }
+      long now = System.nanoTime();
+      for (Event event : answer.getEventsList()) {
+        events.succeeded(now - event.getKv().getValue().asReadOnlyByteBuffer().getLong());
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      begun.failed("a watch ended: " + failure.getMessage());
+    }
+
+    @Override
+    public void onCompleted() {
+      begun.failed("a watch ended");
+    }
+  }
+
+  /**
+   * Waits until all watches have begun.
+   *
+   * @throws LostException if one is refused, or they take too long
+   */
+  public void awaitBegun() throws LostException, InterruptedException {
+    await(begun, count, "watches have begun");
+  }
+
+  /**
+   * Puts keys that are watched, at a steady rate, and waits until every watch has all events.
+   *
+   * @param rate puts a second
+   * @return the time from when each put was due to its event at each watch, in nanoseconds
+   * @throws LostException if a put fails, or events are missing
+   */
+  public Histogram measure(Driver writer, int rate, Duration window)
+      throws LostException, InterruptedException {
+    events.take();
+    long expected = events.successes();
+    Outcomes puts = new Outcomes();
+    Schedule schedule = new Schedule(System.nanoTime(), rate);
+    long number = Math.max(1, window.toMillis() * rate / 1_000);
+    for (int i = 0; i < number; i++) {
+      long due = schedule.at(i);
+      for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
+        LockSupport.parkNanos(wait);
+      }
+      writer.send(put(i % KEYS, due), new Counting(puts));
+      expected += count;
+    }
+    await(puts, number, "puts were answered");
+    await(events, expected, "events have arrived");
+    return events.take();
+  }
+
+  private KeyAccess put(int key, long due) {
+    byte[] value = Arrays.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(due).array(), VALUE_BYTES);
+    return new KeyAccess(Kind.PUT, (prefix + key).getBytes(StandardCharsets.US_ASCII), null, value);
+  }
+
+  private record Counting(Outcomes outcomes) implements Driver.Reply {
+    @Override
+    public void succeeded() {
+      outcomes.succeeded(0);
+    }
+
+    @Override
+    public void failed(String why) {
+      outcomes.failed(why);
+    }
+  }
+
+  private void await(Outcomes outcomes, long expected, String what)
+      throws LostException, InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (outcomes.successes() < expected) {
+      for (Outcomes each : List.of(outcomes, begun)) {
+        if (each.failures() > 0) {
+          throw new LostException(each.lastFailure());
+        }
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new LostException(
+            "only %,d of %,d %s within %d s"
+                .formatted(outcomes.successes(), expected, what, PATIENCE.toSeconds()));
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(ManagedChannel::shutdownNow);
+  }
+}

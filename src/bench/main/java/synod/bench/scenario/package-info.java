@@ -1,0 +1,2 @@
+/** Throughput, failover, recovery, soak and watch runs. */
+package synod.bench.scenario;

@@ -1,0 +1,156 @@
+package synod.bench;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.text.Format;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Formatter;
+import java.util.Random;
+import java.util.Scanner;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Checks the dependencies between packages that Maven's modules cannot express. */
+@AnalyzeClasses(packages = "synod", importOptions = DoNotIncludeTests.class)
+class ArchitectureTest {
+  private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
+
+  /** The actors, the simulator and the explorer all run these classes. */
+  @ArchTest static final ArchRule paxosUsesOnlyTheJdk = usesOnly("synod.paxos..");
+
+  @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..", MODEL);
+
+  /** The state machine does not depend on how its log is chosen. */
+  @ArchTest static final ArchRule theStoreDoesNotUsePaxos = usesOnly("synod.store..", MODEL);
+
+  @ArchTest
+  static final ArchRule theGatewayUsesOnlyTheOtherCores =
+      usesOnly(
+          "synod.gateway..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+
+  /** The checker judges the histories of any store, so it must not share code with this one. */
+  @ArchTest
+  static final ArchRule theCheckerUsesOnlyTheJdk =
+      classes()
+          .that()
+          .resideInAnyPackage("synod.lab.check..", "synod.lab.history..", "synod.lab.search..")
+          .and()
+          .haveSimpleNameNotEndingWith("Command")
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "java..", "synod.lab.check..", "synod.lab.history..", "synod.lab.search..");
+
+  /** Time, randomness and stored data are inputs, so that a run can be repeated. */
+  @ArchTest
+  static final ArchRule coresReadNoClockAndNoRandomNumber =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.paxos..", "synod.bytes..", "synod.model..", "synod.store..", "synod.gateway..")
+          .should()
+          .callMethod(System.class, "currentTimeMillis")
+          .orShould()
+          .callMethod(System.class, "nanoTime")
+          .orShould()
+          .callMethod(Instant.class, "now")
+          .orShould()
+          .callMethod(Math.class, "random")
+          .orShould()
+          .callMethod(UUID.class, "randomUUID")
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(Clock.class, Thread.class, Random.class, File.class)
+          .orShould()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "java.util.random..", "java.util.concurrent..", "java.nio.file..", "java.net..");
+
+  /**
+   * An embedded node runs in its application's locale, which may format numbers with other digits
+   * than addresses, files and protocols need. Only the command line sets the locale.
+   */
+  @ArchTest
+  static final ArchRule textIsMadeWithoutTheDefaultLocale =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("synod.cli..", "synod.lab..", "synod.bench..")
+          .or()
+          .resideInAnyPackage("synod.lab.check..", "synod.lab.history..", "synod.lab.search..")
+          .should()
+          .callMethod(String.class, "format", String.class, Object[].class)
+          .orShould()
+          .callMethod(String.class, "formatted", Object[].class)
+          .orShould()
+          .callMethod(String.class, "toLowerCase")
+          .orShould()
+          .callMethod(String.class, "toUpperCase")
+          .orShould()
+          .callMethod(PrintStream.class, "printf", String.class, Object[].class)
+          .orShould()
+          .callMethod(PrintWriter.class, "printf", String.class, Object[].class)
+          .orShould()
+          .callMethod(DateTimeFormatter.class, "ofPattern", String.class)
+          .orShould()
+          .dependOnClassesThat()
+          .areAssignableTo(Format.class)
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(Formatter.class, Scanner.class);
+
+  @ArchTest
+  static final ArchRule storageUsesNoActor =
+      usesOnly(
+          "synod.storage..",
+          "synod.paxos..",
+          "synod.store..",
+          "synod.bytes..",
+          "synod.model..",
+          "synod.node.config..",
+          "org.rocksdb..",
+          "org.slf4j..");
+
+  @ArchTest
+  static final ArchRule theChannelUsesNoActor =
+      usesOnly(
+          "synod.wire..",
+          "javax.net.ssl..",
+          "synod.paxos..",
+          "synod.store..",
+          "synod.bytes..",
+          "synod.model..",
+          "io.netty..",
+          "org.slf4j..");
+
+  /** The HTTP server and the client share a protocol, but no code. */
+  @ArchTest
+  static final ArchRule theHttpServerDoesNotUseTheClient =
+      noClasses()
+          .that()
+          .resideInAnyPackage("synod.http..", "synod.server..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("synod.client..");
+
+  /** Returns the rule that a package uses only itself, the JDK and the allowed packages. */
+  private static ArchRule usesOnly(String own, String... allowed) {
+    String[] all =
+        Stream.concat(Stream.of(own, "java.."), Stream.of(allowed)).toArray(String[]::new);
+    return classes()
+        .that()
+        .resideInAPackage(own)
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(all);
+  }
+}

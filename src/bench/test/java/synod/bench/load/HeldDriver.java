@@ -1,0 +1,42 @@
+package synod.bench.load;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** A driver whose operations end when a test says so. */
+public final class HeldDriver implements Driver {
+  private final Deque<Reply> held = new ArrayDeque<>();
+  private final List<KeyAccess> sent = new ArrayList<>();
+
+  @Override
+  public synchronized void send(KeyAccess operation, Reply reply) {
+    sent.add(operation);
+    held.add(reply);
+  }
+
+  /** All operations so far, in order, with those that were tried again. */
+  public synchronized List<KeyAccess> sent() {
+    return List.copyOf(sent);
+  }
+
+  public synchronized int underWay() {
+    return held.size();
+  }
+
+  private synchronized Reply take() {
+    return held.remove();
+  }
+
+  public void succeedOne() {
+    take().succeeded();
+  }
+
+  public void failOne(String why) {
+    take().failed(why);
+  }
+
+  @Override
+  public void close() {}
+}

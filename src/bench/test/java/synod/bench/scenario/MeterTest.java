@@ -1,0 +1,84 @@
+package synod.bench.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.bench.load.Distribution;
+import synod.bench.load.Generator;
+import synod.bench.load.HeldDriver;
+import synod.bench.load.Keys;
+import synod.bench.load.Kind;
+import synod.bench.load.Load;
+import synod.bench.load.Mix;
+import synod.bench.load.Outcomes;
+import synod.bench.load.Workload;
+import synod.bench.target.NoServers;
+import synod.bench.target.Target;
+
+@Timeout(60)
+class MeterTest {
+  private static final int KEYS = 200;
+
+  /** What a slow disk can't take within a write's time isn't put under way. */
+  @ParameterizedTest
+  @CsvSource({"100, 128", "65536, 64", "1048576, 4"})
+  void fillingKeepsFourMebibytesUnderWayAtMost(int valueBytes, int underWay) throws Exception {
+    HeldDriver driver = new HeldDriver();
+    List<Integer> seen = new ArrayList<>();
+    Workload workload = new Workload(new Keys(KEYS, 16), valueBytes, Distribution.uniform(KEYS), 1);
+    try (Meter meter = new Meter(workload);
+        Target target = new Target("held", NoServers.of("a"), number -> driver)) {
+      meter.fill(
+          target,
+          () -> {
+            seen.add(driver.underWay());
+            while (driver.underWay() > 0) {
+              driver.succeedOne();
+            }
+          });
+    }
+
+    assertThat(seen).startsWith(underWay);
+    assertThat(driver.sent()).hasSize(KEYS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clientsShareTheOperationsInFlightEvenly(boolean open) throws Exception {
+    Mix puts = Mix.of(Kind.PUT);
+    Load load = (open ? Load.open("put", puts, 7, 1_000) : Load.closed("put", puts, 7)).by(3);
+    Workload workload = new Workload(new Keys(KEYS, 16), 10, Distribution.uniform(KEYS), 1);
+    List<HeldDriver> clients = List.of(new HeldDriver(), new HeldDriver(), new HeldDriver());
+    try (Meter meter = new Meter(workload);
+        Target target = new Target("held", NoServers.of("a"), clients::get)) {
+      Generator generator = meter.generator(target, load, new Outcomes());
+      generator.start();
+      awaitInFlight(clients, 3, 2, 2);
+
+      // Each client begins its next operation when one has ended.
+      clients.get(1).succeedOne();
+      clients.get(1).succeedOne();
+      awaitInFlight(clients, 3, 2, 2);
+
+      generator.stop();
+      for (HeldDriver client : clients) {
+        while (client.underWay() > 0) {
+          client.succeedOne();
+        }
+      }
+      assertThat(generator.awaitIdle(Duration.ofSeconds(30))).isTrue();
+    }
+  }
+
+  private static void awaitInFlight(List<HeldDriver> clients, Integer... counts) {
+    while (!clients.stream().map(HeldDriver::underWay).toList().equals(List.of(counts))) {
+      Thread.onSpinWait();
+    }
+  }
+}

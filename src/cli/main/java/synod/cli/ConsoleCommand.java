@@ -1,0 +1,154 @@
+package synod.cli;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Streams;
+import synod.cli.io.UsageException;
+import synod.cli.remote.HttpAccess;
+import synod.client.config.ClientSettings.Failover;
+import synod.client.exception.RefusedException;
+
+/** {@code console}: reads and runs commands from a terminal or a pipe. */
+@Command(
+    name = "console",
+    sortOptions = false,
+    description = {
+      "Read commands until Ctrl-D: put, get, delete, list, cas, txn, lock, lease, watch, status, move-leader,"
+          + " chaos, kill, help.",
+      "Keys go through the Java client, or over HTTP if --http is given. From a pipe, a line is a"
+          + " command, and many puts in a row take effect together, in one revision."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:done; from a pipe: every command succeeded",
+      "2:wrong usage",
+      "other:from a pipe: the exit code of the first command that failed"
+    })
+public final class ConsoleCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Mixin private HttpAccess http;
+
+  @Option(
+      names = "--history",
+      paramLabel = "FILE",
+      description = "File for the history of typed lines (~/.synod_history).")
+  private Path history = Path.of(System.getProperty("user.home"), ".synod_history");
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  private boolean help;
+
+  private final Streams streams;
+
+  public ConsoleCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try {
+      return streams.isForPerson() ? converse() : obey();
+    } catch (UsageException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    } catch (RefusedException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private int converse() throws IOException {
+    // Probing for grapheme clusters would consume input that was typed or pasted ahead.
+    TerminalBuilder builder = TerminalBuilder.builder().name("synod").graphemeCluster(false);
+    try (Terminal terminal = builder.dumb(true).build()) {
+      Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);
+      try (ConsoleAccess access = new ConsoleAccess(http, to -> console.notice(text(to)))) {
+        return console.run(access);
+      }
+    }
+  }
+
+  /** Runs the commands line by line, and continues after a failure. */
+  private int obey() throws IOException {
+    PrintWriter err = spec.commandLine().getErr();
+    Consumer<String> complain =
+        line -> {
+          err.println(line);
+          err.flush();
+        };
+    Streams printed = new Streams(null, streams.out(), Streams.Format.LINES);
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
+    try (ConsoleAccess access =
+        new ConsoleAccess(http, to -> complain.accept("synod: " + text(to)))) {
+      LineRunner runner = new LineRunner(access, printed, complain, List::of);
+      Optional<PipedPuts> puts =
+          access.client().map(client -> new PipedPuts(client, printed, complain, runner::run));
+      return obey(lines, runner, puts, complain);
+    }
+  }
+
+  /**
+   * @param puts carries out puts together; empty to run each line by itself
+   */
+  private static int obey(
+      BufferedReader lines, LineRunner runner, Optional<PipedPuts> puts, Consumer<String> complain)
+      throws IOException {
+    List<Integer> exitCodes = new ArrayList<>();
+    String begun = "";
+    for (String line = lines.readLine();
+        line != null && !runner.isOver();
+        line = lines.readLine()) {
+      Optional<List<String>> words = Words.of(begun + line);
+      begun = words.isPresent() ? "" : begun + line + "\n";
+      boolean isPut = puts.isPresent() && words.filter(PipedPuts::isPlain).isPresent();
+      if (puts.isPresent() && !(isPut && puts.get().hasRoomFor(words.get()))) {
+        exitCodes.add(puts.get().run());
+      }
+      if (isPut) {
+        puts.get().add(words.get());
+      } else {
+        words.map(runner::run).ifPresent(exitCodes::add);
+      }
+      // Whoever writes to the pipe may wait for an answer before the next line.
+      if (isPut && !lines.ready()) {
+        exitCodes.add(puts.get().run());
+      }
+    }
+    puts.map(PipedPuts::run).ifPresent(exitCodes::add);
+    if (!begun.isEmpty()) {
+      complain.accept("synod: the input ends within quotes");
+      exitCodes.add(ExitCode.USAGE);
+    }
+    return exitCodes.stream().filter(code -> code != ExitCode.OK).findFirst().orElse(ExitCode.OK);
+  }
+
+  private static String text(Failover failover) {
+    return "failed over from %s to %s: %s"
+        .formatted(failover.from(), failover.to(), failover.reason());
+  }
+}

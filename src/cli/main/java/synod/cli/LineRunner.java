@@ -1,0 +1,140 @@
+package synod.cli;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ParameterException;
+import synod.cli.io.Failures;
+import synod.cli.io.Spelling;
+import synod.cli.io.Streams;
+import synod.cli.io.Table;
+import synod.cli.remote.Access;
+
+/** Runs one line of the console, typed or from a pipe. */
+final class LineRunner {
+  static final String HELP = "help";
+  static final String HISTORY = "history";
+  static final List<String> LEAVE = List.of("exit", "quit");
+
+  private final Map<String, Supplier<CommandLine>> commands;
+  private final Streams streams;
+  private final Consumer<String> complain;
+  private final Supplier<List<String>> history;
+  private boolean over;
+
+  /**
+   * @param complain receives error messages: one or more lines, without a line break at the end
+   * @param history the earlier lines
+   */
+  LineRunner(
+      Access access, Streams streams, Consumer<String> complain, Supplier<List<String>> history) {
+    this.commands = StoreCommands.forConsole(access, streams);
+    this.streams = streams;
+    this.complain = complain;
+    this.history = history;
+  }
+
+  /** The commands that use the cluster, each with its factory. */
+  Map<String, Supplier<CommandLine>> commands() {
+    return commands;
+  }
+
+  /** Whether the last line was a command to exit. */
+  boolean isOver() {
+    return over;
+  }
+
+  /**
+   * @param words the words of a line, as split by {@link Words}; without any, nothing happens
+   * @return the command's exit code
+   */
+  int run(List<String> words) {
+    if (words.isEmpty()) {
+      return ExitCode.OK;
+    }
+    String name = words.get(0);
+    List<String> arguments = words.subList(1, words.size());
+    if (LEAVE.contains(name)) {
+      over = true;
+      return ExitCode.OK;
+    }
+    if (name.equals(HELP)) {
+      return help(arguments);
+    }
+    if (name.equals(HISTORY)) {
+      history.get().forEach(streams::line);
+      return ExitCode.OK;
+    }
+    if (!commands.containsKey(name)) {
+      return noSuch(name);
+    }
+    return execute(commands.get(name).get(), arguments);
+  }
+
+  private int execute(CommandLine command, List<String> arguments) {
+    StringWriter errors = new StringWriter();
+    int exitCode =
+        command
+            .setErr(new PrintWriter(errors))
+            .setExpandAtFiles(false)
+            .setParameterExceptionHandler(LineRunner::explain)
+            .setExecutionExceptionHandler(new Failures())
+            .execute(arguments.toArray(String[]::new));
+    if (!errors.toString().isEmpty()) {
+      complain.accept(errors.toString().stripTrailing());
+    }
+    return exitCode;
+  }
+
+  private static int explain(ParameterException wrong, String[] arguments) {
+    CommandLine command = wrong.getCommandLine();
+    String name = command.getCommandSpec().qualifiedName();
+    command.getErr().println(name + ": " + wrong.getMessage() + " (help " + name + " says more)");
+    return ExitCode.USAGE;
+  }
+
+  private int noSuch(String name) {
+    List<String> known = new ArrayList<>(commands.keySet());
+    known.addAll(List.of(HELP, HISTORY));
+    known.addAll(LEAVE);
+    String meant =
+        Spelling.nearest(name, known).map(near -> "; did you mean " + near + "?").orElse("");
+    complain.accept("synod: there is no command " + name + meant + " (help lists them)");
+    return ExitCode.USAGE;
+  }
+
+  private int help(List<String> path) {
+    if (path.isEmpty()) {
+      streams.line(overview());
+      return ExitCode.OK;
+    }
+    Supplier<CommandLine> first = commands.get(path.get(0));
+    CommandLine command = first == null ? null : first.get();
+    for (int i = 1; i < path.size() && command != null; i++) {
+      command = command.getSubcommands().get(path.get(i));
+    }
+    if (command == null) {
+      return noSuch(String.join(" ", path));
+    }
+    streams.line(command.getUsageMessage().stripTrailing());
+    return ExitCode.OK;
+  }
+
+  private String overview() {
+    List<List<String>> lines = new ArrayList<>();
+    commands.forEach(
+        (name, command) ->
+            lines.add(
+                List.of(name, command.get().getCommandSpec().usageMessage().description()[0])));
+    lines.add(List.of(HISTORY, "Show the history of typed lines."));
+    lines.add(List.of(HELP, "Show this list, or the options of a command."));
+    lines.add(List.of(String.join(", ", LEAVE), "Leave, as Ctrl-D does."));
+    return Table.render(lines);
+  }
+}

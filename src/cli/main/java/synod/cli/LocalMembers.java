@@ -1,0 +1,193 @@
+package synod.cli;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Streams;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.Ports;
+import synod.storage.file.DurableFiles;
+
+/**
+ * Changes the members of a local cluster while it serves, with their processes and its {@code
+ * cluster.conf}. What {@code synod member} does is done by that. The public methods leave processes
+ * alone, and may be repeated after a failure.
+ */
+public final class LocalMembers {
+  private static final String HOST = "127.0.0.1";
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  private final LocalFiles files;
+  private final NodeLauncher launcher;
+  private final Duration patience;
+  private final Consumer<String> progress;
+
+  public LocalMembers(Path directory, NodeLauncher launcher, Consumer<String> progress) {
+    this(directory, launcher, PATIENCE, progress);
+  }
+
+  /**
+   * @param patience how long to wait for a new node to start and catch up
+   */
+  public LocalMembers(
+      Path directory, NodeLauncher launcher, Duration patience, Consumer<String> progress) {
+    this.files = new LocalFiles(directory);
+    this.launcher = launcher;
+    this.patience = patience;
+    this.progress = progress;
+  }
+
+  private LocalCluster cluster() {
+    return LocalCluster.open(files.directory(), launcher);
+  }
+
+  /**
+   * Adds a node that votes.
+   *
+   * @return its name
+   */
+  String add() {
+    return bring(name -> promote(List.of(name)));
+  }
+
+  /**
+   * Lets a new node take the place of another, which may be dead.
+   *
+   * @return its name
+   */
+  public String replace(String old) {
+    LocalNode leaving = cluster().node(old);
+    String name = bring(successor -> replace(old, successor));
+    leaving.terminate();
+    return name;
+  }
+
+  /** Removes nodes and ends their processes. Their data is kept. */
+  void remove(List<String> names) {
+    List<LocalNode> leaving = names.stream().map(cluster()::node).toList();
+    dismiss(names);
+    leaving.forEach(LocalNode::terminate);
+  }
+
+  /**
+   * Makes a new node a member without a vote. It may be started then.
+   *
+   * @throws CommandFailedException if the cluster doesn't take it, as for all other changes
+   */
+  public void admit(String name, String host, Ports ports) {
+    List<String> words = new ArrayList<>(List.of("add", name, "--host", host));
+    words.addAll(List.of("--akka-port", Integer.toString(ports.akka())));
+    words.addAll(List.of("--http-port", Integer.toString(ports.http())));
+    if (ports.etcd() != 0) {
+      words.addAll(List.of("--etcd-port", Integer.toString(ports.etcd())));
+    }
+    write(member(words));
+  }
+
+  /** Gives votes to members, as soon as they have caught up. */
+  public void promote(List<String> names) {
+    member(words("promote", names));
+    remember(names.get(0));
+  }
+
+  /** Gives a member's place to one that was admitted, as soon as that has caught up. */
+  public void replace(String old, String successor) {
+    member(List.of("replace", old, successor));
+    remember(successor);
+  }
+
+  /** Removes members. */
+  public void dismiss(List<String> names) {
+    String staying =
+        cluster().nodes().stream()
+            .map(LocalNode::name)
+            .filter(name -> !names.contains(name))
+            .findFirst()
+            .orElseThrow();
+    member(words("remove", names));
+    remember(staying);
+  }
+
+  /** Starts a new node and gives it its vote. After a failure it goes on with the same node. */
+  private String bring(Consumer<String> giveVote) {
+    Path note = files.joining();
+    try {
+      String unfinished = Files.exists(note) ? Files.readString(note) : "";
+      String name = unfinished.isEmpty() ? freeName() : unfinished;
+      DurableFiles.replace(note, name);
+      admit(name, HOST, Ports.free(1).get(0));
+      cluster().node(name).start();
+      progress.accept("starting " + name + ", which gets its vote when it has caught up");
+      giveVote.accept(name);
+      Files.delete(note);
+      return name;
+    } catch (IOException e) {
+      throw new CommandFailedException("can't use " + note + ": " + e, e);
+    }
+  }
+
+  private String freeName() {
+    List<String> taken = cluster().nodes().stream().map(LocalNode::name).toList();
+    return IntStream.iterate(taken.size() + 1, i -> i + 1)
+        .mapToObj(i -> "n" + i)
+        .filter(free -> !taken.contains(free) && !Files.exists(files.data().resolve(free)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Has the cluster's file name those who are members now. Repeating an addition prints it. */
+  private void remember(String member) {
+    write(member(List.of("add", member)));
+  }
+
+  private void write(String clusterConf) {
+    try {
+      DurableFiles.replace(files.cluster(), clusterConf);
+    } catch (IOException e) {
+      throw new CommandFailedException("can't write " + files.cluster() + ": " + e, e);
+    }
+  }
+
+  private static List<String> words(String change, List<String> names) {
+    return Stream.concat(Stream.of(change), names.stream()).toList();
+  }
+
+  /** Runs {@code synod member}, and returns what it prints. */
+  private String member(List<String> words) {
+    List<String> arguments = new ArrayList<>(List.of("member"));
+    arguments.addAll(words);
+    arguments.addAll(List.of("--cluster", files.cluster().toString()));
+    arguments.addAll(List.of("--wait", patience.toSeconds() + "s"));
+    ConfigReader.localAccess(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load())
+        .ca()
+        .ifPresent(ca -> arguments.addAll(List.of("--ca", ca.toString())));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    int code =
+        Main.commandLine(new Streams(null, out, Streams.Format.RAW))
+            .setErr(new PrintWriter(err))
+            .execute(arguments.toArray(String[]::new));
+    if (code != 0) {
+      throw new CommandFailedException(
+          "synod " + String.join(" ", arguments) + " failed: " + err.toString().strip());
+    }
+    return out.toString(StandardCharsets.UTF_8);
+  }
+}

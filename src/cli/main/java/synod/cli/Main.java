@@ -1,0 +1,169 @@
+package synod.cli;
+
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.io.AddedCommand;
+import synod.cli.io.Failures;
+import synod.cli.io.Http;
+import synod.cli.io.Spelling;
+import synod.cli.io.Streams;
+import synod.cli.io.Version;
+import synod.cli.local.NodeLauncher;
+import synod.cli.node.ConfigCommand;
+import synod.cli.node.EtcdCommand;
+import synod.cli.node.InitCommand;
+import synod.cli.node.NodeCommand;
+import synod.cli.node.RestoreCommand;
+import synod.cli.remote.StoreCommand;
+
+/**
+ * The entry point: root of Synod's command line, with every command below it. Exit codes are
+ * picocli's: 0 success, 1 the command failed, 2 the command line was wrong; each subcommand lists
+ * those it adds.
+ */
+@Command(
+    name = "synod",
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    description = "A strongly consistent key-value store replicated by Multi-Paxos.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class Main implements Runnable {
+  private static final String LOG = "logback.configurationFile";
+
+  @Spec private CommandSpec spec;
+
+  private Main() {}
+
+  /** The whole command line, ready to execute; each call gives a fresh one. */
+  public static CommandLine commandLine() {
+    return commandLine(Streams.standard());
+  }
+
+  /**
+   * @param streams input and output of the commands that use a running cluster
+   */
+  public static CommandLine commandLine(Streams streams) {
+    CommandLine synod = own(streams, command -> true);
+    ServiceLoader.load(AddedCommand.class).forEach(synod::addSubcommand);
+    return withHandlers(synod);
+  }
+
+  /**
+   * The command line for these arguments: with only the command that they begin with, if it is one
+   * of our own, since reading all of them takes longer than most commands.
+   */
+  public static CommandLine commandLineFor(String... arguments) {
+    CommandLine one =
+        own(
+            Streams.standard(),
+            command ->
+                arguments.length > 0
+                    && command.getAnnotation(Command.class).name().equals(arguments[0]));
+    return one.getSubcommands().isEmpty() ? commandLine() : withHandlers(one);
+  }
+
+  /**
+   * The command line without those of other jars.
+   *
+   * @param wanted chooses from the classes of the commands
+   */
+  private static CommandLine own(Streams streams, Predicate<Class<?>> wanted) {
+    CommandLine synod = new CommandLine(new Main());
+    Stream.of(
+            new NodeCommand(),
+            new EtcdCommand(),
+            new RehearseCommand(),
+            new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
+            new InitCommand(),
+            new RestoreCommand(),
+            new ConfigCommand())
+        .filter(command -> wanted.test(command.getClass()))
+        .forEach(synod::addSubcommand);
+    StoreCommands.addOneShot(synod, streams, wanted);
+    if (wanted.test(ConsoleCommand.class)) {
+      synod.addSubcommand(new ConsoleCommand(streams));
+    }
+    return synod;
+  }
+
+  /** Sets what holds for all commands, which must have been added before. */
+  private static CommandLine withHandlers(CommandLine synod) {
+    return synod
+        .setExpandAtFiles(false)
+        .setExecutionExceptionHandler(new Failures())
+        .setParameterExceptionHandler(Main::explain);
+  }
+
+  /**
+   * Prints the error in one line, with what was most likely meant. A command group without a
+   * subcommand also lists its commands.
+   */
+  private static int explain(ParameterException wrong, String[] arguments) {
+    CommandLine command = wrong.getCommandLine();
+    String name = command.getCommandSpec().qualifiedName();
+    PrintWriter err = command.getErr();
+    boolean group = !command.getSubcommands().isEmpty();
+    if (wrong instanceof UnmatchedArgumentException unknown) {
+      String typed = unknown.getUnmatched().get(0);
+      boolean isOption = typed.startsWith("-");
+      Set<String> known =
+          isOption
+              ? command.getCommandSpec().optionsMap().keySet()
+              : command.getSubcommands().keySet();
+      String fault =
+          group && !isOption
+              ? "there is no command " + typed
+              : isOption ? "unknown option " + typed : wrong.getMessage().split("\\R", 2)[0];
+      String meant =
+          Spelling.nearest(typed, known).map(near -> "; did you mean " + near + "?").orElse("");
+      err.println(name + ": " + fault + meant + " (" + name + " --help says more)");
+    } else if (!group || command.getCommand() instanceof Callable) {
+      err.println(name + ": " + wrong.getMessage() + " (" + name + " --help says more)");
+    } else {
+      err.println(name + ": " + wrong.getMessage());
+      command.usage(err);
+    }
+    err.flush();
+    return ExitCode.USAGE;
+  }
+
+  public static void main(String[] args) {
+    // Under a name of our own in the jar: an application that embeds Synod has its own logging.
+    if (System.getProperty(LOG) == null) {
+      System.setProperty(LOG, "synod/logback.xml");
+    }
+    // Some locales format numbers with other digits than those that addresses and files need.
+    Locale.setDefault(Locale.ROOT);
+    CommandLine synod = commandLineFor(args);
+    int exitCode = synod.execute(args);
+    // Other commands may still need HTTP in their shutdown hooks.
+    if (synod.getSubcommands().values().stream().allMatch(Main::isClient)) {
+      Http.stopAll();
+    }
+    System.exit(exitCode);
+  }
+
+  private static boolean isClient(CommandLine command) {
+    return command.getCommand() instanceof StoreCommand
+        || command.getCommand() instanceof ConsoleCommand
+        || command.getSubcommands().values().stream().anyMatch(Main::isClient);
+  }
+
+  /** Without a subcommand the command line is wrong: prints an error and the usage. */
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Missing command");
+  }
+}

@@ -1,0 +1,116 @@
+package synod.cli;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine.ExitCode;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Streams;
+import synod.cli.kv.WriteCommand;
+import synod.cli.remote.ClientStore;
+import synod.client.TxnResult;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.model.KvLimits;
+
+/**
+ * Lines of a pipe that only put a key. Many in a row are carried out together, as a transaction: so
+ * they don't wait for an answer each, and still nobody sees what a line does without the lines
+ * before it.
+ */
+final class PipedPuts {
+  /** Fewer go one by one, and each makes a revision of its own. */
+  static final int MIN = 16;
+
+  /** Each takes two steps: to write the key, and to read its version. */
+  static final int MAX = KvLimits.MAX_TRANSACTION_STEPS / 2;
+
+  private static final int MAX_CHARACTERS = KvLimits.MAX_TRANSACTION_BYTES / 8;
+
+  private final ClientStore store;
+  private final Streams streams;
+  private final Consumer<String> complain;
+  private final ToIntFunction<List<String>> runner;
+  private final List<List<String>> lines = new ArrayList<>();
+  private final Set<String> keys = new HashSet<>();
+  private int characters;
+
+  /**
+   * @param runner carries out one line, and returns its exit code
+   */
+  PipedPuts(
+      ClientStore store,
+      Streams streams,
+      Consumer<String> complain,
+      ToIntFunction<List<String>> runner) {
+    this.store = store;
+    this.streams = streams;
+    this.complain = complain;
+    this.runner = runner;
+  }
+
+  /** Whether a line is a put without options. */
+  static boolean isPlain(List<String> words) {
+    return words.size() == 3
+        && words.get(0).equals("put")
+        && words.stream().noneMatch(word -> word.startsWith("-"));
+  }
+
+  /** Whether a plain put can go together with those that wait. */
+  boolean hasRoomFor(List<String> put) {
+    return lines.size() < MAX
+        && characters + size(put) <= MAX_CHARACTERS
+        && !keys.contains(put.get(1));
+  }
+
+  void add(List<String> put) {
+    lines.add(put);
+    keys.add(put.get(1));
+    characters += size(put);
+  }
+
+  private static int size(List<String> put) {
+    return put.get(1).length() + put.get(2).length();
+  }
+
+  /**
+   * Carries out the lines that wait.
+   *
+   * @return the exit code of the first one that failed
+   */
+  int run() {
+    List<List<String>> puts = List.copyOf(lines);
+    lines.clear();
+    keys.clear();
+    characters = 0;
+    if (puts.size() < MIN) {
+      return oneByOne(puts);
+    }
+    try {
+      TxnResult done = store.putAll(puts);
+      for (int i = 0; i < puts.size(); i++) {
+        long version = done.steps().get(2 * i + 1).entry().orElseThrow().version();
+        streams.line(WriteCommand.text(done.revision(), version, done.slot()));
+      }
+      return ExitCode.OK;
+    } catch (RefusedException e) {
+      // Nothing is applied, perhaps because of a single line.
+      return oneByOne(puts);
+    } catch (UnknownOutcomeException e) {
+      puts.forEach(put -> complain.accept("synod: outcome unknown: " + e.getMessage()));
+      return ExitCodes.UNKNOWN_OUTCOME;
+    }
+  }
+
+  private int oneByOne(List<List<String>> puts) {
+    int exitCode = ExitCode.OK;
+    for (List<String> put : puts) {
+      int result = runner.applyAsInt(put);
+      exitCode = exitCode == ExitCode.OK ? result : exitCode;
+    }
+    return exitCode;
+  }
+}

@@ -1,0 +1,153 @@
+package synod.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.typesafe.config.Config;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Streams;
+import synod.cli.io.Waiting;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.cli.local.NodeProbe;
+import synod.etcd.EtcdServer;
+import synod.etcd.messages.PutRequest;
+import synod.http.HttpEndpoint;
+import synod.node.Synod;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
+import synod.node.security.LocalAccess;
+
+/**
+ * {@code synod rehearse}: runs a cluster of two nodes in this process for one write, so that the
+ * JVM can record the loaded classes in an archive (see {@code scripts/lib.sh}). Deletes all its
+ * files.
+ */
+@Command(
+    name = "rehearse",
+    hidden = true,
+    description = "Run a cluster of two nodes briefly, to create the class data archive.")
+final class RehearseCommand implements Runnable {
+  /** Two nodes, so that the classes for messages between nodes are loaded too. */
+  private static final int NODES = 2;
+
+  /** Short commands, whose classes go into the archive too. */
+  private static final List<String> COMMANDS =
+      List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status", "console");
+
+  private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  @Override
+  public void run() {
+    Path directory = temporaryDirectory();
+    try {
+      List<Ports> ports = Ports.free(NODES);
+      rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
+    } finally {
+      delete(directory);
+    }
+  }
+
+  private static void rehearse(LocalCluster cluster, int etcdPort) {
+    List<Synod> running = cluster.nodes().stream().map(node -> start(cluster, node)).toList();
+    try {
+      NodeProbe probe = new NodeProbe(LocalAccess.OPEN);
+      for (LocalNode node : cluster.nodes()) {
+        while (probe.whyNotServing(node).isPresent()) {
+          Waiting.pause(POLL);
+        }
+        probe.status(node);
+      }
+      String file = new LocalFiles(cluster.directory()).cluster().toString();
+      for (String command : COMMANDS) {
+        Streams streams =
+            new Streams(
+                new ByteArrayInputStream(CONSOLE_LINES.getBytes(UTF_8)),
+                OutputStream.nullOutputStream(),
+                Streams.Format.RAW);
+        Main.commandLine(streams).execute((command + " --cluster " + file).split(" "));
+      }
+      putOverGrpc(etcdPort);
+    } finally {
+      running.forEach(Synod::stop);
+      running.forEach(Synod::awaitEnd);
+    }
+  }
+
+  /** Else a node's first call of gRPC loads hundreds of classes, while all its clients wait. */
+  private static void putOverGrpc(int port) {
+    byte[] put =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();
+    Buffer body = Buffer.buffer().appendByte((byte) 0).appendInt(put.length).appendBytes(put);
+    Vertx vertx = Vertx.vertx();
+    try {
+      HttpClient client =
+          vertx.createHttpClient(
+              new HttpClientOptions()
+                  .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setHttp2ClearTextUpgrade(false));
+      client
+          .request(HttpMethod.POST, port, "127.0.0.1", "/etcdserverpb.KV/Put")
+          .compose(
+              call ->
+                  call.putHeader("content-type", "application/grpc")
+                      .send(body)
+                      .compose(HttpClientResponse::body))
+          .await();
+      client.close().await();
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  private static Synod start(LocalCluster cluster, LocalNode local) {
+    LocalFiles files = new LocalFiles(cluster.directory());
+    Map<String, String> settings = Map.of("synod.data-directory", files.data().toString());
+    Config config = new ConfigFiles(files.settings(), files.cluster(), settings).load();
+    NodeConfig node = ConfigReader.read(config, local.name());
+    return Synod.start(
+        node, ConfigReader.akkaConfig(config, node), new HttpEndpoint(EtcdServer::start));
+  }
+
+  private static Path temporaryDirectory() {
+    try {
+      return Files.createTempDirectory("synod-rehearse-");
+    } catch (IOException e) {
+      throw new CommandFailedException("can't create a temporary directory: " + e, e);
+    }
+  }
+
+  private static void delete(Path directory) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(directory + " can't be deleted: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.remote.Access;
+import synod.cli.remote.Address;
+import synod.cli.remote.StoreCommand;
+import synod.client.exception.RefusedException;
+import synod.model.request.Outcome.Reason;
+import synod.storage.file.DurableFiles;
+import synod.storage.snapshot.SnapshotException;
+import synod.storage.snapshot.SnapshotFile;
+
+/** {@code backup}: writes the whole store at one moment to a file. */
+@Command(
+    name = "backup",
+    sortOptions = false,
+    description = {
+      "Write a backup of the whole store to a file, while it keeps serving.",
+      "Contains keys, their history and sessions; synod restore creates a new cluster from it.",
+      "--timeout limits how long each node that is tried may take to start sending."
+    },
+    defaultValueProvider = BackupCommand.Patience.class,
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:the backup is complete and durable",
+      "1:no backup was made",
+      "2:wrong usage"
+    })
+public final class BackupCommand extends StoreCommand {
+  /** Default timeout: a node may have to read its whole state before it starts to send. */
+  static final class Patience implements IDefaultValueProvider {
+    @Override
+    public String defaultValue(ArgSpec option) {
+      return option instanceof OptionSpec known && known.longestName().equals("--timeout")
+          ? "60s"
+          : null;
+    }
+  }
+
+  @Parameters(paramLabel = "FILE", description = "The file to create.")
+  private Path file;
+
+  @Option(names = "--force", description = "Replace the file if it exists.")
+  private boolean force;
+
+  @Option(
+      names = "--stale",
+      description = "Copy one node's replica without asking the others: may be outdated.")
+  private boolean stale;
+
+  public BackupCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    if (Files.isDirectory(file) || !force && Files.exists(file)) {
+      throw new RefusedException(
+          Reason.INVALID,
+          file + (Files.isDirectory(file) ? " is a directory" : " exists; --force replaces it"));
+    }
+    long begin = System.nanoTime();
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    List<String> troubles = new ArrayList<>();
+    for (Address node : access().nodes().gatewaysInTurn()) {
+      try {
+        Optional<String> problem = fetch(node, part);
+        if (problem.isEmpty()) {
+          SnapshotFile backup = finish(part);
+          report(backup, node, (System.nanoTime() - begin) / 1e9);
+          if (stale) {
+            say(
+                "WRITES AFTER REVISION %d ARE NOT IN THIS BACKUP, EVEN IF THEY WERE ACKNOWLEDGED"
+                    .formatted(backup.revision()));
+          }
+          return ExitCode.OK;
+        }
+        troubles.add(node.name() + ": " + problem.get());
+      } catch (ConnectException e) {
+        troubles.add(node.name() + ": can't be reached at " + node.url());
+      } catch (HttpTimeoutException e) {
+        troubles.add(node.name() + ": no answer");
+      } catch (IOException | SnapshotException e) {
+        troubles.add(node.name() + ": " + e.getMessage());
+      } finally {
+        delete(part);
+      }
+    }
+    throw new RefusedException(
+        Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles) + ")");
+  }
+
+  private Optional<String> fetch(Address node, Path to) throws IOException {
+    String target = "/v1/snapshot?timeout=" + timeout().toMillis() + "ms";
+    return access()
+        .nodes()
+        .fetch(
+            node,
+            HttpRequest.newBuilder(node.uri(stale ? target + "&consistency=stale" : target)),
+            timeout(),
+            body -> write(body, to));
+  }
+
+  private static void write(InputStream body, Path to) throws IOException {
+    try (StallGuard guarded = new StallGuard(body);
+        OutputStream out = DurableFiles.create(to)) {
+      guarded.transferTo(out);
+    }
+  }
+
+  private SnapshotFile finish(Path part) throws IOException {
+    SnapshotFile.open(part).verify();
+    DurableFiles.commit(part, file);
+    return SnapshotFile.open(file);
+  }
+
+  private void delete(Path part) {
+    try {
+      Files.deleteIfExists(part);
+    } catch (IOException e) {
+      say(part + " can't be deleted: " + e);
+    }
+  }
+
+  private void report(SnapshotFile backup, Address node, double seconds) {
+    if (wantsJson()) {
+      streams()
+          .line(
+              Json.object()
+                  .put("file", file.toString())
+                  .put("bytes", backup.snapshot().bytes())
+                  .put("slot", backup.snapshot().slot())
+                  .put("revision", backup.revision())
+                  .put("sha256", backup.snapshot().name())
+                  .put("node", node.name())
+                  .toString());
+    } else {
+      streams()
+          .line(
+              String.format(
+                  Locale.ROOT,
+                  "%s, %.1f MB from %s in %.1f s",
+                  backup,
+                  backup.snapshot().bytes() / 1e6,
+                  node.name(),
+                  seconds));
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package synod.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import synod.cli.io.Json;
+import synod.cli.io.Text;
+import synod.cli.kv.HeldLease;
+import synod.cli.kv.LeaseCommand;
+import synod.cli.remote.HttpNodes;
+import synod.cli.remote.HttpNodes.Answer;
+import synod.cli.remote.HttpStore;
+import synod.client.ReadOptions;
+import synod.client.exception.RefusedException;
+import synod.model.Command;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query.PageAnswer;
+import synod.model.request.Outcome.Reason;
+
+/**
+ * Copies the keys of an etcd into this store. Both are read side by side in the order of their
+ * keys, and only what differs is written, so that it can be repeated at any time. A key is written
+ * only if nobody has changed it here since it was read.
+ */
+final class EtcdImport {
+  /** Limit on the keys and values of one transaction, which has more room than this. */
+  private static final int BATCH_BYTES = 256 << 10;
+
+  private static final int CONFLICT = 409;
+
+  private final EtcdSource source;
+  private final HttpNodes nodes;
+  private final byte[] prefix;
+  private final boolean mirror;
+  private final Duration timeout;
+  private final LongConsumer progress;
+
+  /** The leases that were copied; empty for those that had ended. */
+  private final Map<Long, Optional<HeldLease>> leases = new HashMap<>();
+
+  private ObjectNode batch;
+  private int batchBytes;
+
+  private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
+
+  /** The parameters of the next page; null after the last one. */
+  private String nextPage;
+
+  private long written;
+  private long deleted;
+  private long same;
+  private long ended;
+  private final Left differing = new Left();
+  private final Left tooLarge = new Left();
+
+  /**
+   * @param mirror whether to replace keys that differ, and delete those that only this store has
+   * @param progress told the number of keys that are seen to, from time to time
+   */
+  EtcdImport(
+      EtcdSource source,
+      HttpNodes nodes,
+      byte[] prefix,
+      boolean mirror,
+      Duration timeout,
+      LongConsumer progress) {
+    this.source = source;
+    this.nodes = nodes;
+    this.prefix = prefix;
+    this.mirror = mirror;
+    this.timeout = timeout;
+    this.progress = progress;
+    nextPage = "";
+    startBatch();
+  }
+
+  /** Keys that were left out. */
+  static final class Left {
+    private static final int NAMED = 3;
+    private static final int SHOWN = 60;
+
+    private final List<byte[]> first = new ArrayList<>();
+    private long count;
+
+    private void add(byte[] key) {
+      count++;
+      if (first.size() < NAMED) {
+        first.add(key);
+      }
+    }
+
+    private static String shown(byte[] key) {
+      String text = Text.printable(key);
+      return text.length() <= SHOWN ? text : text.substring(0, SHOWN) + "...";
+    }
+
+    long count() {
+      return count;
+    }
+
+    /** The first keys, and how many more there are. */
+    @Override
+    public String toString() {
+      String names = first.stream().map(Left::shown).collect(Collectors.joining(", "));
+      return count <= NAMED ? names : names + " and " + (count - NAMED) + " more";
+    }
+  }
+
+  /**
+   * What was done.
+   *
+   * @param revision that of etcd
+   * @param ended the keys whose lease has ended meanwhile
+   * @param differing the keys that were left as they are
+   * @param tooLarge the keys that this store can't hold
+   */
+  record Report(
+      long revision,
+      long written,
+      long deleted,
+      long same,
+      long leases,
+      long ended,
+      Left differing,
+      Left tooLarge) {}
+
+  Report run() {
+    KeyValue theirs = source.next();
+    KeyValue ours = nextOurs();
+    while (theirs != null || ours != null) {
+      int order =
+          theirs == null ? 1 : ours == null ? -1 : Arrays.compareUnsigned(theirs.key(), ours.key());
+      if (order < 0) {
+        put(theirs, 0);
+      } else if (order > 0) {
+        delete(ours);
+      } else if (isSame(theirs, ours)) {
+        same++;
+      } else if (mirror) {
+        put(theirs, ours.modRevision());
+      } else {
+        differing.add(theirs.key());
+      }
+      theirs = order <= 0 ? source.next() : theirs;
+      ours = order >= 0 ? nextOurs() : ours;
+    }
+    write();
+    List<HeldLease> held = leases.values().stream().flatMap(Optional::stream).toList();
+    // Their owners have all of the ttl to come here.
+    held.forEach(HeldLease::renew);
+    return new Report(
+        source.revision(), written, deleted, same, held.size(), ended, differing, tooLarge);
+  }
+
+  private static boolean isSame(KeyValue theirs, KeyValue ours) {
+    return theirs.lease() == ours.lease() && Arrays.equals(theirs.value(), ours.value());
+  }
+
+  /**
+   * The next key of this store; null after the last one. Pages needn't be of one revision: what
+   * this writes is never behind the last key that was read.
+   */
+  private KeyValue nextOurs() {
+    while (!page.hasNext() && nextPage != null) {
+      PageAnswer answer =
+          new HttpStore(nodes)
+              .list(
+                  "limit=1000&prefix=" + Text.percentEncoded(prefix) + nextPage,
+                  ReadOptions.LINEARIZABLE.withTimeout(timeout));
+      List<KeyValue> entries = answer.entries();
+      nextPage =
+          answer.more()
+              ? "&after=" + Text.percentEncoded(entries.get(entries.size() - 1).key())
+              : null;
+      page = entries.iterator();
+    }
+    return page.hasNext() ? page.next() : null;
+  }
+
+  /**
+   * @param seen the key's revision here; 0 if it doesn't exist
+   */
+  private void put(KeyValue entry, long seen) {
+    Command put = new Command.Put(entry.key(), entry.value(), Command.Condition.NONE, false);
+    if (KvLimits.check(put).isPresent()) {
+      tooLarge.add(entry.key());
+      return;
+    }
+    if (entry.lease() != 0 && !hasLease(entry.lease())) {
+      ended++;
+      return;
+    }
+    ObjectNode step = add(entry.key(), seen, entry.value().length);
+    step.put("op", "put").put("value64", entry.value());
+    if (entry.lease() != 0) {
+      step.put("lease", Long.toHexString(entry.lease()));
+    }
+    written++;
+  }
+
+  private void delete(KeyValue entry) {
+    if (mirror) {
+      add(entry.key(), entry.modRevision(), 0).put("op", "delete");
+      deleted++;
+    }
+  }
+
+  /** Adds a step to the next transaction. */
+  private ObjectNode add(byte[] key, long seen, int valueBytes) {
+    int bytes = 2 * key.length + valueBytes;
+    if (batch.path("then").size() == KvLimits.MAX_TRANSACTION_STEPS
+        || batchBytes + bytes > BATCH_BYTES) {
+      write();
+    }
+    batchBytes += bytes;
+    ((ArrayNode) batch.path("if")).addObject().put("key64", key).put("modRevision", seen);
+    return ((ArrayNode) batch.path("then")).addObject().put("key64", key);
+  }
+
+  private void startBatch() {
+    batch = Json.object();
+    batch.putArray("if");
+    batch.putArray("then");
+    batchBytes = 0;
+  }
+
+  private void write() {
+    if (batch.path("then").isEmpty()) {
+      return;
+    }
+    Answer answer = nodes.sendAny(true, "POST", "/v1/txn", batch, timeout).expectWritten();
+    if (!answer.json().path("succeeded").asBoolean()) {
+      throw new RefusedException(
+          Reason.INVALID, "somebody else writes the same keys here; what is copied so far stays");
+    }
+    startBatch();
+    leases.values().stream().flatMap(Optional::stream).forEach(HeldLease::renewIfDue);
+    progress.accept(written + deleted + same);
+  }
+
+  /** Grants the lease here too, under the same id; returns whether it is still open at etcd. */
+  private boolean hasLease(long id) {
+    return leases
+        .computeIfAbsent(id, known -> source.ttl(id).map(ttl -> grant(Long.toHexString(id), ttl)))
+        .isPresent();
+  }
+
+  private HeldLease grant(String id, Duration ttl) {
+    String target = "%s?ttl=%ds&id=%s".formatted(LeaseCommand.LEASES, ttl.toSeconds(), id);
+    Answer answer = nodes.sendAny("POST", target, timeout);
+    HeldLease lease = new HeldLease(nodes, id, ttl);
+    if (answer.status() == CONFLICT) {
+      lease.renew();
+    } else {
+      answer.expectOk();
+    }
+    return lease;
+  }
+}

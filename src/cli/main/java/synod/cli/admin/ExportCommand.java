@@ -1,0 +1,132 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.remote.Access;
+import synod.cli.remote.HttpStore;
+import synod.cli.remote.StoreCommand;
+import synod.client.ReadOptions;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query.PageAnswer;
+import synod.storage.file.DurableFiles;
+
+/** {@code export}: writes keys to a file, which gets its name only once it is complete. */
+@Command(
+    name = "export",
+    sortOptions = false,
+    description = {
+      "Write keys and values to a file for import, as of one revision.",
+      "Each key is a line of JSON. Keys of leases, such as locks, are left out: imported, they would never end."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {"0:the file is complete", "1:no file was written", "2:wrong usage"})
+public final class ExportCommand extends StoreCommand {
+  @Parameters(paramLabel = "FILE", description = "The file to create.")
+  private Path file;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      defaultValue = "",
+      description = "Only keys that begin with this.")
+  private String prefix;
+
+  @Option(names = "--force", description = "Replace the file if it exists.")
+  private boolean force;
+
+  private long exported;
+  private long leased;
+
+  public ExportCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      return fail(ExitCode.SOFTWARE, file + " is no regular file");
+    } else if (Files.exists(file) && !force) {
+      return fail(ExitCode.SOFTWARE, file + " exists; --force replaces it");
+    } else if (!Files.isWritable(file.toAbsolutePath().getParent())) {
+      return fail(ExitCode.SOFTWARE, file + ": its directory is missing or can't be written to");
+    }
+    try {
+      report(writeFile());
+      return ExitCode.OK;
+    } catch (IOException e) {
+      return fail(ExitCode.SOFTWARE, file + " can't be written: " + e.getMessage());
+    }
+  }
+
+  /** Returns the revision that was read. */
+  private long writeFile() throws IOException {
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    try {
+      long revision;
+      try (Writer out = new OutputStreamWriter(DurableFiles.create(part), StandardCharsets.UTF_8)) {
+        revision = writeKeys(out);
+      }
+      DurableFiles.commit(part, file);
+      return revision;
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private long writeKeys(Writer out) throws IOException {
+    PageAnswer page = writePage(out, "");
+    long revision = page.revision();
+    while (page.more()) {
+      byte[] last = page.entries().get(page.entries().size() - 1).key();
+      page = writePage(out, "&revision=" + revision + "&after=" + Text.percentEncoded(last));
+    }
+    return revision;
+  }
+
+  private PageAnswer writePage(Writer out, String position) throws IOException {
+    String range =
+        "limit=" + KvLimits.MAX_LIST_LIMIT + "&prefix=" + Text.percentEncoded(Text.utf8(prefix));
+    PageAnswer page =
+        new HttpStore(access().nodes())
+            .list(range + position, ReadOptions.LINEARIZABLE.withTimeout(timeout()));
+    for (KeyValue entry : page.entries()) {
+      if (entry.lease() == 0) {
+        out.write(new KeyLine(entry.key(), entry.value()).text() + "\n");
+        exported++;
+      } else {
+        leased++;
+      }
+    }
+    return page;
+  }
+
+  private void report(long revision) {
+    String leftOut = leased == 0 ? "" : "; left out " + Text.count(leased, "key") + " of leases";
+    streams()
+        .line(
+            wantsJson()
+                ? Json.object()
+                    .put("revision", revision)
+                    .put("exported", exported)
+                    .put("leased", leased)
+                    .toString()
+                : "exported "
+                    + Text.count(exported, "key")
+                    + " as of revision "
+                    + revision
+                    + leftOut);
+  }
+}

@@ -1,0 +1,161 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.io.LineNumberReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.remote.Access;
+import synod.cli.remote.StoreCommand;
+import synod.client.Pending;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query.KeyAnswer;
+
+/** {@code import}: puts the keys of a file, many at a time. */
+@Command(
+    name = "import",
+    sortOptions = false,
+    description = {
+      "Put the keys of a file made by export.",
+      "Each line is like {\"key\":\"a\",\"value\":\"b\"}, or has key64 or value64 in Base64. The whole file is checked"
+          + " first. Keys appear one by one, and the command can be repeated."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:the store has all keys of the file",
+      "1:failed; imported keys stay",
+      "2:wrong usage",
+      "4:some keys differ, and were left as they are",
+      "5:outcome unknown: repeat it"
+    })
+public final class ImportCommand extends StoreCommand {
+  private static final int BATCH_KEYS = 128;
+
+  @Parameters(paramLabel = "FILE", description = "The file to read.")
+  private Path file;
+
+  @Option(names = "--overwrite", description = "Replace the values of keys that exist.")
+  private boolean overwrite;
+
+  private final Map<byte[], KeyLine> batch = new TreeMap<>(Arrays::compareUnsigned);
+  private long batchBytes;
+  private long imported;
+  private long same;
+  private long differing;
+  private byte[] lastDiffering;
+
+  public ImportCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    if (!Files.isRegularFile(file)) {
+      return fail(
+          ExitCode.SOFTWARE,
+          file + (Files.exists(file) ? " is no regular file" : ": no such file"));
+    }
+    // A mistake in the last line must not leave half an import.
+    read(line -> {});
+    try (SynodClient client = access().connect(timeout())) {
+      read(line -> add(line, client));
+      flush(client);
+    }
+    streams()
+        .line(
+            wantsJson()
+                ? Json.object()
+                    .put("imported", imported)
+                    .put("same", same)
+                    .put("differing", differing)
+                    .toString()
+                : "imported "
+                    + Text.count(imported, "key")
+                    + (same == 0 ? "" : "; found " + same + " already here"));
+    return differing == 0
+        ? ExitCode.OK
+        : fail(
+            ExitCodes.CONDITION_FAILED,
+            "kept the store's value of %s, such as %s; --overwrite takes the file's"
+                .formatted(Text.count(differing, "key"), Text.printable(lastDiffering)));
+  }
+
+  private void read(Consumer<KeyLine> each) {
+    try (LineNumberReader in = new LineNumberReader(Files.newBufferedReader(file))) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (!line.isBlank()) {
+          each.accept(parse(line, in.getLineNumber()));
+        }
+      }
+    } catch (CharacterCodingException e) {
+      throw new CommandFailedException(
+          file + " is no text in UTF-8; for a backup, see synod restore --help", e);
+    } catch (IOException e) {
+      throw new CommandFailedException(file + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  private KeyLine parse(String line, int number) {
+    try {
+      return KeyLine.parse(line);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailedException(file + ": line " + number + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void add(KeyLine line, SynodClient client) {
+    // Two lines for one key take effect in their order.
+    if (batch.size() == BATCH_KEYS
+        || batchBytes > KvLimits.MAX_PAGE_BYTES
+        || batch.containsKey(line.key())) {
+      flush(client);
+    }
+    batch.put(line.key(), line);
+    batchBytes += line.value().length;
+  }
+
+  private void flush(SynodClient client) {
+    WriteOptions options = overwrite ? WriteOptions.DEFAULT : WriteOptions.DEFAULT.ifAbsent();
+    Map<KeyLine, Pending<WriteResult>> puts = new LinkedHashMap<>();
+    batch.values().forEach(line -> puts.put(line, client.put(line.key(), line.value(), options)));
+    Map<KeyLine, Pending<KeyAnswer>> existing = new LinkedHashMap<>();
+    puts.forEach(
+        (line, put) -> {
+          if (put.await() instanceof WriteResult.Applied) {
+            imported++;
+          } else {
+            existing.put(line, client.get(line.key()));
+          }
+        });
+    existing.forEach((line, get) -> compare(line, get.await().found()));
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  private void compare(KeyLine line, KeyValue stored) {
+    if (stored != null && Arrays.equals(stored.value(), line.value())) {
+      same++;
+    } else {
+      differing++;
+      lastDiffering = line.key();
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package synod.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.io.UsageException;
+import synod.cli.remote.Access;
+import synod.cli.remote.StoreCommand;
+import synod.node.security.SecretFile;
+import synod.node.security.Tls;
+
+/** {@code import-etcd}: copies the keys of an etcd, with their leases. */
+@Command(
+    name = "import-etcd",
+    sortOptions = false,
+    description = {
+      "Copy all keys with their leases from a running etcd, as of one revision.",
+      "It can be repeated: only what is missing is written. Keys that differ here stay as they are, unless"
+          + " --mirror is given."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:this store has all keys of etcd",
+      "1:failed, or some keys are too large; what was copied stays",
+      "2:wrong usage",
+      "4:some keys differ, and were left as they are",
+      "5:outcome unknown: repeat it"
+    })
+public final class ImportEtcdCommand extends StoreCommand {
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+
+  @Parameters(
+      paramLabel = "ENDPOINT",
+      description = "Where etcd serves clients, as in 10.0.0.1:2379 or https://etcd1:2379.")
+  private String endpoint;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      defaultValue = "",
+      description = "Only keys that begin with this.")
+  private String prefix;
+
+  @Option(
+      names = "--mirror",
+      description = "Make this store the same: replace keys that differ, delete those etcd lacks.")
+  private boolean mirror;
+
+  @Option(
+      names = "--etcd-ca",
+      paramLabel = "FILE",
+      description = "Trust an etcd with a certificate of this authority.")
+  private Path ca;
+
+  @Option(
+      names = "--etcd-cert",
+      paramLabel = "FILE",
+      description = "Show etcd this certificate; needs --etcd-key.")
+  private Path certificate;
+
+  @Option(names = "--etcd-key", paramLabel = "FILE", description = "The certificate's key.")
+  private Path key;
+
+  @Option(
+      names = "--etcd-user",
+      paramLabel = "NAME",
+      description = "Log in at etcd; needs --etcd-password-file.")
+  private String user;
+
+  @Option(
+      names = "--etcd-password-file",
+      paramLabel = "FILE",
+      description = "File with the password, and nothing else.")
+  private Path passwordFile;
+
+  /** When to tell how far it is. */
+  private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
+
+  public ImportEtcdCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public String whenCancelled() {
+    return ": what was copied stays, and repeating the command goes on";
+  }
+
+  @Override
+  public int run() {
+    EtcdSource source = new EtcdSource(address(), tls(), Text.utf8(prefix), timeout());
+    if ((user == null) != (passwordFile == null)) {
+      throw new UsageException("--etcd-user and --etcd-password-file go together");
+    }
+    if (user != null) {
+      source.logIn(user, password());
+    }
+    EtcdImport.Report report =
+        new EtcdImport(
+                source, access().nodes(), Text.utf8(prefix), mirror, timeout(), this::progress)
+            .run();
+    streams().line(wantsJson() ? json(report).toString() : text(report));
+    return complain(report);
+  }
+
+  private URI address() {
+    String scheme = ca == null ? "http://" : "https://";
+    try {
+      URI address = URI.create(endpoint.contains("://") ? endpoint : scheme + endpoint);
+      if (address.getHost() != null && address.getPort() > 0) {
+        return address;
+      }
+    } catch (IllegalArgumentException e) {
+      throw notAnAddress();
+    }
+    throw notAnAddress();
+  }
+
+  private UsageException notAnAddress() {
+    return new UsageException("ENDPOINT is HOST:PORT or a URL with a port, not " + endpoint);
+  }
+
+  private Optional<SSLContext> tls() {
+    if ((certificate == null) != (key == null) || certificate != null && ca == null) {
+      throw new UsageException("--etcd-cert and --etcd-key go together, with --etcd-ca");
+    }
+    try {
+      return ca == null
+          ? Optional.empty()
+          : Optional.of(
+              certificate == null ? Tls.trusting(ca) : Tls.read(certificate, key, ca).client());
+    } catch (IOException e) {
+      throw new UsageException(e.getMessage());
+    }
+  }
+
+  private String password() {
+    try {
+      return SecretFile.read(passwordFile).strip();
+    } catch (IOException e) {
+      throw new UsageException("--etcd-password-file: " + e.getMessage());
+    }
+  }
+
+  private void progress(long keys) {
+    if (System.nanoTime() - reportAt >= 0) {
+      say(Text.count(keys, "key") + " so far");
+      reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
+    }
+  }
+
+  private String text(EtcdImport.Report report) {
+    return "copied %s with %s, as of revision %d; %d were here already%s%s"
+        .formatted(
+            Text.count(report.written(), "key"),
+            Text.count(report.leases(), "lease"),
+            report.revision(),
+            report.same(),
+            mirror ? "; deleted " + report.deleted() : "",
+            report.ended() == 0 ? "" : "; the leases of " + report.ended() + " have ended");
+  }
+
+  private static ObjectNode json(EtcdImport.Report report) {
+    return Json.object()
+        .put("revision", report.revision())
+        .put("copied", report.written())
+        .put("leases", report.leases())
+        .put("same", report.same())
+        .put("deleted", report.deleted())
+        .put("ended", report.ended())
+        .put("differing", report.differing().count())
+        .put("tooLarge", report.tooLarge().count());
+  }
+
+  private int complain(EtcdImport.Report report) {
+    int exitCode = ExitCode.OK;
+    if (report.differing().count() > 0) {
+      exitCode =
+          fail(
+              ExitCodes.CONDITION_FAILED,
+              "left as they are, since they differ here: "
+                  + report.differing()
+                  + "; --mirror takes those of etcd");
+    }
+    if (report.tooLarge().count() > 0) {
+      exitCode =
+          fail(
+              ExitCode.SOFTWARE,
+              "not copied, since a key has at most 4 KiB and a value 1.5 MiB: "
+                  + report.tooLarge());
+    }
+    return exitCode;
+  }
+}

@@ -1,0 +1,56 @@
+package synod.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Optional;
+import synod.cli.io.Json;
+import synod.cli.io.Text;
+import synod.model.Command;
+import synod.model.KvLimits;
+
+/**
+ * A line in the files of {@code export} and {@code import}: a JSON object with {@code key} and
+ * {@code value}, or {@code key64} and {@code value64} for bytes that aren't UTF-8.
+ */
+record KeyLine(byte[] key, byte[] value) {
+  /**
+   * @throws IllegalArgumentException if the line is malformed, or the store wouldn't take the key
+   */
+  static KeyLine parse(String line) {
+    JsonNode json;
+    try {
+      json = Json.parseWhole(line);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "not one JSON object like {\"key\":\"a\",\"value\":\"b\"}", e);
+    }
+    KeyLine read = new KeyLine(get(json, "key"), get(json, "value"));
+    Optional<String> fault =
+        KvLimits.check(new Command.Put(read.key, read.value, Command.Condition.NONE, false));
+    if (fault.isPresent()) {
+      throw new IllegalArgumentException(fault.get());
+    }
+    return read;
+  }
+
+  private static byte[] get(JsonNode json, String field) {
+    if (json.path(field).isTextual()) {
+      return Text.utf8(json.path(field).asText());
+    } else if (json.path(field + "64").isTextual()) {
+      return Base64.getDecoder().decode(json.path(field + "64").asText());
+    }
+    throw new IllegalArgumentException("needs a string in \"%1$s\" or \"%1$s64\"".formatted(field));
+  }
+
+  /** The line, without a line break. */
+  String text() {
+    return put(put(Json.object(), "key", key), "value", value).toString();
+  }
+
+  private static ObjectNode put(ObjectNode json, String field, byte[] bytes) {
+    String text = Text.ofUtf8(bytes);
+    return text == null ? json.put(field + "64", bytes) : json.put(field, text);
+  }
+}

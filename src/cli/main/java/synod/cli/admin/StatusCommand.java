@@ -1,0 +1,155 @@
+package synod.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.io.Table;
+import synod.cli.remote.Access;
+import synod.cli.remote.NodeAnswers.NodeAnswer;
+import synod.cli.remote.PresentMembers;
+import synod.cli.remote.StoreCommand;
+
+/** {@code status}: shows the status of each node. */
+@Command(
+    name = "status",
+    sortOptions = false,
+    description = "Show each node's health, the leader, and each replica's progress.",
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {"0:at least one node serves", "1:no node serves", "2:wrong usage"})
+public final class StatusCommand extends StoreCommand {
+  private static final List<String> HEADINGS =
+      List.of("NODE", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
+
+  public StatusCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
+    streams().line(wantsJson() ? json(answers).toString() : table(answers));
+    if (!wantsJson()) {
+      tolerance(answers).ifPresent(streams()::line);
+    }
+    boolean serves = answers.stream().anyMatch(a -> a.isOk() && a.json().path("ready").asBoolean());
+    return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
+  }
+
+  /** Tells how many acceptors may still fail; empty if not all nodes were asked. */
+  private static Optional<String> tolerance(List<NodeAnswer> answers) {
+    Optional<JsonNode> config =
+        answers.stream()
+            .filter(NodeAnswer::isOk)
+            .map(answer -> answer.json().path("config"))
+            .filter(known -> known.path("nodes").size() == answers.size())
+            .findFirst();
+    if (config.isEmpty()) {
+      return Optional.empty();
+    }
+    long up = answers.stream().filter(StatusCommand::votes).count();
+    int all = config.get().path("acceptors").size();
+    JsonNode quorums = config.get().path("quorums");
+    int needed = Math.max(quorums.path("phase1").asInt(), quorums.path("phase2").asInt());
+    String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
+    if (up < needed) {
+      return Optional.of(present + "writes wait until more are, and nothing is lost");
+    }
+    return Optional.of(
+        present
+            + (up == needed
+                ? "none of them may fail"
+                : up - needed + " more may fail while the store serves"));
+  }
+
+  private static boolean votes(NodeAnswer answer) {
+    // A node that has joined runs its acceptor before it has a vote.
+    return answer.isOk()
+        && StreamSupport.stream(answer.json().at("/config/acceptors").spliterator(), false)
+            .anyMatch(answer.json().path("node")::equals)
+        && answer.json().at("/roles/acceptor/state").asText().equals("up")
+        && !answer.json().at("/cluster/membership").asText().equals("forgotten");
+  }
+
+  private static ObjectNode json(List<NodeAnswer> answers) {
+    ObjectNode json = Json.object();
+    ArrayNode nodes = json.putArray("nodes");
+    for (NodeAnswer answer : answers) {
+      ObjectNode node = nodes.addObject().put("name", answer.node().name());
+      node.put("url", answer.node().url()).put("problem", answer.problem());
+      node.set("status", answer.json());
+    }
+    return json;
+  }
+
+  private static String table(List<NodeAnswer> answers) {
+    List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
+    answers.forEach(answer -> lines.add(cells(answer)));
+    return Table.render(lines);
+  }
+
+  private static List<String> cells(NodeAnswer answer) {
+    String name = answer.node().name();
+    if (!answer.isOk()) {
+      return List.of(name, answer.problem(), "-", "-", "-", "-", "-", "-");
+    }
+    JsonNode status = answer.json();
+    String notReady = status.path("notReady").asText("");
+    return List.of(
+        name,
+        (status.path("ready").asBoolean() ? "ready" : notReady)
+            + differing(status)
+            + overQuota(status),
+        ballot(status.path("leader")),
+        status.at("/slots/accepted").asText(),
+        status.at("/slots/chosen").asText(),
+        status.at("/slots/applied").asText(),
+        status.path("revision").asText(),
+        away(status.path("roles")));
+  }
+
+  private static String differing(JsonNode status) {
+    String others = names(status.path("differing"));
+    return others.isEmpty() ? "" : ", holds another state than " + others;
+  }
+
+  private static String overQuota(JsonNode status) {
+    String nodes = names(status.path("overQuota"));
+    return nodes.isEmpty() ? "" : ", refuses puts: the disk quota of " + nodes + " is used up";
+  }
+
+  private static String names(JsonNode list) {
+    List<String> names = new ArrayList<>();
+    list.forEach(name -> names.add(name.asText()));
+    return String.join(", ", names);
+  }
+
+  private static String ballot(JsonNode ballot) {
+    return ballot.isObject()
+        ? ballot.path("proposer").asText() + ", round " + ballot.path("round").asText()
+        : "none";
+  }
+
+  private static String away(JsonNode roles) {
+    List<String> away = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> role : roles.properties()) {
+      String state = role.getValue().path("state").asText();
+      if (!state.equals("up")) {
+        JsonNode back = role.getValue().path("backInMillis");
+        away.add(
+            role.getKey()
+                + (back.isNumber() ? " (back in " + back.asText() + " ms)" : " (" + state + ")"));
+      }
+    }
+    return String.join(", ", away);
+  }
+}

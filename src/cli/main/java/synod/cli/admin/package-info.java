@@ -1,0 +1,2 @@
+/** Commands for operators: status, members, chaos, backups, imports and exports. */
+package synod.cli.admin;

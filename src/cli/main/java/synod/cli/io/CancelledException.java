@@ -1,0 +1,10 @@
+package synod.cli.io;
+
+/** The user cancelled the command. */
+public final class CancelledException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  public CancelledException(InterruptedException cause) {
+    super("cancelled", cause);
+  }
+}

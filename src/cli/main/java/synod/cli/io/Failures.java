@@ -1,0 +1,35 @@
+package synod.cli.io;
+
+import java.io.PrintWriter;
+import picocli.CommandLine;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.ParseResult;
+import synod.node.config.ConfigurationException;
+import synod.node.config.StartException;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.snapshot.SnapshotException;
+
+/**
+ * Prints a command's failure: one line for each error. Only a bug in this program prints a stack
+ * trace.
+ */
+public final class Failures implements IExecutionExceptionHandler {
+  @Override
+  public int handleExecutionException(Exception failure, CommandLine command, ParseResult arguments)
+      throws Exception {
+    PrintWriter err = command.getErr();
+    if (failure instanceof ConfigurationException configuration) {
+      configuration.problems().forEach(problem -> err.println("synod: " + problem));
+      return ExitCode.USAGE;
+    }
+    if (failure instanceof CommandFailedException
+        || failure instanceof StartException
+        || failure instanceof StorageRefusedException
+        || failure instanceof SnapshotException) {
+      err.println("synod: " + failure.getMessage());
+      return ExitCode.SOFTWARE;
+    }
+    throw failure;
+  }
+}

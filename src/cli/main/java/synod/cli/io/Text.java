@@ -1,0 +1,75 @@
+package synod.cli.io;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+
+/** Converts between bytes and readable text. */
+public final class Text {
+  private Text() {}
+
+  public static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** A number with its noun, as in {@code 1 key} and {@code 2 keys}. */
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /** The bytes decoded as UTF-8; null if they aren't valid UTF-8. */
+  public static String ofUtf8(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Text on one line, safe for a terminal: anything but printable text is escaped as {@code \n},
+   * {@code \t}, {@code \\} or {@code \xNN}.
+   */
+  public static String printable(byte[] bytes) {
+    String text = ofUtf8(bytes);
+    StringBuilder shown = new StringBuilder();
+    if (text == null) {
+      for (byte b : bytes) {
+        appendPrintable(shown, b >= 0 ? b : 0x80, b);
+      }
+    } else {
+      text.codePoints().forEach(point -> appendPrintable(shown, point, point));
+    }
+    return shown.toString();
+  }
+
+  private static void appendPrintable(StringBuilder shown, int point, int value) {
+    switch (point) {
+      case '\n' -> shown.append("\\n");
+      case '\t' -> shown.append("\\t");
+      case '\r' -> shown.append("\\r");
+      case '\\' -> shown.append("\\\\");
+      default -> {
+        if (Character.isISOControl(point)) {
+          shown.append("\\x%02x".formatted(value & 255));
+        } else {
+          shown.appendCodePoint(point);
+        }
+      }
+    }
+  }
+
+  /** Percent-encodes bytes for the path or query of a URL. */
+  public static String percentEncoded(byte[] bytes) {
+    StringBuilder encoded = new StringBuilder(bytes.length + 16);
+    for (byte b : bytes) {
+      boolean plain = b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z' || b >= '0' && b <= '9';
+      if (plain || b == '-' || b == '.' || b == '_' || b == '~') {
+        encoded.append((char) b);
+      } else {
+        encoded.append("%%%02X".formatted(b));
+      }
+    }
+    return encoded.toString();
+  }
+}

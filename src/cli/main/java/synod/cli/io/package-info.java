@@ -1,0 +1,2 @@
+/** Output, exit codes and errors of commands. */
+package synod.cli.io;

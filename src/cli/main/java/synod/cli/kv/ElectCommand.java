@@ -1,0 +1,75 @@
+package synod.cli.kv;
+
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.remote.Access;
+import synod.client.SynodClient;
+import synod.client.recipe.LeaderElection;
+import synod.model.KeyValue;
+
+/** {@code elect}: stands for election, or tells who was elected. */
+@Command(
+    name = "elect",
+    sortOptions = false,
+    description = {
+      "Wait until elected, and lead until Ctrl-C or as long as a command runs: elect primary $(hostname)"
+          + " -- ./serve.sh",
+      "Without a VALUE, print that of the present leader. The election is that of etcdctl elect."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:the leader's value was printed",
+      "1:not elected, or no longer",
+      "2:wrong usage",
+      "3:there is no leader",
+      "130:cancelled",
+      "other:that of the command"
+    })
+public final class ElectCommand extends OwnerCommand {
+  @Parameters(index = "0", paramLabel = "NAME")
+  private String name;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "VALUE",
+      description = "What others are told of this leader, such as its address.")
+  private String value;
+
+  @Parameters(
+      index = "2..*",
+      arity = "0..*",
+      paramLabel = "COMMAND",
+      description = "The command with its arguments, after --.")
+  private List<String> command = List.of();
+
+  public ElectCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    if (value != null) {
+      return own((client, ttl) -> new LeaderElection(client, name, ttl).campaign(value), command);
+    }
+    Optional<KeyValue> leader;
+    try (SynodClient client = access().connect(timeout())) {
+      leader = new LeaderElection(client, name).leader().await();
+    }
+    if (leader.isEmpty()) {
+      return fail(ExitCodes.NOT_FOUND, "nobody leads " + name);
+    }
+    if (wantsJson()) {
+      streams().line(Json.of(leader.get()).toString());
+    } else {
+      streams().value(leader.get().value());
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,136 @@
+package synod.cli.kv;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Json;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.io.UsageException;
+import synod.cli.remote.Access;
+import synod.cli.remote.HttpStore;
+import synod.cli.remote.StoreCommand;
+import synod.client.ReadOptions;
+import synod.model.KeyValue;
+import synod.model.Query.PageAnswer;
+
+/** {@code list}: prints keys and values, a line each, separated by a tab. */
+@Command(
+    name = "list",
+    aliases = "ls",
+    sortOptions = false,
+    description = {
+      "Print the keys that begin with a prefix, or those of a range, in order, with their values.",
+      "Bytes that aren't printable text are escaped as \\n, \\t, \\\\ or \\xNN."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {"0:printed, even if no key matched", "1:could not be read", "2:wrong usage"})
+public final class ListCommand extends StoreCommand {
+  @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", defaultValue = "")
+  private String prefix;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "At most this many, 1 to 1000 (${DEFAULT-VALUE}).")
+  private int limit;
+
+  @Option(
+      names = "--after",
+      paramLabel = "KEY",
+      defaultValue = "",
+      description = "Start after this key, the last one of the previous page.")
+  private String after;
+
+  @Option(
+      names = "--from",
+      paramLabel = "KEY",
+      description = "Instead of PREFIX: from this key on.")
+  private String from;
+
+  @Option(names = "--to", paramLabel = "KEY", description = "Instead of PREFIX: before this key.")
+  private String to;
+
+  @Option(names = "--keys-only", description = "Leave out the values.")
+  private boolean keysOnly;
+
+  @Option(names = "--count", description = "Print only how many keys there are.")
+  private boolean count;
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      description = "The keys as they were at this revision of the store.")
+  private Long revision;
+
+  @Mixin private ReadOption read;
+
+  public ListCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public int run() {
+    ReadOptions options = read.with(timeout());
+    if (count) {
+      long number = new HttpStore(access().nodes()).count(range(), options);
+      streams().line(wantsJson() ? Json.object().put("count", number).toString() : "" + number);
+      return ExitCode.OK;
+    }
+    boolean isPlain = from == null && to == null && revision == null && !keysOnly;
+    PageAnswer page =
+        isPlain
+            ? access().store().list(Text.utf8(prefix), Text.utf8(after), limit, options)
+            : new HttpStore(access().nodes()).list(range() + page(), options);
+    if (wantsJson()) {
+      streams().line(json(page).toString());
+      return ExitCode.OK;
+    }
+    for (KeyValue entry : page.entries()) {
+      String key = Text.printable(entry.key());
+      streams().line(keysOnly ? key : key + "\t" + Text.printable(entry.value()));
+    }
+    if (page.more()) {
+      KeyValue last = page.entries().get(page.entries().size() - 1);
+      say("more keys follow: --after " + Text.printable(last.key()));
+    }
+    return ExitCode.OK;
+  }
+
+  /** The keys in question, as parameters of {@code GET /v1/kv}. */
+  private String range() {
+    if (!prefix.isEmpty() && (from != null || to != null)) {
+      throw new UsageException("give a PREFIX, or --from and --to, and not both");
+    }
+    String range =
+        from == null && to == null
+            ? "prefix=" + encoded(prefix)
+            : "from=" + encoded(from) + "&to=" + encoded(to);
+    return revision == null ? range : range + "&revision=" + revision;
+  }
+
+  private String page() {
+    return "&after=" + encoded(after) + "&limit=" + limit + "&keys-only=" + keysOnly;
+  }
+
+  private static String encoded(String text) {
+    return text == null ? "" : Text.percentEncoded(Text.utf8(text));
+  }
+
+  private ObjectNode json(PageAnswer page) {
+    ObjectNode json = Json.object();
+    ArrayNode entries = json.putArray("entries");
+    for (KeyValue entry : page.entries()) {
+      ObjectNode shown = Json.of(entry);
+      entries.add(keysOnly ? shown.without(List.of("value", "value64")) : shown);
+    }
+    return json.put("more", page.more()).put("revision", page.revision());
+  }
+}

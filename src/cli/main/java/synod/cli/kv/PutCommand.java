@@ -1,0 +1,110 @@
+package synod.cli.kv;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.io.UsageException;
+import synod.cli.remote.Access;
+import synod.cli.remote.HttpStore;
+import synod.client.WriteOptions;
+import synod.model.Command.Condition;
+
+/** {@code put}: sets a key. */
+@Command(
+    name = "put",
+    sortOptions = false,
+    description = {
+      "Set a key. Write -- before a value that begins with -, as in put k -- -1.",
+      "Without VALUE and --file, the value comes from a pipe: date | scripts/client put now"
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:stored",
+      "1:certainly not stored",
+      "2:wrong usage",
+      "4:the condition did not hold",
+      "5:outcome unknown: may or may not be stored"
+    })
+public final class PutCommand extends WriteCommand {
+  @Parameters(index = "0", paramLabel = "KEY")
+  private String key;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "VALUE",
+      description = "The value, unless --file is given or it is piped in.")
+  private String value;
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Take the value from a file; - is the standard input.")
+  private String file;
+
+  @ArgGroup private When when = new When();
+
+  @Option(
+      names = "--lease",
+      paramLabel = "ID",
+      description = "Delete the key when this lease ends: see lease grant.")
+  private String lease;
+
+  @Option(names = "--prev", description = "Print the previous value too.")
+  private boolean previous;
+
+  public PutCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  private static final class When {
+    @Option(
+        names = "--if-revision",
+        paramLabel = "N",
+        description = "Only if the key is at this revision; 0 if it must not exist.")
+    private Long revision;
+
+    @Option(names = "--if-absent", description = "Only if the key does not exist.")
+    private boolean absent;
+
+    Condition condition() {
+      if (absent) {
+        return Condition.ABSENT;
+      }
+      return revision == null ? Condition.NONE : ifRevision(revision);
+    }
+  }
+
+  @Override
+  public int run() {
+    if (value != null && file != null) {
+      throw new UsageException("give a VALUE or --file, and not both");
+    }
+    byte[] bytes =
+        value != null
+            ? Text.utf8(value)
+            : file != null ? ValueFile.read(file, streams().in()) : piped();
+    WriteOptions options = options(when.condition(), previous);
+    return report(
+        lease == null
+            ? access().store().put(Text.utf8(key), bytes, options)
+            : new HttpStore(access().nodes()).put(Text.utf8(key), bytes, lease, options),
+        previous);
+  }
+
+  /** An empty input is more likely a mistake in a script than a value. */
+  private byte[] piped() {
+    byte[] bytes =
+        streams().in() == null || streams().isForPerson()
+            ? new byte[0]
+            : ValueFile.read("-", streams().in());
+    if (bytes.length == 0) {
+      throw new UsageException("no value: give a VALUE or --file, or pipe one in; '' is empty");
+    }
+    return bytes;
+  }
+}

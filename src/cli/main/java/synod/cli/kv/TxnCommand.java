@@ -1,0 +1,92 @@
+package synod.cli.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.ExitCodes;
+import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.remote.Access;
+import synod.cli.remote.StoreCommand;
+
+/** {@code txn}: takes several steps together, if what they are compared with holds. */
+@Command(
+    name = "txn",
+    sortOptions = false,
+    description = {
+      "Change several keys in one revision, or none of them.",
+      "For example: txn if value stock = 4 absent order/7 then put stock 3 put order/7 ann else get stock",
+      "CONDITION: exists KEY, absent KEY, or value, revision, created or version KEY with =, !=, '<' or"
+          + " '>' and what it is compared with.",
+      "STEP: put KEY VALUE, get KEY, delete KEY, list PREFIX, delete-all PREFIX."
+    },
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {
+      "0:the steps of then are taken",
+      "1:certainly nothing changed",
+      "2:wrong usage",
+      "4:a condition did not hold: the steps of else are taken",
+      "5:outcome unknown: may or may not be applied"
+    })
+public final class TxnCommand extends StoreCommand {
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "WORDS",
+      description =
+          "[if CONDITION...] then STEP... [else STEP...]. Write -- before them if one begins with -.")
+  private List<String> words;
+
+  public TxnCommand(Access access, Streams streams) {
+    super(access, streams);
+  }
+
+  @Override
+  public String whenCancelled() {
+    return ": the transaction may or may not be applied";
+  }
+
+  @Override
+  public int run() {
+    ObjectNode transaction = TxnWords.transaction(words);
+    JsonNode done =
+        access()
+            .nodes()
+            .sendAny(true, "POST", "/v1/txn", transaction, timeout())
+            .expectWritten()
+            .json();
+    boolean succeeded = done.path("succeeded").asBoolean();
+    if (wantsJson()) {
+      streams().line(done.toString());
+    } else {
+      streams()
+          .line((succeeded ? "then" : "else") + ", revision " + done.path("revision").asText());
+      done.path("results").forEach(this::print);
+    }
+    return succeeded ? ExitCode.OK : ExitCodes.CONDITION_FAILED;
+  }
+
+  private void print(JsonNode result) {
+    if (result.has("deleted")) {
+      streams().line("deleted " + result.path("deleted").asText());
+    }
+    try {
+      for (JsonNode entry : result.path("entries")) {
+        streams()
+            .line(
+                Text.printable(entry.path("key64").binaryValue())
+                    + "\t"
+                    + Text.printable(entry.path("value64").binaryValue()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("a node sent invalid Base64", e);
+    }
+    if (result.path("more").asBoolean()) {
+      say("more keys follow than one answer can hold");
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Commands for keys, leases and locks. */
+package synod.cli.kv;

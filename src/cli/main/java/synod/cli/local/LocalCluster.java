@@ -1,0 +1,384 @@
+package synod.cli.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Waiting;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
+import synod.node.config.Ports;
+import synod.node.security.LocalAccess;
+import synod.paxos.Role;
+import synod.storage.Restore;
+import synod.storage.file.DurableFiles;
+import synod.storage.snapshot.SnapshotFile;
+
+/**
+ * A cluster of real processes on this machine, with all its files in one directory ({@link
+ * LocalFiles}). The processes outlive the program that started them; later runs find them through
+ * the directory. No other process is ever signalled.
+ */
+public final class LocalCluster {
+  /** The directory of the cluster that commands mean if none is named. */
+  public static final String DIRECTORY = ".synod-cluster";
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final int TAIL_LINES = 20;
+  private static final String LOOPBACK = "127.0.0.1";
+
+  /** Local clusters are for demonstrations and tests, so chaos may be controlled over HTTP. */
+  private static final String CHAOS =
+      """
+      # Lets chaos be told over HTTP what to stop, which is off by default.
+      synod.chaos.http = on
+      """;
+
+  private final LocalFiles files;
+  private final List<LocalNode> nodes;
+  private final NodeProbe probe;
+
+  private LocalCluster(LocalFiles files, LocalAccess access, List<LocalNode> nodes) {
+    this.files = files;
+    this.probe = new NodeProbe(access);
+    this.nodes = List.copyOf(nodes);
+  }
+
+  /** The cluster file that {@code cluster start} has made here, if it has. */
+  public static Optional<Path> clusterFileHere() {
+    Path directory = Path.of(DIRECTORY);
+    return exists(directory) ? Optional.of(new LocalFiles(directory).cluster()) : Optional.empty();
+  }
+
+  /** Whether this directory holds a cluster, running or not. */
+  public static boolean exists(Path directory) {
+    return Files.exists(new LocalFiles(directory).cluster());
+  }
+
+  /**
+   * Writes the configuration of a cluster in which every node has every role; starts nothing.
+   *
+   * @param ports those of each node, which are named n1, n2 and so on
+   * @param settings differences from the defaults, in the format of {@code application.conf}
+   * @throws CommandFailedException if the directory holds a cluster already or can't be written
+   */
+  public static LocalCluster create(
+      Path directory, List<Ports> ports, String settings, NodeLauncher launcher) {
+    return create(
+        directory, Collections.nCopies(ports.size(), LOOPBACK), ports, settings, launcher);
+  }
+
+  /**
+   * Creates it with a separate address for each node. This machine must reach all of them.
+   *
+   * @param hosts one for each node
+   */
+  public static LocalCluster create(
+      Path directory,
+      List<String> hosts,
+      List<Ports> ports,
+      String settings,
+      NodeLauncher launcher) {
+    LocalFiles files = new LocalFiles(directory);
+    if (exists(directory)) {
+      throw new CommandFailedException("there is already a cluster in " + files.directory());
+    }
+    try {
+      DurableFiles.createDirectories(files.data());
+      Files.createDirectories(files.run());
+      DurableFiles.replace(files.settings(), CHAOS + settings);
+      DurableFiles.replace(files.cluster(), clusterConf(hosts, ports));
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "can't create a cluster in " + files.directory() + ": " + e, e);
+    }
+    return open(directory, launcher);
+  }
+
+  /**
+   * The cluster in a directory.
+   *
+   * @throws CommandFailedException if there is none
+   * @throws ConfigurationException if its configuration is invalid
+   */
+  public static LocalCluster open(Path directory, NodeLauncher launcher) {
+    LocalFiles files = new LocalFiles(directory);
+    if (!exists(directory)) {
+      throw new CommandFailedException("there is no cluster in " + files.directory());
+    }
+    Config config = new ConfigFiles(files.settings(), files.cluster(), Map.of()).load();
+    LocalAccess configured = ConfigReader.localAccess(config);
+    LocalAccess access;
+    try {
+      access =
+          new LocalAccess(
+              configured.ca(), Optional.of(configured.tokensFile().orElse(files.createTokens())));
+    } catch (IOException e) {
+      throw new CommandFailedException("can't write " + files.tokens() + ": " + e, e);
+    }
+    boolean tls = access.ca().isPresent();
+    return new LocalCluster(
+        files,
+        access,
+        ConfigReader.nodes(config).stream()
+            .map(node -> new LocalNode(node, tls, files, launcher))
+            .toList());
+  }
+
+  /**
+   * Restores a backup on every node. No node may have data or be running.
+   *
+   * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
+   * @throws synod.storage.file.StorageRefusedException if a node has data
+   */
+  public void restore(SnapshotFile backup, Consumer<String> say) {
+    Config config =
+        new ConfigFiles(
+                files.settings(),
+                files.cluster(),
+                Map.of("synod.data-directory", files.data().toString()))
+            .load();
+    for (LocalNode node : nodes) {
+      Restore.into(ConfigReader.read(config, node.name()), backup);
+      say.accept("restored " + node.name());
+    }
+  }
+
+  public Path directory() {
+    return files.directory();
+  }
+
+  /** All nodes, in the order of the configuration. */
+  public List<LocalNode> nodes() {
+    return nodes;
+  }
+
+  /**
+   * @throws CommandFailedException if no node has this name; the message lists the names
+   */
+  public LocalNode node(String name) {
+    return nodes.stream()
+        .filter(node -> node.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandFailedException(
+                    "no node is named " + name + ": the nodes are " + names(nodes)));
+  }
+
+  /** The node's status over HTTP; see {@link NodeProbe#status}. */
+  public Optional<JsonNode> status(LocalNode node) {
+    return probe.status(node);
+  }
+
+  /**
+   * Starts all nodes that aren't running and waits until every gateway of the cluster serves
+   * writes.
+   *
+   * @param progress receives progress messages, one line each
+   * @throws CommandFailedException if that takes longer, or a process exits; the nodes started by
+   *     this call are then stopped again
+   */
+  public void start(Duration patience, Consumer<String> progress) {
+    List<LocalNode> started = nodes.stream().filter(LocalNode::start).toList();
+    if (!started.isEmpty()) {
+      progress.accept("starting " + names(started) + " in " + directory());
+    }
+    try {
+      awaitServing(nodes, patience, progress);
+    } catch (RuntimeException e) {
+      started.forEach(LocalNode::terminate);
+      started.forEach(node -> node.stop(Duration.ofSeconds(5)));
+      throw e;
+    }
+  }
+
+  /**
+   * Waits until each of these nodes serves reads and writes, or, without a gateway, answers.
+   *
+   * @throws CommandFailedException if that takes longer, or a process exits; the message has the
+   *     last lines of its log
+   */
+  public void awaitServing(List<LocalNode> awaited, Duration patience, Consumer<String> progress) {
+    await(awaited, patience, progress, this::whyNotServing);
+  }
+
+  /**
+   * Like {@link #awaitServing}, and until all roles of each node have recovered, so that the
+   * cluster can tolerate the loss of another node.
+   *
+   * @throws CommandFailedException as above
+   */
+  public void awaitHealthy(List<LocalNode> awaited, Duration patience, Consumer<String> progress) {
+    await(
+        awaited,
+        patience,
+        progress,
+        node -> whyNotServing(node).or(() -> probe.whyRecovering(node)));
+  }
+
+  /** The node that reports itself as leader, at the highest ballot; empty if none does. */
+  public Optional<LocalNode> leader() {
+    Map<LocalNode, Long> leading = new HashMap<>();
+    for (LocalNode node : nodes) {
+      status(node)
+          .filter(status -> status.path("leading").asBoolean())
+          .ifPresent(status -> leading.put(node, status.at("/leader/round").asLong()));
+    }
+    return leading.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+  }
+
+  private static void await(
+      List<LocalNode> awaited,
+      Duration patience,
+      Consumer<String> progress,
+      Function<LocalNode, Optional<String>> whyNot) {
+    long deadline = System.nanoTime() + patience.toNanos();
+    // One node at a time: requests to nodes that are starting slow them down.
+    Deque<LocalNode> pending = new ArrayDeque<>(awaited);
+    String said = "";
+    while (!pending.isEmpty()) {
+      awaited.forEach(LocalCluster::requireAlive);
+      LocalNode node = pending.getFirst();
+      Optional<String> reason = whyNot.apply(node);
+      if (reason.isEmpty()) {
+        pending.removeFirst();
+        continue;
+      }
+      String waiting = "waiting for " + node.name() + " (" + reason.get() + ")";
+      if (System.nanoTime() - deadline > 0) {
+        throw new CommandFailedException(
+            "gave up after " + patience.toSeconds() + " s " + waiting + logTail(node));
+      }
+      if (!waiting.equals(said)) {
+        progress.accept(waiting);
+        said = waiting;
+      }
+      Waiting.pause(POLL);
+    }
+  }
+
+  private static void requireAlive(LocalNode node) {
+    if (!node.isAlive()) {
+      throw new CommandFailedException(node.name() + " exited unexpectedly" + logTail(node));
+    }
+  }
+
+  private Optional<String> whyNotServing(LocalNode node) {
+    return node.config().roles().contains(Role.GATEWAY)
+        ? probe.whyNotServing(node)
+        : probe.whyNotLive(node);
+  }
+
+  private static String logTail(LocalNode node) {
+    return "; the last lines of "
+        + node.log()
+        + ":"
+        + node.logTail(TAIL_LINES).stream()
+            .map(line -> System.lineSeparator() + "  " + line)
+            .collect(Collectors.joining());
+  }
+
+  /**
+   * Stops all nodes at the same time and waits; those that don't stop in time are killed.
+   *
+   * @return the names of the killed nodes
+   */
+  public List<String> stop(Duration patience) {
+    List<LocalNode> running = nodes.stream().filter(LocalNode::isAlive).toList();
+    running.forEach(LocalNode::terminate);
+    long deadline = System.nanoTime() + patience.toNanos();
+    List<String> killed = new ArrayList<>();
+    for (LocalNode node : nodes) {
+      boolean wasRunning = running.contains(node);
+      boolean ended = node.stop(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+      if (wasRunning && !ended) {
+        killed.add(node.name());
+      }
+    }
+    return killed;
+  }
+
+  /**
+   * Runs the work while no other command starts or stops nodes in this directory.
+   *
+   * @throws CommandFailedException if another command is doing so
+   */
+  public void exclusively(Runnable work) {
+    try {
+      Files.createDirectories(files.run());
+      try (FileChannel channel =
+          FileChannel.open(files.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        if (tryLock(channel) == null) {
+          throw new CommandFailedException(
+              "another command is starting or stopping nodes in " + directory());
+        }
+        // Closing the channel releases the lock.
+        work.run();
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(directory() + " can't be locked: " + e, e);
+    }
+  }
+
+  private static FileLock tryLock(FileChannel channel) throws IOException {
+    try {
+      return channel.tryLock();
+    } catch (OverlappingFileLockException e) {
+      return null;
+    }
+  }
+
+  public static String names(List<LocalNode> nodes) {
+    return nodes.stream().map(LocalNode::name).collect(Collectors.joining(", "));
+  }
+
+  private static String clusterConf(List<String> hosts, List<Ports> ports) {
+    String names =
+        IntStream.rangeClosed(1, ports.size())
+            .mapToObj(i -> "n" + i)
+            .collect(Collectors.joining(", "));
+    String nodes =
+        IntStream.range(0, ports.size())
+            .mapToObj(i -> node("n" + (i + 1), hosts.get(i), ports.get(i)))
+            .collect(Collectors.joining());
+    return """
+    # A cluster on this machine, made by "synod cluster start". Synod's own cluster.conf explains the settings.
+    synod.cluster {
+      name = synod
+      nodes = [
+    %s  ]
+      acceptors = [%s]
+      seed-nodes = [%s]
+      quorum { phase1 = majority, phase2 = majority }
+    }
+    """
+        .formatted(nodes, names, ports.size() > 1 ? "n1, n2" : "n1");
+  }
+
+  private static String node(String name, String host, Ports ports) {
+    String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
+    return "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+        .formatted(name, host, ports.akka(), ports.http(), etcd);
+  }
+}

@@ -1,0 +1,82 @@
+package synod.cli.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import synod.storage.file.DurableFiles;
+
+/**
+ * Layout of a local cluster's directory.
+ *
+ * <pre>
+ * cluster.conf       the nodes and their ports
+ * application.conf   settings that differ from the defaults
+ * data/NODE/         the node's durable state
+ * logs/NODE.log      the node's output
+ * run/NODE.pid       the node's process id
+ * run/joining        the name of a new node, until the command that brings it has succeeded
+ * run/tokens         the token with which commands check the nodes if no tokens are configured
+ * run/lock           held by a command that starts or stops nodes
+ * </pre>
+ */
+public record LocalFiles(Path directory) {
+  public LocalFiles {
+    directory = directory.toAbsolutePath().normalize();
+  }
+
+  public Path cluster() {
+    return directory.resolve("cluster.conf");
+  }
+
+  public Path settings() {
+    return directory.resolve("application.conf");
+  }
+
+  public Path data() {
+    return directory.resolve("data");
+  }
+
+  Path log(String node) {
+    return directory.resolve("logs").resolve(node + ".log");
+  }
+
+  Path run() {
+    return directory.resolve("run");
+  }
+
+  Path pid(String node) {
+    return run().resolve(node + ".pid");
+  }
+
+  public Path joining() {
+    return run().resolve("joining");
+  }
+
+  Path tokens() {
+    return run().resolve("tokens");
+  }
+
+  /** Creates {@link #tokens} unless it exists, readable only by this user. */
+  Path createTokens() throws IOException {
+    if (!Files.exists(tokens())) {
+      Path temporary = Files.createTempFile(Files.createDirectories(run()), "tokens", null);
+      Files.writeString(temporary, "write " + UUID.randomUUID() + "\n");
+      DurableFiles.commit(temporary, tokens());
+    }
+    return tokens();
+  }
+
+  Path lock() {
+    return run().resolve("lock");
+  }
+
+  /** Arguments of {@code synod node NAME} after the name. */
+  List<String> nodeArguments() {
+    return List.of(
+        "--cluster", cluster().toString(),
+        "--config", settings().toString(),
+        "--data", data().toString());
+  }
+}

@@ -1,0 +1,44 @@
+package synod.cli.local;
+
+import java.util.List;
+import picocli.CommandLine.Option;
+import synod.node.config.Ports;
+
+/** Options for creating a local cluster. */
+public final class NewClusterOptions {
+  private static final int DEFAULT_NODES = 5;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes, at the first start (5).")
+  private Integer nodes;
+
+  @Option(names = "--free-ports", description = "Take free ports instead of the usual ones.")
+  private boolean freePorts;
+
+  @Option(
+      names = "--akka-port",
+      paramLabel = "PORT",
+      defaultValue = "25521",
+      description = "Akka port of the first node (${DEFAULT-VALUE}).")
+  private int akkaPort;
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      defaultValue = "8081",
+      description = "HTTP port of the first node (${DEFAULT-VALUE}).")
+  private int httpPort;
+
+  /** Requested number of nodes; null if not given. */
+  public Integer nodes() {
+    return nodes;
+  }
+
+  /** The ports of each node. */
+  public List<Ports> ports() {
+    int count = nodes == null ? DEFAULT_NODES : nodes;
+    return freePorts ? Ports.free(count) : Ports.from(akkaPort, httpPort, count);
+  }
+}

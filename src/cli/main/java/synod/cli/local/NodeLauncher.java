@@ -1,0 +1,174 @@
+package synod.cli.local;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import synod.cli.io.CommandFailedException;
+
+/**
+ * Starts node processes, with the JVM that runs this program and the class path and JVM flags of
+ * the node's build.
+ *
+ * @param mainClass main class that accepts {@code node NAME ...}
+ * @param jvmFlags additional JVM flags
+ * @param wrappers by node name, words to put before the command: a program that replaces itself
+ *     with the command, as env and nsenter do
+ * @param build the {@code synod.jar} of the build to start; null for the one that runs
+ */
+public record NodeLauncher(
+    String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers, Path build) {
+  /** Starts a node as {@code scripts/synod node} does. */
+  public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
+
+  /**
+   * Starts nodes side by side on one machine. Much of a JVM's startup goes into optimizing code
+   * that runs only at startup: with the default compilation thresholds five nodes on two cores
+   * serve after 12.4 s, with thresholds six times as high after 9.8 s. The price: under load the
+   * nodes take longer to reach full speed.
+   */
+  public static final NodeLauncher BESIDE_OTHERS =
+      new NodeLauncher(
+          REAL.mainClass(),
+          List.of(
+              "-XX:Tier4InvocationThreshold=30000",
+              "-XX:Tier4MinInvocationThreshold=6000",
+              "-XX:Tier4CompileThreshold=100000",
+              "-XX:Tier4BackEdgeThreshold=200000",
+              // Less inlining: a quicker first minute of load, for a quarter of the later speed.
+              "-XX:FreqInlineSize=60",
+              "-XX:InlineSmallCode=500",
+              "-XX:MaxInlineLevel=6"));
+
+  private static final String FLAGS = "node.jvmopts";
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  public NodeLauncher {
+    jvmFlags = List.copyOf(jvmFlags);
+    wrappers = Map.copyOf(wrappers);
+  }
+
+  public NodeLauncher(String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers) {
+    this(mainClass, jvmFlags, wrappers, null);
+  }
+
+  public NodeLauncher(String mainClass, List<String> jvmFlags) {
+    this(mainClass, jvmFlags, Map.of());
+  }
+
+  /**
+   * Starts nodes of another build.
+   *
+   * @param jar its synod.jar, with the libraries beside it
+   * @throws CommandFailedException if it isn't one
+   */
+  public static NodeLauncher ofBuild(Path jar) {
+    NodeLauncher launcher = new NodeLauncher(REAL.mainClass(), List.of(), Map.of(), jar);
+    launcher.flagsFromFile();
+    return launcher;
+  }
+
+  /**
+   * Starts a process that outlives this one and gets no signals from the terminal.
+   *
+   * @param log file to which its output is appended
+   * @param environment additional variables
+   */
+  Process start(String node, List<String> arguments, Path log, Map<String, String> environment)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command(node, arguments));
+    builder.environment().putAll(environment);
+    return builder
+        .redirectInput(new File("/dev/null"))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .redirectErrorStream(true)
+        .start();
+  }
+
+  private List<String> command(String node, List<String> arguments) {
+    List<String> command = new ArrayList<>();
+    // Else Ctrl-C in the terminal would reach the node too.
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString());
+    }
+    command.addAll(wrappers.getOrDefault(node, List.of()));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(standardFlags());
+    command.addAll(jvmFlags);
+    command.addAll(flagsFromEnvironment());
+    command.add("-cp");
+    command.add(classPath());
+    command.add(mainClass);
+    command.add("node");
+    command.add(node);
+    command.addAll(arguments);
+    return command;
+  }
+
+  private String classPath() {
+    return build == null ? System.getProperty("java.class.path") : build.toString();
+  }
+
+  private List<String> standardFlags() {
+    List<String> flags = new ArrayList<>(flagsFromFile());
+    if (Runtime.version().feature() >= 24) {
+      flags.add("--sun-misc-unsafe-memory-access=allow");
+      flags.add("--enable-native-access=ALL-UNNAMED");
+    }
+    Path archive = archive();
+    if (Files.isReadable(archive)) {
+      flags.add("-XX:SharedArchiveFile=" + archive);
+    }
+    return flags;
+  }
+
+  private static List<String> flagsFromEnvironment() {
+    String flags = System.getenv("SYNOD_JAVA_OPTS");
+    return flags == null || flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
+  }
+
+  /**
+   * The class data archive made by the scripts, which pass the path of their own build's archive.
+   */
+  private Path archive() {
+    String ours = System.getenv("SYNOD_ARCHIVE");
+    if (build == null && ours != null) {
+      return Path.of(ours);
+    }
+    return Path.of(classPath().split(File.pathSeparator)[0]).resolveSibling("synod.jsa");
+  }
+
+  private static InputStream flagsOf(Path build) throws IOException {
+    String jar = "jar:" + build.toUri() + "!/";
+    try {
+      return new URL(jar + "synod/" + FLAGS).openStream();
+    } catch (FileNotFoundException e) {
+      // Builds up to 0.1.0 have it here.
+      return new URL(jar + FLAGS).openStream();
+    }
+  }
+
+  private List<String> flagsFromFile() {
+    try (InputStream file =
+            build == null
+                ? NodeLauncher.class.getResourceAsStream("/synod/" + FLAGS)
+                : flagsOf(build);
+        BufferedReader reader =
+            new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8))) {
+      return reader.lines().filter(line -> line.startsWith("-")).toList();
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          (build == null ? "this program" : build.toString()) + " is not a build of Synod: " + e,
+          e);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package synod.cli.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import synod.storage.file.DurableFiles;
+
+/**
+ * A process started by Synod, which later runs find again through a pid file. The id and start time
+ * identify it, so that a reused process id is never mistaken for it.
+ *
+ * @param birth its start time, unambiguous across reboots; empty if unknown, which matches no
+ *     process
+ */
+record StartedProcess(long pid, String birth) {
+  private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
+
+  /**
+   * Index of the start time (in ticks since boot) among the fields after the command name in
+   * /proc/PID/stat.
+   */
+  private static final int START_TICKS = 19;
+
+  /** Index of the number of threads among the same fields. */
+  private static final int THREADS = 17;
+
+  static StartedProcess of(ProcessHandle handle) {
+    return new StartedProcess(handle.pid(), birth(handle));
+  }
+
+  /**
+   * Reads a file written by {@link #write}; empty if it doesn't exist.
+   *
+   * @throws IOException if it can't be read or isn't a pid file
+   */
+  static Optional<StartedProcess> read(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    List<String> words = List.of(Files.readString(file).strip().split(" ", 2));
+    try {
+      return Optional.of(new StartedProcess(Long.parseLong(words.get(0)), words.get(1)));
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      throw new IOException(file + " is not a pid file", e);
+    }
+  }
+
+  /** Replaces the file atomically: a reader sees either the old or the new content. */
+  void write(Path file) throws IOException {
+    DurableFiles.replace(file, pid + " " + birth + "\n");
+  }
+
+  /**
+   * Whether the process is running, paused or still exiting. The main thread of a killed process
+   * may be gone while others still wait for the disk; until the last one has exited, the process
+   * keeps its files open and locked. A zombie isn't alive.
+   */
+  boolean isAlive() {
+    return handle().isPresent() && !hasEnded(stat(pid));
+  }
+
+  /** Whether the process is frozen by SIGSTOP. */
+  boolean isPaused() {
+    List<String> stat = stat(pid);
+    return isAlive() && !stat.isEmpty() && stat.get(0).equals("T");
+  }
+
+  /**
+   * Sends a signal, if the process is still alive.
+   *
+   * @param signal its name, as in TERM
+   */
+  void signal(String signal) throws IOException {
+    if (!isAlive()) {
+      return;
+    }
+    Process kill =
+        new ProcessBuilder("sh", "-c", "kill -\"$1\" \"$2\"", "kill", signal, Long.toString(pid))
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(kill.getInputStream().readAllBytes());
+    try {
+      if (kill.waitFor() != 0 && isAlive()) {
+        throw new IOException(
+            "process " + pid + " can't be sent SIG" + signal + ": " + said.strip());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+
+  private Optional<ProcessHandle> handle() {
+    return ProcessHandle.of(pid).filter(handle -> !birth.isEmpty() && birth.equals(birth(handle)));
+  }
+
+  /** Whether the process is a zombie: its last thread has exited. */
+  private static boolean hasEnded(List<String> stat) {
+    return stat.size() > THREADS
+        && "ZX".contains(stat.get(0))
+        && Integer.parseInt(stat.get(THREADS)) <= 1;
+  }
+
+  private static String birth(ProcessHandle handle) {
+    List<String> stat = stat(handle.pid());
+    if (stat.size() > START_TICKS) {
+      return stat.get(START_TICKS) + "@" + boot();
+    }
+    return handle.info().startInstant().map(Instant::toString).orElse("");
+  }
+
+  /** The fields after the command name in /proc/PID/stat; empty if there is no such file. */
+  private static List<String> stat(long pid) {
+    try {
+      String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+      return List.of(line.substring(line.lastIndexOf(')') + 1).strip().split(" "));
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  private static String boot() {
+    try {
+      return Files.readString(BOOT).strip();
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}

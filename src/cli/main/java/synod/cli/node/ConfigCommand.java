@@ -1,0 +1,100 @@
+package synod.cli.node;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.io.Table;
+import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
+import synod.node.config.EffectiveSetting;
+
+/** {@code synod config}: examines configurations without starting anything. */
+@Command(
+    name = "config",
+    mixinStandardHelpOptions = true,
+    description = "Check a configuration without starting anything.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = ConfigCommand.Check.class)
+public final class ConfigCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Missing command");
+  }
+
+  /** Prints a node's effective configuration, or the reasons why it wouldn't start. */
+  @Command(
+      name = "check",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      description = {
+        "Print a node's effective settings with the source of each, and every error in them.",
+        "Takes the options of \"synod node\". Opens no port and no data directory."
+      },
+      exitCodeListHeading = "Exit codes:%n",
+      exitCodeList = {"0:the configuration is valid", "2:wrong command line or configuration"})
+  static final class Check implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Mixin private NodeOptions node;
+
+    @Option(names = "--json", description = "Print one JSON object, errors included.")
+    private boolean json;
+
+    private record Found(
+        String node, List<EffectiveSetting> settings, String fingerprint, List<String> problems) {}
+
+    @Override
+    public Integer call() throws JsonProcessingException {
+      Config config = node.load();
+      List<EffectiveSetting> settings = EffectiveSetting.of(config);
+      String fingerprint = null;
+      List<String> problems = List.of();
+      try {
+        fingerprint = ConfigReader.read(config, node.name()).fingerprint();
+      } catch (ConfigurationException e) {
+        problems = e.problems();
+      }
+      Found found = new Found(node.name(), settings, fingerprint, problems);
+      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter err = spec.commandLine().getErr();
+      if (json) {
+        out.println(new ObjectMapper().writeValueAsString(found));
+      } else {
+        out.println(table(settings));
+        if (fingerprint != null) {
+          out.println();
+          out.println(
+              node.name()
+                  + " can be started with this. Fingerprint "
+                  + fingerprint
+                  + ", the same on every node of the cluster.");
+        }
+        problems.forEach(problem -> err.println("synod: " + problem));
+      }
+      out.flush();
+      err.flush();
+      return problems.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
+    }
+
+    private static String table(List<EffectiveSetting> settings) {
+      List<List<String>> lines = new ArrayList<>();
+      lines.add(List.of("SETTING", "FROM", "VALUE"));
+      settings.forEach(
+          setting -> lines.add(List.of(setting.path(), setting.from(), setting.value())));
+      return Table.render(lines);
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package synod.cli.node;
+
+import static synod.cli.node.EtcdSettings.quoted;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import synod.cli.io.CommandFailedException;
+import synod.node.cluster.RunningCluster;
+import synod.node.cluster.RunningCluster.Member;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.Hosts;
+import synod.node.config.NodeConfig;
+import synod.storage.file.DurableFiles;
+
+/**
+ * The cluster of a node that is started by etcd's flags: one that it forms with the members named
+ * there, or a running one to which it was added. As with etcd, the flags tell it only until the
+ * node has served for the first time. From then on it is kept in the data directory.
+ */
+final class EtcdCluster {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final String NODES = "synod.cluster.nodes";
+
+  private final Path data;
+  private final Path file;
+  private final String name;
+  private final String clusterName;
+  private final Map<String, URI> members;
+  private final boolean isRunning;
+  private final Optional<URI> advertised;
+  private final int clientPort;
+
+  /**
+   * This node's name in the cluster. A running cluster has given one to a member that was added.
+   */
+  private String node;
+
+  /**
+   * @param members peer URLs by name, with this node's
+   * @param isRunning whether the node was added to a running cluster
+   * @param advertised the peer URL that the node has now; empty for the one that it had before
+   */
+  EtcdCluster(
+      Path data,
+      String name,
+      String clusterName,
+      Map<String, URI> members,
+      boolean isRunning,
+      Optional<URI> advertised,
+      int clientPort) {
+    this.data = data;
+    this.file = data.resolve("cluster.conf");
+    this.name = name;
+    this.clusterName = clusterName;
+    this.members = members;
+    this.isRunning = isRunning;
+    this.advertised = advertised;
+    this.clientPort = clientPort;
+    this.node = name;
+  }
+
+  /** The node's name in the configuration. */
+  String node() {
+    return node;
+  }
+
+  /**
+   * The node's whole configuration. Blocks while a running cluster is asked for its members.
+   *
+   * @param settings all but those of the cluster
+   * @throws CommandFailedException if the node is no member of the running cluster
+   */
+  Config config(Map<String, String> settings) {
+    if (isKept()) {
+      return kept(settings);
+    }
+    List<Member> founders =
+        members.entrySet().stream()
+            .map(
+                member ->
+                    new Member(
+                        member.getKey(),
+                        Hosts.bare(member.getValue().getHost()),
+                        member.getValue().getPort(),
+                        true))
+            .toList();
+    Config formed = config(settings, Optional.empty(), founders);
+    if (!isRunning || Files.exists(data.resolve(name))) {
+      return formed;
+    }
+    RunningCluster running = find(formed);
+    return config(settings, Optional.of(running.joins()), running.members());
+  }
+
+  /** Earlier versions could leave an empty file after a power cut. */
+  private boolean isKept() {
+    return file.toFile().length() > 0;
+  }
+
+  /** The node itself may have another address and port for clients than before. */
+  private Config kept(Map<String, String> others) {
+    Config kept = ConfigFactory.parseFile(file.toFile());
+    node = kept.getString("node");
+    Map<String, String> settings = new HashMap<>(others);
+    settings.put(
+        NODES,
+        kept.getConfigList(NODES).stream()
+            .map(each -> each.getString("name").equals(node) ? moved(each) : each)
+            .map(each -> each.root().render(ConfigRenderOptions.concise()))
+            .collect(Collectors.joining(",", "[", "]")));
+    return new ConfigFiles(null, file, settings).load();
+  }
+
+  private Config moved(Config self) {
+    Map<String, Object> now =
+        new HashMap<>(Map.of("http-port", clientPort, "etcd-port", clientPort));
+    advertised.ifPresent(
+        url -> {
+          now.put("host", Hosts.bare(url.getHost()));
+          now.put("akka-port", url.getPort());
+        });
+    return ConfigFactory.parseMap(now).withFallback(self);
+  }
+
+  private Config config(Map<String, String> others, Optional<String> joins, List<Member> members) {
+    List<String> voters = members.stream().filter(Member::hasVote).map(Member::name).toList();
+    Map<String, String> settings = new HashMap<>(others);
+    settings.put("synod.cluster.name", quoted(clusterName));
+    joins.ifPresent(cluster -> settings.put("synod.cluster.joins", quoted(cluster)));
+    settings.put(
+        NODES, members.stream().map(this::node).collect(Collectors.joining(",", "[", "]")));
+    settings.put("synod.cluster.acceptors", list(voters));
+    settings.put(
+        "synod.cluster.seed-nodes",
+        // The first seed would found a cluster of its own if the others don't answer at once.
+        list(voters.stream().filter(seed -> joins.isEmpty() || !seed.equals(node)).toList()));
+    return new ConfigFiles(null, null, settings).load();
+  }
+
+  private static String list(List<String> names) {
+    return names.stream().map(EtcdSettings::quoted).collect(Collectors.joining(",", "[", "]"));
+  }
+
+  /** All clients come to one port. That of other members isn't known here. */
+  private String node(Member member) {
+    boolean isSelf = member.name().equals(node);
+    return "{ name = "
+        + quoted(member.name())
+        + ", host = "
+        + quoted(member.host())
+        + ", akka-port = "
+        + member.akkaPort()
+        + ", http-port = "
+        + (isSelf ? clientPort + ", etcd-port = " + clientPort : 0)
+        + ", roles = ["
+        + (isSelf || member.hasVote() ? "acceptor, proposer, " : "")
+        + "learner, gateway] }";
+  }
+
+  /**
+   * Asks the other members for all of them, and finds this node by its peer URL.
+   *
+   * @param formed a configuration with the addresses of the members that the flags name
+   */
+  private RunningCluster find(Config formed) {
+    NodeConfig config = ConfigReader.read(formed, name);
+    String own = Hosts.withPort(config.self().host(), config.self().akkaPort());
+    List<String> others =
+        config.nodes().stream()
+            .map(EtcdCluster::address)
+            .filter(address -> !address.equals(own))
+            .toList();
+    RunningCluster running =
+        RunningCluster.find(
+                config,
+                ConfigReader.akkaConfig(formed, config),
+                others,
+                found -> memberAt(own, found).isPresent(),
+                PATIENCE)
+            .orElseThrow(
+                () ->
+                    new CommandFailedException(
+                        "--initial-cluster-state existing: no member answers at "
+                            + (others.isEmpty() ? "any other URL" : String.join(", ", others))
+                            + " (in --initial-cluster); do they run, with --initial-cluster-token "
+                            + clusterName
+                            + "?"));
+    Member self =
+        memberAt(own, running)
+            .orElseThrow(
+                () ->
+                    new CommandFailedException(
+                        "the running cluster has no member at "
+                            + own
+                            + ": add it first, with etcdctl member add "
+                            + name
+                            + " --peer-urls="
+                            + members.get(name)));
+    if (self.hasVote() && !Files.exists(data.resolve(self.name()))) {
+      throw new CommandFailedException(
+          "the member at "
+              + own
+              + " has started before, with data that aren't in "
+              + data
+              + ": remove it with etcdctl member remove, and add it again");
+    }
+    node = self.name();
+    return running;
+  }
+
+  private static String address(NodeConfig.Node node) {
+    return Hosts.withPort(node.host(), node.akkaPort());
+  }
+
+  private static Optional<Member> memberAt(String address, RunningCluster cluster) {
+    return cluster.members().stream()
+        .filter(member -> Hosts.withPort(member.host(), member.akkaPort()).equals(address))
+        .findFirst();
+  }
+
+  /** Keeps the cluster for later starts, once the node takes part in it. */
+  void keep(Config config) {
+    if (isKept()) {
+      return;
+    }
+    String text =
+        """
+        # Written when this node had joined its cluster. From then on --initial-cluster has no effect, as with etcd.
+        node = %s
+        synod.cluster = %s
+        """
+            .formatted(
+                quoted(node),
+                config.getValue("synod.cluster").render(ConfigRenderOptions.concise()));
+    try {
+      DurableFiles.replace(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(file + " can't be written: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package synod.cli.node;
+
+import com.typesafe.config.Config;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+import synod.cli.io.Version;
+import synod.etcd.EtcdServer;
+import synod.etcd.admin.EtcdOptions;
+import synod.http.HttpEndpoint;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+
+/**
+ * {@code synod etcd}: runs a node that takes etcd's flags, until it is stopped. The client URLs
+ * serve both etcd's API and Synod's own HTTP interface.
+ */
+@Command(name = "etcd", description = "Run one node by etcd's flags, in the place of etcd.")
+public final class EtcdCommand implements Runnable {
+  private static final String HELP =
+      """
+      Usage: scripts/etcd [FLAGS]
+
+      Runs a node of Synod that serves etcd's v3 interface, until Ctrl-C or SIGTERM. Takes etcd's
+      flags, its environment variables (ETCD_NAME for --name), and its --config-file.
+
+        --name NAME                         this member's name (default)
+        --data-dir DIR                      directory for its data (NAME.etcd)
+        --listen-client-urls URL,...        where it listens for clients (http://localhost:2379)
+        --advertise-client-urls URL,...     where clients reach it (the same)
+        --listen-client-http-urls URL,...   where it serves HTTP; the client URLs then serve only gRPC
+        --listen-metrics-urls URL,...       where it serves only /metrics and /health, to anyone
+        --listen-peer-urls URL              where it listens for other members (http://localhost:2380)
+        --initial-advertise-peer-urls URL   where other members reach it (the same)
+        --initial-cluster NAME=URL,...      all members with their peer URLs (this one)
+        --initial-cluster-token TOKEN       the cluster's name (etcd-cluster)
+        --initial-cluster-state existing    for a member that "etcdctl member add" has added
+        --quota-backend-bytes BYTES         limit on its disk space, 128 MiB at least (none)
+        --auth-token-ttl SECONDS            after which an unused token ends, 3600 at most (300)
+        --max-concurrent-streams N          limit on the calls of one connection (4000)
+        --watch-progress-notify-interval D  how often idle watches hear how far they are (10m)
+        --heartbeat-interval MS, --election-timeout MS, --log-level LEVEL
+
+      For client URLs with https:
+        --cert-file, --key-file, --trusted-ca-file, --client-cert-auth, --client-crl-file,
+        --cipher-suites, --tls-min-version, --tls-max-version
+      For peer URLs with https, all three:
+        --peer-cert-file, --peer-key-file, --peer-trusted-ca-file
+
+      Other flags of etcd are named on stderr and have no effect. docs/etcd.md says what differs.
+      """;
+
+  @Spec private CommandSpec spec;
+
+  @Unmatched private final List<String> flags = new ArrayList<>();
+
+  @Override
+  public void run() {
+    PrintWriter out = spec.commandLine().getOut();
+    if (flags.contains("--help") || flags.contains("-help") || flags.contains("-h")) {
+      out.print(HELP);
+      out.flush();
+      return;
+    }
+    if (flags.contains("--version") || flags.contains("-version")) {
+      out.println("etcd Version: " + EtcdServer.VERSION);
+      out.println(new Version().getVersion()[0]);
+      out.flush();
+      return;
+    }
+    EtcdFlags given = EtcdFlags.read(flags, System.getenv());
+    PrintWriter err = spec.commandLine().getErr();
+    if (!given.ignored().isEmpty()) {
+      err.println("synod: without effect here: " + String.join(", ", given.ignored()));
+      err.flush();
+    }
+    EtcdSettings settings = new EtcdSettings(given);
+    settings.warnings().forEach(warning -> err.println("synod: " + warning));
+    err.flush();
+    Config config = settings.config();
+    NodeConfig node = ConfigReader.read(config, settings.cluster().node());
+    EtcdOptions options = settings.options();
+    NodeProcess.run(
+        node,
+        options.announcedIn(ConfigReader.akkaConfig(config, node)),
+        new HttpEndpoint(resources -> EtcdServer.start(resources, options)),
+        () -> {
+          settings.cluster().keep(config);
+          out.println(
+              options.name() + " serves clients at " + String.join(", ", options.clientUrls()));
+          out.flush();
+        });
+  }
+}

@@ -1,0 +1,289 @@
+package synod.cli.node;
+
+import com.typesafe.config.Config;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
+import synod.etcd.admin.EtcdOptions;
+import synod.etcd.rpc.Listener;
+import synod.etcd.rpc.Listener.Service;
+import synod.node.config.Hosts;
+
+/** Translates etcd's flags into the settings of a node. */
+final class EtcdSettings {
+  private static final String CLIENT_URL = "http://localhost:2379";
+  private static final String PEER_URL = "http://localhost:2380";
+  private static final String ADVERTISED = "initial-advertise-peer-urls";
+
+  /** The configuration takes no longer times. Clients log in again when a token has ended. */
+  private static final long MAX_TOKEN_SECONDS = 3_600;
+
+  /** A smaller quota is exceeded before anything is stored. */
+  private static final long MIN_QUOTA_BYTES = 128 << 20;
+
+  /** The directory of etcd's own data in its --data-dir. */
+  private static final String DATA_OF_ETCD = "member";
+
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+
+  private final EtcdFlags flags;
+  private final String name;
+  private final List<URI> clientUrls;
+  private final List<Listener> listeners = new ArrayList<>();
+  private final URI peerUrl;
+
+  /** Peer URLs by member. */
+  private final Map<String, URI> members = new LinkedHashMap<>();
+
+  private final EtcdCluster cluster;
+
+  /**
+   * @throws CommandFailedException with what is wrong
+   */
+  EtcdSettings(EtcdFlags flags) {
+    this.flags = flags;
+    name = flags.text("name").orElse("default");
+    clientUrls = urls("listen-client-urls", CLIENT_URL);
+    peerUrl = urls("listen-peer-urls", PEER_URL).get(0);
+    readMembers();
+    boolean httpIsSeparate = flags.text("listen-client-http-urls").isPresent();
+    listen("listen-client-urls", clientUrls, httpIsSeparate ? Set.of(Service.GRPC) : Listener.ALL);
+    listen("listen-client-http-urls", Set.of(Service.JSON, Service.SYNOD_HTTP));
+    listen("listen-metrics-urls", Set.of(Service.MONITORING));
+    cluster =
+        new EtcdCluster(
+            dataDirectory(),
+            name,
+            clusterName(),
+            members,
+            flags.text("initial-cluster-state").filter("existing"::equals).isPresent(),
+            flags.list(ADVERTISED).stream().findFirst().map(url -> url(ADVERTISED, url)),
+            clientUrls.get(0).getPort());
+  }
+
+  private Path dataDirectory() {
+    return flags.file("data-dir").orElse(Path.of(name + ".etcd"));
+  }
+
+  EtcdCluster cluster() {
+    return cluster;
+  }
+
+  private List<URI> urls(String flag, String otherwise) {
+    List<String> given = flags.list(flag);
+    return (given.isEmpty() ? List.of(otherwise) : given)
+        .stream().map(url -> url(flag, url)).toList();
+  }
+
+  private static URI url(String flag, String text) {
+    try {
+      URI url = URI.create(text);
+      if (List.of("http", "https").contains(url.getScheme())
+          && url.getHost() != null
+          && url.getPort() > 0
+          && url.getPath().length() < 2) {
+        return url;
+      }
+    } catch (IllegalArgumentException e) {
+      // Has no better explanation than ours.
+    }
+    throw new CommandFailedException(
+        "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT");
+  }
+
+  private void readMembers() {
+    URI own = urls(ADVERTISED, peerUrl.toString()).get(0);
+    for (String member : flags.list("initial-cluster")) {
+      int end = member.indexOf('=');
+      if (end < 1) {
+        throw new CommandFailedException("--initial-cluster: " + member + " must be like NAME=URL");
+      }
+      // A member may have several; the others aren't needed.
+      members.putIfAbsent(
+          member.substring(0, end), url("initial-cluster", member.substring(end + 1)));
+    }
+    if (members.isEmpty()) {
+      members.put(name, own);
+    }
+    if (!members.containsKey(name)) {
+      throw new CommandFailedException(
+          "--initial-cluster lacks this member, --name "
+              + name
+              + ": it has "
+              + String.join(", ", members.keySet()));
+    }
+  }
+
+  private void listen(String flag, Set<Service> services) {
+    listen(flag, flags.list(flag).stream().map(url -> url(flag, url)).toList(), services);
+  }
+
+  private void listen(String flag, List<URI> urls, Set<Service> services) {
+    for (URI url : new LinkedHashSet<>(urls)) {
+      if (listeners.stream()
+          .anyMatch(each -> each.url().getAuthority().equals(url.getAuthority()))) {
+        throw new CommandFailedException(
+            "--" + flag + ": " + url.getAuthority() + " is used twice; give each URL its own port");
+      }
+      listeners.add(new Listener(url, services));
+    }
+  }
+
+  /** Names each URL that serves the store without TLS although the flags ask for certificates. */
+  List<String> warnings() {
+    boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
+    return listeners.stream()
+        .filter(each -> wantsTls && !each.hasTls())
+        .filter(each -> !each.services().contains(Service.MONITORING))
+        .map(each -> each.url() + " serves clients without TLS and without client certificates")
+        .toList();
+  }
+
+  /** As with etcd, a CA for clients is enough to require their certificates. */
+  private boolean needsClientCertificates() {
+    return flags.isOn("client-cert-auth") || flags.file("trusted-ca-file").isPresent();
+  }
+
+  /**
+   * The node's whole configuration.
+   *
+   * @throws synod.node.config.ConfigurationException if it can't be read
+   */
+  Config config() {
+    Path data = dataDirectory();
+    if (Files.isDirectory(data.resolve(DATA_OF_ETCD)) && !Files.exists(data.resolve(name))) {
+      throw new CommandFailedException(
+          "--data-dir "
+              + data
+              + " has data of etcd, which can't be read here; docs/etcd.md shows how to move it");
+    }
+    Map<String, String> settings = new HashMap<>();
+    settings.put("synod.data-directory", quoted(data.toString()));
+    settings.put("synod.listen.host", quoted(Hosts.bare(peerUrl.getHost())));
+    settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
+    // Whoever starts etcd without certificates lets everybody in, too.
+    settings.put("synod.security.allow-insecure", "on");
+    addPeerTls(settings);
+    addClientTls(settings);
+    flags
+        .number("quota-backend-bytes")
+        .filter(bytes -> bytes > 0)
+        .ifPresent(
+            bytes ->
+                settings.put(
+                    "synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, bytes))));
+    flags
+        .number("auth-token-ttl")
+        .filter(seconds -> seconds > 0)
+        .ifPresent(
+            seconds ->
+                settings.put(
+                    "synod.security.user-token-ttl", Math.min(seconds, MAX_TOKEN_SECONDS) + " s"));
+    flags
+        .number("heartbeat-interval")
+        .ifPresent(millis -> settings.put("synod.timing.heartbeat-interval", millis + " ms"));
+    flags
+        .number("election-timeout")
+        .ifPresent(
+            millis -> {
+              settings.put("synod.timing.election-timeout-min", millis + " ms");
+              settings.put("synod.timing.election-timeout-max", 2 * millis + " ms");
+            });
+    return cluster.config(settings);
+  }
+
+  /** The token may hold more characters than a name. */
+  private String clusterName() {
+    String token = flags.text("initial-cluster-token").orElse("etcd-cluster");
+    return token.replaceAll("[^a-zA-Z0-9_-]", "-").replaceFirst("^[_-]", "c");
+  }
+
+  private void addPeerTls(Map<String, String> settings) {
+    if (Stream.concat(Stream.of(peerUrl), members.values().stream())
+        .anyMatch(url -> url.getScheme().equals("https"))) {
+      String tls = "synod.security.tls.";
+      settings.put(tls + "certificate", required("peer-cert-file", "peer URLs with https need"));
+      settings.put(tls + "key", required("peer-key-file", "peer URLs with https need"));
+      settings.put(tls + "ca", required("peer-trusted-ca-file", "peer URLs with https need"));
+    }
+  }
+
+  private void addClientTls(Map<String, String> settings) {
+    String tls = "synod.security.client-tls.";
+    Map.of(
+            "tls-min-version",
+            "min-version",
+            "tls-max-version",
+            "max-version",
+            "cipher-suites",
+            "cipher-suites")
+        .forEach(
+            (flag, setting) ->
+                flags.text(flag).ifPresent(value -> settings.put(tls + setting, quoted(value))));
+    if (listeners.stream().noneMatch(Listener::hasTls)) {
+      return;
+    }
+    settings.put(tls + "certificate", required("cert-file", "client URLs with https need"));
+    settings.put(tls + "key", required("key-file", "client URLs with https need"));
+    if (needsClientCertificates() || flags.text("client-crl-file").isPresent()) {
+      settings.put(
+          tls + "ca", required("trusted-ca-file", "--client-cert-auth and --client-crl-file need"));
+      settings.put(tls + "require-certificate", "on");
+      flags.text("client-crl-file").ifPresent(file -> settings.put(tls + "crl", quoted(file)));
+    }
+  }
+
+  private String required(String flag, String reason) {
+    return quoted(
+        flags.text(flag).orElseThrow(() -> new CommandFailedException(reason + " --" + flag)));
+  }
+
+  static String quoted(String text) {
+    return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+
+  /** How the node serves clients. */
+  EtcdOptions options() {
+    return new EtcdOptions(
+        name,
+        List.copyOf(listeners),
+        urls("advertise-client-urls", clientUrls.get(0).toString()).stream()
+            .map(URI::toString)
+            .toList(),
+        flags.isOn("client-cert-auth"),
+        flags
+            .number("max-concurrent-streams")
+            .map(wanted -> Math.min(wanted, EtcdOptions.MAX_STREAMS))
+            .orElse(EtcdOptions.MAX_STREAMS),
+        Stream.of("watch-progress-notify-interval", "experimental-watch-progress-notify-interval")
+            .flatMap(flag -> flags.text(flag).map(value -> duration(flag, value)).stream())
+            .findFirst()
+            .orElse(EtcdOptions.PROGRESS_INTERVAL));
+  }
+
+  private static Duration duration(String flag, String text) {
+    Matcher duration = DURATION.matcher(text);
+    if (!duration.matches()) {
+      throw new CommandFailedException("--" + flag + ": " + text + " must be like 10m or 500ms");
+    }
+    long number = Long.parseLong(duration.group(1));
+    return switch (duration.group(2)) {
+      case "ms" -> Duration.ofMillis(number);
+      case "s" -> Duration.ofSeconds(number);
+      case "m" -> Duration.ofMinutes(number);
+      default -> Duration.ofHours(number);
+    };
+  }
+}

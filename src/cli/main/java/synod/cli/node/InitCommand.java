@@ -1,0 +1,75 @@
+package synod.cli.node;
+
+import java.security.SecureRandom;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.ClusterId;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.storage.DataDirectory;
+import synod.storage.file.Identity;
+import synod.storage.rocksdb.NativeLibrary;
+
+/**
+ * {@code synod init}: makes an empty data directory a member's, on the operator's word that it
+ * never held data. Without it, a cluster forms by itself as soon as all acceptors say that they
+ * have never run.
+ */
+@Command(
+    name = "init",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Declare a node that has never run a member of a cluster, before its first start.",
+      "Needed only to form a cluster while some of its acceptors are unreachable. Give every acceptor the same cluster id.",
+      "Never use it for a node that has lost its data: its acceptor has forgotten its promises, and the store could lose writes."
+    })
+public final class InitCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodeOptions node;
+
+  @Option(
+      names = "--cluster-id",
+      paramLabel = "ID",
+      description = "The cluster's id, as printed by the first init (a new random one).")
+  private UUID clusterId;
+
+  @Override
+  public void run() {
+    NodeConfig config = ConfigReader.read(node.load(), node.name());
+    if (!config.has(Role.ACCEPTOR)) {
+      throw new CommandFailedException(
+          node.name() + " runs no acceptor: it finds its cluster by itself");
+    }
+    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+    String id =
+        clusterId == null
+            ? ClusterId.draw(System.currentTimeMillis(), new SecureRandom())
+            : clusterId.toString();
+    try (DataDirectory directory =
+        DataDirectory.open(
+            config.dataDirectory(), config.clusterName(), node.name(), config.fingerprint())) {
+      Identity identity = directory.identity();
+      if (identity.standing() != Standing.UNFORMED) {
+        throw new CommandFailedException(
+            config.dataDirectory()
+                + " is in use already: it is "
+                + identity.standing()
+                + " of the cluster "
+                + identity.clusterId().orElse("(none)"));
+      }
+      // Creates the log. A member without one has lost it, and is refused at its start.
+      directory.openAcceptor().close();
+      identity.advance(Standing.MEMBER, id);
+    }
+    spec.commandLine().getOut().println(id);
+  }
+}

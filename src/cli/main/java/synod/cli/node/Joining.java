@@ -1,0 +1,76 @@
+package synod.cli.node;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import synod.cli.admin.MemberCommand;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.UsageException;
+import synod.cli.remote.Address;
+import synod.cli.remote.HttpAccess;
+import synod.cli.remote.HttpNodes;
+import synod.client.exception.RefusedException;
+import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
+import synod.node.security.LocalAccess;
+import synod.storage.DataDirectory;
+import synod.storage.file.DurableFiles;
+
+/**
+ * Gets the {@code cluster.conf} of a new node from one member of a running cluster. The file is
+ * kept beside the node's data directory, so that later starts don't need that member.
+ */
+public final class Joining {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private Joining() {}
+
+  /**
+   * The node's cluster file. Blocks while the member is asked.
+   *
+   * @param member its HTTP address, as {@code HOST:PORT}
+   * @param settings of the node, which name its data directory, authority and tokens
+   * @throws CommandFailedException if the member doesn't answer, or the node wasn't added
+   */
+  public static Path clusterFile(String name, String member, Config settings) {
+    Path data = Path.of(settings.getString("synod.data-directory"), name);
+    Path file = data.resolveSibling(name + ".cluster.conf");
+    // Until the node has data, the members may have changed, so they are asked again.
+    if (Files.exists(data) && Files.exists(file)) {
+      return file;
+    }
+    try {
+      String text = ask(name, member, ConfigReader.localAccess(settings));
+      DataDirectory.makeParent(data);
+      DurableFiles.replace(file, text + "\n");
+      return file;
+    } catch (UsageException e) {
+      throw new ConfigurationException(List.of(e.getMessage()));
+    } catch (IOException | RefusedException e) {
+      // A node has no such option as the commands.
+      String problem = e.getMessage().replace("--ca", "synod.security.tls, as by --config");
+      throw new CommandFailedException(name + " can't join: " + problem, e);
+    }
+  }
+
+  private static String ask(String name, String member, LocalAccess access) throws IOException {
+    Address address = HttpAccess.address("--join", member, access.ca().isPresent());
+    HttpNodes nodes =
+        new HttpNodes(List.of(address), access.token().map(token -> () -> token), access.trust());
+    ObjectNode members = MemberCommand.members(nodes, PATIENCE);
+    if (MemberCommand.find(members, name).isEmpty()) {
+      throw new CommandFailedException(
+          "%1$s is no member yet; add it first: synod member add %1$s --host HOST --http %2$s"
+              .formatted(name, member));
+    } else if (members.path("epoch").asLong() == 0) {
+      throw new CommandFailedException(
+          name
+              + " is one of the nodes that formed this cluster: start it with their --cluster file");
+    }
+    return MemberCommand.clusterConf(members, name);
+  }
+}

@@ -1,0 +1,61 @@
+package synod.cli.node;
+
+import com.typesafe.config.Config;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.etcd.EtcdServer;
+import synod.http.HttpEndpoint;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+
+/**
+ * {@code synod node}: runs a node in this process until it is stopped. Prints one line once the
+ * node serves; all other output is the log.
+ */
+@Command(
+    name = "node",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = "Run one node until Ctrl-C or SIGTERM.",
+    exitCodeListHeading = "Exit codes:%n",
+    exitCodeList = {
+      "0:stopped by Ctrl-C or SIGTERM",
+      "1:couldn't start, or failed while running",
+      "2:wrong command line or configuration"
+    })
+public final class NodeCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodeOptions options;
+
+  @Option(
+      names = "--join",
+      paramLabel = "HOST:PORT",
+      description =
+          "Instead of --cluster, after synod member add: the HTTP address of any member, which is asked at the first start.")
+  private String member;
+
+  @Override
+  public void run() {
+    if (member != null) {
+      options.join(member);
+    }
+    String name = options.name();
+    Config config = options.load();
+    NodeConfig node = ConfigReader.read(config, name);
+    NodeProcess.run(
+        node,
+        ConfigReader.akkaConfig(config, node),
+        new HttpEndpoint(EtcdServer::start),
+        () -> {
+          PrintWriter out = spec.commandLine().getOut();
+          out.println(
+              name + " serves at " + node.self().url(node.security().clientTls().isPresent()));
+          out.flush();
+        });
+  }
+}

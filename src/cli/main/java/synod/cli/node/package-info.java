@@ -1,0 +1,2 @@
+/** Commands that run, initialize and restore one node. */
+package synod.cli.node;

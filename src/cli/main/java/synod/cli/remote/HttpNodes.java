@@ -1,0 +1,351 @@
+package synod.cli.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import synod.cli.io.CancelledException;
+import synod.cli.io.Http;
+import synod.cli.io.Json;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.model.request.Outcome.Reason;
+
+/**
+ * Client for the nodes' HTTP interfaces, with failover. A request tries one node after the other,
+ * starting at a random one, until one answers; a write is tried again only while it is certain that
+ * no node has received it. May be used by one thread at a time.
+ */
+public final class HttpNodes {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Extra time to wait for an answer beyond the node's own deadline. */
+  private static final Duration GRACE = Duration.ofMillis(500);
+
+  /** Pause between two rounds through all nodes. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private static final int SERVICE_UNAVAILABLE = 503;
+  private static final int OUTCOME_UNKNOWN = 504;
+  private static final int QUOTA_EXCEEDED = 507;
+
+  private final List<Address> addresses;
+  private final List<Address> gateways;
+  private final Http http;
+
+  /** A node's answer. */
+  public record Answer(Address node, int status, HttpResponse<byte[]> response, JsonNode json) {
+    /** The node's description of the problem. */
+    public String problem() {
+      return HttpNodes.problem(node, status, json);
+    }
+
+    /** The last part of the problem's type, such as {@code key-not-found}; empty if it has none. */
+    String problemType() {
+      String type = json.path("type").asText();
+      return type.substring(type.lastIndexOf(':') + 1);
+    }
+
+    long number(String header) {
+      return response.headers().firstValueAsLong(header).orElse(0);
+    }
+
+    boolean isOk() {
+      return status >= 200 && status < 300;
+    }
+
+    /**
+     * This answer, if it is a success.
+     *
+     * @throws RefusedException otherwise
+     */
+    public Answer expectOk() {
+      if (!isOk()) {
+        throw new RefusedException(status < 500 ? Reason.INVALID : Reason.UNAVAILABLE, problem());
+      }
+      return this;
+    }
+
+    /**
+     * This answer to a write, if it is a success.
+     *
+     * @throws RefusedException if the write is certainly not applied
+     * @throws UnknownOutcomeException if it may be
+     */
+    public Answer expectWritten() {
+      if (isOk()) {
+        return this;
+      }
+      if (status == OUTCOME_UNKNOWN) {
+        throw new UnknownOutcomeException(problem());
+      }
+      if (status == QUOTA_EXCEEDED) {
+        throw new RefusedException(Reason.QUOTA_EXCEEDED, problem());
+      }
+      if (status < 500) {
+        throw new RefusedException(Reason.INVALID, problem());
+      }
+      throw new UnknownOutcomeException("the write may or may not be applied: " + problem());
+    }
+  }
+
+  /**
+   * @param token gives the token for each request
+   * @param trust decides which certificates to trust; for nodes with TLS
+   */
+  public HttpNodes(
+      List<Address> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+    this.http = new Http(CONNECT_TIMEOUT, token, trust);
+    this.addresses = List.copyOf(addresses);
+    this.gateways = addresses.stream().filter(Address::servesClients).toList();
+  }
+
+  /** The addresses of all nodes, in the order of the configuration. */
+  public List<Address> addresses() {
+    return addresses;
+  }
+
+  /** Asks one node. */
+  Answer ask(Address node, HttpRequest.Builder request, Duration timeout) throws IOException {
+    try {
+      HttpResponse<byte[]> response =
+          http.send(request.timeout(timeout.plus(GRACE)), HttpResponse.BodyHandlers.ofByteArray());
+      return new Answer(node, response.statusCode(), response, parse(response, response.body()));
+    } catch (InterruptedException e) {
+      throw new CancelledException(e);
+    }
+  }
+
+  /** Consumes a long answer. */
+  public interface BodyReader {
+    void take(InputStream body) throws IOException;
+  }
+
+  /**
+   * Downloads something long from one node.
+   *
+   * @param timeout time limit until the answer begins
+   * @param reader gets the body if the status is 200
+   * @return the problem, for any other status
+   */
+  public Optional<String> fetch(
+      Address node, HttpRequest.Builder request, Duration timeout, BodyReader reader)
+      throws IOException {
+    try {
+      HttpResponse<InputStream> response =
+          http.send(
+              request.timeout(timeout.plus(GRACE)), HttpResponse.BodyHandlers.ofInputStream());
+      try (InputStream body = response.body()) {
+        if (response.statusCode() == 200) {
+          reader.take(body);
+          return Optional.empty();
+        }
+        JsonNode problem = parse(response, body.readAllBytes());
+        return Optional.of(problem(node, response.statusCode(), problem));
+      }
+    } catch (InterruptedException e) {
+      throw new CancelledException(e);
+    }
+  }
+
+  /**
+   * Opens a stream of lines at one node.
+   *
+   * @param lines receives the lines if the status is 200, and is notified of their end
+   * @return completes at the end of the response, with an empty body if it was streamed
+   */
+  public CompletableFuture<HttpResponse<String>> stream(
+      Address node, HttpRequest.Builder request, Flow.Subscriber<String> lines) {
+    return http.sendAsync(
+        request,
+        response ->
+            response.statusCode() == 200
+                ? BodySubscribers.fromLineSubscriber(lines, ended -> "", UTF_8, null)
+                : BodySubscribers.ofString(UTF_8));
+  }
+
+  private static String problem(Address node, int status, JsonNode json) {
+    String detail = json.path("detail").asText();
+    return detail.isEmpty() ? "node " + node.name() + " answered " + status : detail;
+  }
+
+  /** The nodes that serve clients, starting at a random one. */
+  public List<Address> gatewaysInTurn() {
+    if (gateways.isEmpty()) {
+      throw new RefusedException(Reason.UNAVAILABLE, names(addresses) + " doesn't serve clients");
+    }
+    return inTurn();
+  }
+
+  /**
+   * Tries nodes until one answers with anything but "unavailable".
+   *
+   * @param request builds the request for a node and a timeout
+   * @throws RefusedException if no node has served it in time
+   * @throws UnknownOutcomeException if a node may have received the write and doesn't answer
+   */
+  public Answer askAny(
+      boolean isWrite,
+      Duration timeout,
+      BiFunction<Address, Duration, HttpRequest.Builder> request) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Map<Address, String> troubles = new HashMap<>();
+    while (true) {
+      int unreachable = 0;
+      for (Address node : gatewaysInTurn()) {
+        Duration left = Duration.ofNanos(deadline - System.nanoTime());
+        if (left.toMillis() < 1) {
+          throw refused("not served within " + timeout.toMillis() + " ms", troubles);
+        }
+        // Reads may be retried: leave time for another node if this one doesn't answer.
+        Duration limit =
+            isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
+        try {
+          Answer answer = ask(node, request.apply(node, limit), limit);
+          if (answer.status() != SERVICE_UNAVAILABLE) {
+            return answer;
+          }
+          troubles.put(node, answer.problem());
+        } catch (HttpConnectTimeoutException e) {
+          // Nothing was sent, so a retry is safe: the node or this machine may only be slow.
+          troubles.put(node, "accepts no connection at " + node.url());
+        } catch (ConnectException e) {
+          unreachable++;
+          troubles.put(node, "can't be reached at " + node.url());
+        } catch (SSLHandshakeException e) {
+          // Nothing was sent.
+          unreachable++;
+          troubles.put(node, "is not trusted at " + node.url() + ": " + e.getMessage());
+        } catch (IOException e) {
+          troubles.put(node, trouble(node, e));
+          if (isWrite) {
+            throw unknown(troubles);
+          }
+        }
+      }
+      if (unreachable == gateways.size()) {
+        throw refused("no node can be reached", troubles);
+      }
+      pause();
+    }
+  }
+
+  /**
+   * Sends an idempotent request to any node.
+   *
+   * @param target path and perhaps query, to which the timeout is added
+   * @throws RefusedException if no node has served it in time
+   */
+  public Answer sendAny(String method, String target, Duration timeout) {
+    return sendAny(false, method, target, null, timeout);
+  }
+
+  /**
+   * Sends a request to any node.
+   *
+   * @param isWrite see {@link #askAny}
+   * @param target path and perhaps query, to which the timeout is added
+   * @param body null for none
+   */
+  public Answer sendAny(
+      boolean isWrite, String method, String target, ObjectNode body, Duration timeout) {
+    String separator = target.contains("?") ? "&" : "?";
+    return askAny(
+        isWrite,
+        timeout,
+        (node, limit) -> {
+          HttpRequest.Builder request =
+              HttpRequest.newBuilder(
+                  node.uri(target + separator + "timeout=" + limit.toMillis() + "ms"));
+          return body == null
+              ? request.method(method, BodyPublishers.noBody())
+              : request
+                  .header("Content-Type", "application/json")
+                  .method(method, BodyPublishers.ofString(body.toString()));
+        });
+  }
+
+  private static String trouble(Address node, IOException failure) {
+    if (failure instanceof HttpTimeoutException) {
+      return "no answer";
+    }
+    return node.tls() ? "broken connection" : "broken connection; a node with TLS needs --ca";
+  }
+
+  private RefusedException refused(String what, Map<Address, String> troubles) {
+    return new RefusedException(Reason.UNAVAILABLE, what + " (" + text(troubles) + ")");
+  }
+
+  private UnknownOutcomeException unknown(Map<Address, String> troubles) {
+    return new UnknownOutcomeException(
+        "the write may or may not be applied (" + text(troubles) + ")");
+  }
+
+  private String text(Map<Address, String> troubles) {
+    return gateways.stream()
+        .filter(troubles::containsKey)
+        .map(node -> node.name() + ": " + troubles.get(node))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String names(List<Address> nodes) {
+    return nodes.stream().map(Address::name).collect(Collectors.joining(", "));
+  }
+
+  private List<Address> inTurn() {
+    int first = ThreadLocalRandom.current().nextInt(gateways.size());
+    List<Address> order = new ArrayList<>(gateways.subList(first, gateways.size()));
+    order.addAll(gateways.subList(0, first));
+    return order;
+  }
+
+  private static void pause() {
+    try {
+      TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+    } catch (InterruptedException e) {
+      throw new CancelledException(e);
+    }
+  }
+
+  /** The body as JSON; a missing node if it isn't JSON. */
+  private JsonNode parse(HttpResponse<?> response, byte[] body) {
+    String type = response.headers().firstValue("Content-Type").orElse("");
+    if (!type.contains("json")) {
+      return MissingNode.getInstance();
+    }
+    try {
+      return Json.parse(body);
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

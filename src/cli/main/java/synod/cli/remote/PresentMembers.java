@@ -1,0 +1,65 @@
+package synod.cli.remote;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import synod.cli.remote.NodeAnswers.NodeAnswer;
+
+/**
+ * Finds the nodes for a command that goes to all of them. A cluster file may be older than the
+ * latest change of members, so its nodes are asked who the members are.
+ */
+public final class PresentMembers {
+  /** A node that hangs shall not hold up an order to the others for long. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private PresentMembers() {}
+
+  /** The nodes that the user has picked, or else all members. */
+  public static List<Address> addresses(Access access) {
+    return access.isWholeCluster()
+        ? statuses(access, PATIENCE).stream().map(NodeAnswer::node).toList()
+        : access.nodes().addresses();
+  }
+
+  /** The statuses of the nodes of {@link #addresses}. */
+  public static List<NodeAnswer> statuses(Access access, Duration timeout) {
+    List<NodeAnswer> answers = ask(access, access.nodes().addresses(), timeout);
+    Optional<JsonNode> latest =
+        answers.stream()
+            .filter(NodeAnswer::isOk)
+            .map(answer -> answer.json().path("config"))
+            .filter(config -> config.path("epoch").asLong() > 0)
+            .max(Comparator.comparingLong(config -> config.path("epoch").asLong()));
+    if (latest.isEmpty() || !access.isWholeCluster()) {
+      return answers;
+    }
+    boolean tls = answers.get(0).node().tls();
+    List<NodeAnswer> present = new ArrayList<>();
+    for (JsonNode member : latest.get().path("nodes")) {
+      Address at =
+          new Address(
+              member.path("name").asText(),
+              member.path("host").asText(),
+              member.path("httpPort").asInt(),
+              tls,
+              true);
+      present.add(
+          answers.stream()
+              .filter(answer -> answer.node().name().equals(at.name()))
+              .filter(answer -> answer.isOk() || answer.node().url().equals(at.url()))
+              .findFirst()
+              .orElseGet(() -> ask(access, List.of(at), timeout).get(0)));
+    }
+    return present;
+  }
+
+  private static List<NodeAnswer> ask(Access access, List<Address> nodes, Duration timeout) {
+    return NodeAnswers.ask(
+        access.nodes(), nodes, timeout, node -> HttpRequest.newBuilder(node.uri("/v1/status")));
+  }
+}

@@ -1,0 +1,2 @@
+/** Connects a command to a running cluster. */
+package synod.cli.remote;

@@ -1,0 +1,112 @@
+package synod.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.io.CommandFailedException;
+import synod.etcd.EtcdServer;
+import synod.http.HttpEndpoint;
+import synod.node.Synod;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
+
+/** Nodes that are started by etcd's flags, one of them in a cluster that runs already. */
+class EtcdClusterTest {
+  private static final HttpClient WEB = HttpClient.newHttpClient();
+
+  @TempDir private Path directory;
+  private final List<Ports> ports = Ports.free(2);
+  private final Ports a = ports.get(0);
+  private final Ports b = ports.get(1);
+
+  private EtcdSettings settings(String name, Ports ports, String... more) {
+    String clients = "http://127.0.0.1:" + ports.http();
+    String peers = "http://127.0.0.1:" + ports.akka();
+    List<String> flags =
+        List.of(
+            "--name=" + name,
+            "--data-dir=" + directory.resolve(name),
+            "--listen-client-urls=" + clients,
+            "--advertise-client-urls=" + clients,
+            "--listen-peer-urls=" + peers);
+    return new EtcdSettings(
+        EtcdFlags.read(Stream.concat(flags.stream(), List.of(more).stream()).toList(), Map.of()));
+  }
+
+  static Synod start(EtcdSettings settings) {
+    Config config = settings.config();
+    NodeConfig node = ConfigReader.read(config, settings.cluster().node());
+    Synod started =
+        Synod.start(
+            node,
+            settings.options().announcedIn(ConfigReader.akkaConfig(config, node)),
+            new HttpEndpoint(resources -> EtcdServer.start(resources, settings.options())));
+    assertThat(started.awaitReady()).isTrue();
+    settings.cluster().keep(config);
+    return started;
+  }
+
+  private String ask(String call, String body) throws Exception {
+    return WEB.send(
+            HttpRequest.newBuilder(
+                    URI.create("http://127.0.0.1:" + a.http() + "/v3/cluster/member/" + call))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build(),
+            HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private static void awaitTwoVotes(Synod node) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (node.services().members().get().quorums().acceptors().size() < 2) {
+      assertThat(System.nanoTime() - deadline).isNegative();
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void anAddedMemberFindsItsClusterAndGetsItsVote() throws Exception {
+    String[] flags = {
+      "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d".formatted(a.akka(), b.akka()),
+      "--initial-cluster-state=existing"
+    };
+    try (Synod first = start(settings("a", a))) {
+      EtcdSettings stranger = settings("b", b, flags);
+      assertThatThrownBy(stranger::config)
+          .isInstanceOf(CommandFailedException.class)
+          .hasMessageContaining("etcdctl member add b --peer-urls=http://127.0.0.1:" + b.akka());
+
+      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
+      try (Synod second = start(settings("b", b, flags))) {
+        awaitTwoVotes(first);
+        awaitTwoVotes(second);
+        assertThat(ask("list", "{}"))
+            .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
+      }
+    }
+    // From now on the flags don't count.
+    EtcdSettings later = settings("a", a, flags);
+    NodeConfig again = ConfigReader.read(later.config(), later.cluster().node());
+    assertThat(again.quorums().acceptors()).containsExactly("a");
+    assertThat(again.joins()).isEmpty();
+    EtcdSettings joined = settings("b", b);
+    assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).joins())
+        .contains(again.fingerprint());
+  }
+}

@@ -1,0 +1,201 @@
+package synod.cli.node;
+
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import synod.cli.io.CommandFailedException;
+import synod.etcd.rpc.Listener;
+import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
+import synod.node.config.NodeConfig;
+import synod.node.security.ClientTls;
+import synod.testkit.Certificates;
+
+/** What starts etcd starts a node that does the same. */
+class EtcdSettingsTest {
+  @TempDir private Path directory;
+
+  private static EtcdFlags flags(Map<String, String> environment, String... arguments) {
+    return EtcdFlags.read(List.of(arguments), environment);
+  }
+
+  private static NodeConfig node(EtcdFlags flags) {
+    EtcdSettings settings = new EtcdSettings(flags);
+    return ConfigReader.read(settings.config(), settings.cluster().node());
+  }
+
+  @Test
+  void withoutFlagsItIsAClusterOfOneAtEtcdsPorts() {
+    NodeConfig node = node(flags(Map.of()));
+    assertThat(node.self().name()).isEqualTo("default");
+    assertThat(node.nodes()).hasSize(1);
+    assertThat(node.listening().akkaPort()).isEqualTo(2380);
+    assertThat(node.dataDirectory()).isEqualTo(Path.of("default.etcd/default").toAbsolutePath());
+    assertThat(new EtcdSettings(flags(Map.of())).options().listeners())
+        .containsExactly(new Listener(URI.create("http://localhost:2379"), Listener.ALL));
+  }
+
+  @Test
+  void severalMembersAreNamedByTheirPeerUrls() {
+    NodeConfig node =
+        node(
+            flags(
+                Map.of("ETCD_NAME", "b", "ETCD_DATA_DIR", "unused", "ETCD_VER", "no flag"),
+                "--data-dir=" + directory,
+                "-listen-peer-urls",
+                "http://0.0.0.0:2390",
+                "--initial-cluster",
+                "a=http://10.0.0.1:2380,b=http://10.0.0.2:2390",
+                "--initial-cluster-token",
+                "my.token",
+                "--auth-token-ttl=30",
+                "--quota-backend-bytes=8589934592"));
+    assertThat(node.security().userTokenTtl()).hasSeconds(30);
+    assertThat(node.clusterName()).isEqualTo("my-token");
+    assertThat(node.quorums().acceptors()).containsExactlyInAnyOrder("a", "b");
+    assertThat(node.self().host()).isEqualTo("10.0.0.2");
+    assertThat(node.listening().host()).isEqualTo("0.0.0.0");
+    assertThat(node.dataDirectory()).isEqualTo(directory.resolve("b"));
+    assertThat(node.limits().quotaBytes()).isEqualTo(8L << 30);
+  }
+
+  /** As with etcd, a CA for clients is enough to require their certificates. */
+  @Test
+  void theTlsFlagsBecomeSettingsOfTheNode() throws Exception {
+    Certificates lab = Certificates.make(directory, "a=127.0.0.1", "--user", "stolen");
+    EtcdFlags flags =
+        flags(
+            Map.of(),
+            "--listen-client-urls=https://localhost:2379",
+            "--cert-file=" + lab.certificate("a"),
+            "--key-file=" + lab.key("a"),
+            "--trusted-ca-file=" + lab.ca(),
+            "--client-crl-file=" + lab.revoke("stolen"),
+            "--tls-max-version=TLS1.2",
+            "--cipher-suites=TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305");
+    ClientTls tls = node(flags).security().clientTls().orElseThrow();
+    assertThat(tls.policy().requiresCertificate()).isTrue();
+    assertThat(tls.policy().protocols()).containsExactly("TLSv1.2");
+    assertThat(tls.policy().cipherSuites())
+        .startsWith("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+    assertThat(new EtcdSettings(flags).options().certificatesNameUsers()).isFalse();
+    try (InputStream pem = Files.newInputStream(lab.certificate("stolen"))) {
+      X509Certificate[] chain = {
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem)
+      };
+      assertThatThrownBy(() -> tls.checkClientTrusted(chain, "EC"))
+          .hasMessageEndingWith("is revoked");
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--tls-min-version TLS1.1 | TLS1.2 or TLS1.3",
+        "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | TLS1.3 is above max-version",
+        "--cipher-suites TLS_RSA_WITH_RC4_128_SHA | doesn't have TLS_RSA_WITH_RC4_128_SHA",
+        "--tls-min-version TLS1.3 --cipher-suites TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 | is turned off",
+        "--listen-metrics-urls https://a:1 --cert-file none.crt --key-file none.key | none.crt: no such file"
+      })
+  void tlsFlagsThatCannotTakeEffectAreRefused(String arguments, String message) {
+    assertThatThrownBy(() -> node(flags(Map.of(), arguments.split(" "))))
+        .isInstanceOf(ConfigurationException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void aPlainClientUrlBesideCertificatesGetsAWarning() {
+    EtcdFlags flags =
+        flags(
+            Map.of(),
+            "--listen-client-urls=https://a:1,http://a:2",
+            "--listen-metrics-urls=http://a:3",
+            "--client-cert-auth");
+    assertThat(new EtcdSettings(flags).warnings())
+        .containsExactly("http://a:2 serves clients without TLS and without client certificates");
+  }
+
+  @Test
+  void aConfigurationFileReplacesAllFlags() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("etcd.yml"),
+            """
+            # etcd's sample has such lines.
+            name: 'from-file'
+            data-dir:
+            snapshot-count: 10000
+            client-transport-security:
+              cert-file: client.crt
+              client-cert-auth: false
+            peer-transport-security:
+              cert-file: peer.crt
+            """);
+    EtcdFlags flags = flags(Map.of("ETCD_NAME", "x"), "--config-file", file.toString());
+    assertThat(flags.text("name")).contains("from-file");
+    assertThat(flags.text("data-dir")).isEmpty();
+    assertThat(flags.text("cert-file")).contains("client.crt");
+    assertThat(flags.text("peer-cert-file")).contains("peer.crt");
+    assertThat(flags.isOn("client-cert-auth")).isFalse();
+    assertThat(flags.ignored()).containsExactly("--snapshot-count");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--nmae x | etcd has no flag --nmae",
+        "--name | --name needs a value",
+        "start | \"start\" is no flag",
+        "--auto-tls | --auto-tls isn't supported here",
+        "--listen-client-urls localhost:2379 | --listen-client-urls: localhost:2379 must be like",
+        "--listen-client-urls http://a:1,https://a:1 | a:1 is used twice",
+        "--listen-metrics-urls http://localhost:2379 | --listen-metrics-urls: localhost:2379 is used",
+        "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
+        "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
+        "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",
+        "--heartbeat-interval fast | --heartbeat-interval: fast is no number",
+      })
+  void badInputIsExplained(String arguments, String message) {
+    assertThatThrownBy(
+            () -> {
+              EtcdSettings settings = new EtcdSettings(flags(Map.of(), arguments.split(" ")));
+              settings.options();
+              settings.config();
+            })
+        .isInstanceOf(CommandFailedException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void anEmptyClusterFileFromAPowerCutIsIgnoredAndReplaced() throws IOException {
+    Path file = Files.createFile(directory.resolve("cluster.conf"));
+    EtcdSettings settings = new EtcdSettings(flags(Map.of(), "--data-dir=" + directory));
+    settings.cluster().keep(settings.config());
+    assertThat(file).content().contains("node = \"default\"");
+    assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
+  }
+
+  @Test
+  void dataOfEtcdIsLeftAlone() throws IOException {
+    Files.createDirectory(directory.resolve("member"));
+    assertThatThrownBy(() -> node(flags(Map.of(), "--data-dir", directory.toString())))
+        .hasMessageContaining("has data of etcd");
+  }
+}

@@ -1,0 +1,122 @@
+package synod.etcd.differential;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import synod.model.KeyRange;
+
+/**
+ * What the comparison of random requests disregards. The quoted names are entries of
+ * src/server/test/etcd/differences.txt; see also {@link Examples}.
+ */
+final class Tolerances {
+  private Tolerances() {}
+
+  /** Returns a copy of a response without the values that depend on the server or on the time. */
+  static JsonNode masked(JsonNode response) {
+    JsonNode copy = response.deepCopy();
+    for (String field : List.of("cluster_id", "member_id", "raft_term", "token")) {
+      copy.findParents(field).forEach(parent -> ((ObjectNode) parent).put(field, "present"));
+    }
+    if (copy.path("message").asText().matches("grpc: .*(unmarshalling|malformed).*")) {
+      ((ObjectNode) copy).remove("message"); // "malformed"
+    }
+    if (copy.has("authRevision")) {
+      ((ObjectNode) copy).remove("authRevision"); // "auth-revision"
+    }
+    if (copy.has("grantedTTL") && copy.path("TTL").asLong() > 0) {
+      long left = copy.path("grantedTTL").asLong() - copy.path("TTL").asLong();
+      ((ObjectNode) copy).put("TTL", left >= 0 && left < RandomRequests.TTL / 2);
+    }
+    for (String field : List.of("leases", "keys")) {
+      if (copy.get(field) instanceof ArrayNode array) {
+        // "lease-order"
+        Set<String> sorted = new TreeSet<>();
+        array.forEach(element -> sorted.add(element.toString()));
+        ((ObjectNode) copy).put(field, array.size() + " " + sorted);
+      }
+    }
+    return copy;
+  }
+
+  /**
+   * Whether Synod has refused a request because of a listed difference. The request is then not
+   * sent to etcd, which would carry it out.
+   */
+  static boolean isStricter(Rpc rpc, JsonNode request, JsonNode response) {
+    String message = response.path("message").asText();
+    if (message.matches("etcdserver: (invalid sort option|unknown .* of a .*)")) {
+      // "unknown-enums": only unknown constants are numbers. Some of them crash etcd.
+      return Stream.of("sort_order", "sort_target", "result", "target", "permType")
+          .anyMatch(field -> request.findValues(field).stream().anyMatch(JsonNode::isInt));
+    }
+    if (message.contains("lease")) {
+      // "lease-ids"
+      return request.findValues(rpc == Rpc.GRANT ? "ID" : "lease").stream()
+          .anyMatch(id -> id.asLong() < 0);
+    }
+    return message.contains("duplicate key") && hasOverlapThatEtcdMisses(request);
+  }
+
+  /** "put-and-delete" */
+  private static boolean hasOverlapThatEtcdMisses(JsonNode transaction) {
+    boolean isNested = transaction.findValue("request_txn") != null;
+    for (JsonNode delete : transaction.findValues("request_delete_range")) {
+      KeyRange range = range(delete);
+      if ((isNested || range.isOpen())
+          && transaction.findValues("request_put").stream()
+              .anyMatch(put -> range.contains(bytes(put, "key")))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** "empty-ranges" */
+  static boolean hasEmptyRange(JsonNode request) {
+    return request.findParents("range_end").stream().anyMatch(message -> range(message).isEmpty());
+  }
+
+  private static KeyRange range(JsonNode message) {
+    return new KeyRange(bytes(message, "key"), bytes(message, "range_end"));
+  }
+
+  private static byte[] bytes(JsonNode message, String field) {
+    return Base64.getDecoder().decode(message.path(field).asText());
+  }
+
+  /** Removes the listed differences from two responses. */
+  static void adjust(Rpc rpc, JsonNode request, ObjectNode expected, ObjectNode actual) {
+    // "json-errors"
+    expected.remove("error");
+    actual.remove("error");
+    if (actual.path("http").asInt() == 412 && expected.path("http").asInt() == 400) {
+      actual.put("http", 400);
+    }
+    // "error-order"
+    String errors = expected.path("message").asText() + " / " + actual.path("message").asText();
+    if (rpc == Rpc.PUT && errors.matches(".*lease not found / .*key not found")
+        || rpc == Rpc.RANGE && errors.matches(".*(denied|name is empty) / .*compacted")) {
+      actual.setAll(expected);
+    }
+    // "unreadable-revision"
+    if (request.findValues("revision").size() > 1 && errors.matches(".*future.* / .*compacted")) {
+      actual.setAll(expected);
+    }
+    // "campaign-revision"
+    if (rpc == Rpc.CAMPAIGN && ServerPair.revision(actual) == ServerPair.revision(expected) + 1) {
+      expected.withObject("/header").set("revision", actual.at("/header/revision"));
+    }
+    // "lock-errors"
+    boolean isLock = !rpc.method.getFullName().startsWith("etcdserverpb");
+    if (isLock && List.of("2", "UNKNOWN").contains(expected.path("code").asText())) {
+      expected.remove(List.of("code", "http"));
+      actual.remove(List.of("code", "http"));
+    }
+  }
+}

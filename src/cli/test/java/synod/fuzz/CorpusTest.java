@@ -1,0 +1,58 @@
+package synod.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.node.cluster.AkkaFuzzTargets;
+import synod.store.expiry.StoreFuzzTargets;
+import synod.testkit.FuzzTarget;
+
+/** Runs the fuzzers' corpus without Jazzer, whose agent would slow the other tests of this JVM. */
+class CorpusTest {
+  private static final AkkaFuzzTargets AKKA = new AkkaFuzzTargets();
+
+  @AfterAll
+  static void stop() {
+    AKKA.close();
+  }
+
+  static Stream<Named<FuzzTarget>> targets() {
+    return Corpus.targets(AKKA).stream().map(target -> Named.of(target.name(), target));
+  }
+
+  @ParameterizedTest
+  @MethodSource("targets")
+  void everyInputIsParsedOrRefusedWithinTheLimitOnAllocation(FuzzTarget target) throws IOException {
+    List<byte[]> inputs = Corpus.inputs(target);
+    inputs.forEach(input -> target.check(input, 1));
+    assertThat(inputs).as("valid inputs of the current format").anyMatch(target::accepts);
+  }
+
+  /** The script takes the names of the targets from these files. */
+  @Test
+  void everyCorpusFileHasATarget() throws IOException {
+    try (Stream<Path> files = Files.list(Corpus.DIRECTORY)) {
+      assertThat(files).hasSameElementsAs(Corpus.targets(AKKA).stream().map(Corpus::file).toList());
+    }
+  }
+
+  @Test
+  void aTargetFailsForAnUndeclaredExceptionAndForExcessiveAllocation() {
+    FuzzTarget careless =
+        StoreFuzzTargets.binary(
+            "careless", input -> assertThat(new byte[input[0] << 16]).isNotNull());
+
+    assertThatThrownBy(() -> careless.check(new byte[] {-1}, 1)).hasMessageContaining("undeclared");
+    assertThatThrownBy(() -> careless.check(new byte[] {1}, 1)).hasMessageContaining("allocated");
+  }
+}

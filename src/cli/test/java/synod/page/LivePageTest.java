@@ -1,0 +1,466 @@
+package synod.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.Ports;
+import synod.testkit.PackagedNodes;
+
+/** The live page in a real browser, served by a cluster of real processes. */
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.Random.class)
+class LivePageTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  @TempDir private static Path directory;
+  private static LocalCluster cluster;
+  private static Browser browser;
+
+  @BeforeAll
+  static void start() throws Exception {
+    if (!Browser.isInstalled()) {
+      System.err.println(
+          "\n*** THE LIVE PAGE IS NOT TESTED: there is no Chromium (apt install chromium chromium-driver) ***\n");
+    }
+    Assumptions.assumeTrue(Browser.isInstalled(), "no Chromium");
+    PackagedNodes.use();
+    cluster =
+        LocalCluster.create(directory.resolve("c"), Ports.free(3), "", NodeLauncher.BESIDE_OTHERS);
+    cluster.start(Duration.ofSeconds(100), System.out::println);
+    browser = new Browser(directory.resolve("profile"), 1280, 900);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.nodes().forEach(LocalNode::kill);
+    }
+  }
+
+  @Test
+  void itLoadsWithoutErrorsAndSaysWhoLeadsAndWhyItServes() {
+    open("n1");
+    browser.await(
+        "summary",
+        "The store serves\\. n[123] leads, all 3 acceptors are up, and 1 may fail\\.",
+        PATIENCE);
+    List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
+    assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
+  }
+
+  @Tag("long")
+  @Test
+  void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
+    open("n1");
+    send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"3s\"}");
+    browser.await(role("n3", "acceptor") + ".includes('stopped, back in')", Duration.ofSeconds(1));
+    browser.await(
+        "summary",
+        "The store serves.* 1 of 3 acceptors is down .n3., and one more failure stops writes",
+        PATIENCE);
+    browser.await(role("n3", "acceptor") + " === 'up'", PATIENCE);
+  }
+
+  @Test
+  void aRoleOfAnyNodeIsStoppedFromThePage() {
+    open("n2");
+    browser.driver().findElement(By.cssSelector("[aria-label^='learner of n3']")).click();
+    browser.id("downtime").clear();
+    browser.id("downtime").sendKeys("1s");
+    browser.driver().findElement(By.cssSelector("#stop-dialog [value=stop]")).click();
+    browser.await("order-answer", "the learner of n3 is stopped for 1000 ms", PATIENCE);
+    browser.await(role("n3", "learner") + " === 'up'", PATIENCE);
+  }
+
+  @Test
+  void theChaosDialogShowsTheScheduleThatRuns() throws Exception {
+    open("n1");
+    String schedule =
+        "{\"roles\":[\"gateway\"],\"meanTimeBetweenFailures\":\"600s\",\"downtimeMin\":\"7ms\",\"downtimeMax\":\"9ms\"}";
+    send("PUT", "n2", "/v1/chaos", schedule);
+    try {
+      browser.id("chaos-open").click();
+      browser.await("chaos-now", "Now at n2: gateway, each every 600s for 7ms to 9ms", PATIENCE);
+      assertThat(browser.text("chaos-now")).contains("Now at n1 and n3: off.");
+      assertThat(browser.id("down-min").getAttribute("value")).isEqualTo("7ms");
+      assertThat(checkedRoles()).isEqualTo("gateway");
+      browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
+      browser.await("order-answer", "n2", PATIENCE);
+      browser.id("chaos-open").click();
+      browser.await("chaos-now", "Now at all nodes: off", PATIENCE);
+      browser.driver().findElement(By.cssSelector("#chaos-dialog [value=cancel]")).click();
+    } finally {
+      send("PUT", "n2", "/v1/chaos", "{\"roles\":[]}");
+    }
+  }
+
+  private static Object checkedRoles() {
+    return browser
+        .driver()
+        .executeScript(
+            "return [...document.querySelectorAll('#chaos-dialog [name=role]:checked')].map(box => box.value).join()");
+  }
+
+  @Test
+  void whatIsPutInThePageIsReadThroughAnotherNodeAndItsMarkupStaysText() throws Exception {
+    open("n1");
+    show("Keys");
+    String key = "<img src=x onerror=alert(1)>";
+    browser.id("put-open").click();
+    browser.id("put-key").sendKeys(key);
+    browser.id("put-value").sendKeys("<b>bold</b> & \"quoted\"");
+    browser.id("put-save").click();
+    browser.await("keys-note", "Put at revision", PATIENCE);
+
+    String read = get("n3", "/v1/kv/%3Cimg%20src%3Dx%20onerror%3Dalert%281%29%3E");
+    assertThat(read).isEqualTo("<b>bold</b> & \"quoted\"");
+    browser.await("keys", "<b>bold<.b> & \"quoted\"", PATIENCE);
+    // The table is updated while it is on the screen.
+    put("n2", "elsewhere", "seen");
+    browser.await("keys", "elsewhere *seen", PATIENCE);
+    assertThat(browser.driver().findElements(By.cssSelector("#keys img, #keys b, main img")))
+        .isEmpty();
+    // The write is also shown in the log.
+    show("Paxos");
+    browser.await("document.querySelectorAll('.slot').length > 0", PATIENCE);
+  }
+
+  @Test
+  void keysAreShownAsFoldersAndWithTheirEarlierValues() throws Exception {
+    put("n1", "shop%2Fopen", "no");
+    put("n1", "shop%2Fopen", "{\"open\":true,\"id\":9007199254740993}");
+    for (int i = 0; i < 60; i++) {
+      put("n1", "shop%2Forders%2F" + i, "x");
+    }
+    put("n1", "shop%2Fowner", "ann");
+    open("n1");
+    show("Keys");
+    browser.await("keys", "shop.", PATIENCE);
+    browser.driver().findElement(By.cssSelector("[aria-label='shop/']")).click();
+    // More keys than a page has lie between the two others.
+    browser.await("keys", "open.*orders.owner *ann", PATIENCE);
+    browser.driver().findElement(By.cssSelector("[aria-label='shop/open']")).click();
+    browser.await(
+        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", PATIENCE);
+    browser.await("past", "revision \\d+ no$", PATIENCE);
+    browser.id("prefix").sendKeys("orders/5");
+    browser.await("keys", "^KeyValue5x50x51x[^]*59x$", PATIENCE);
+    browser.id("up").click();
+    browser.await("keys", "^KeyValue0x1x10x", PATIENCE);
+    browser.id("up").click();
+    browser.await("keys", "owner *ann", PATIENCE);
+  }
+
+  @Test
+  void leasesAreShownWithTheirKeysWhileThereAreSome() throws Exception {
+    open("n1");
+    show("Keys");
+    send("POST", "n2", "/v1/leases?ttl=1h&id=5eed", "");
+    send("PUT", "n2", "/v1/kv/worker?lease=5eed", "here");
+    browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", PATIENCE);
+    // Who edits a key doesn't take it out of its lease.
+    browser.await("document.querySelector(\"[aria-label='worker']\")", PATIENCE);
+    browser.driver().executeScript("document.querySelector(\"[aria-label='worker']\").click()");
+    browser.id("entry-edit").click();
+    browser.id("put-value").sendKeys(" too");
+    browser.id("put-save").click();
+    browser.await("keys", "worker\\s*here too", PATIENCE);
+    send("DELETE", "n2", "/v1/leases/5eed", "");
+    browser.await("!document.getElementById('keys').textContent.match(/here too/)", PATIENCE);
+    browser.await("document.getElementById('leases').closest('section').hidden", PATIENCE);
+  }
+
+  @Test
+  void aWriteIsFollowedToEveryLearner() {
+    open("n1");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen[^]*applies it[^]*applies it", PATIENCE);
+  }
+
+  @Tag("long")
+  @Test
+  void theLogGoesOnWhenASlotWasChosenAndThePointerHasLeft() throws Exception {
+    open("n1");
+    browser.id("follow").click();
+    browser.await("steps", "is chosen", PATIENCE);
+    browser.await("document.querySelectorAll('.slot').length > 0", PATIENCE);
+    browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
+    browser.await("sampling", "Stands still", PATIENCE);
+    String last = browser.text("strip").lines().reduce((before, slot) -> slot).orElseThrow();
+
+    browser.leave();
+
+    put("n2", "later", "seen");
+    browser.await(
+        "document.querySelector('.slot:last-child span').textContent > " + last, PATIENCE);
+  }
+
+  @Test
+  void theFiguresOfAllNodesAreOfOneMoment() {
+    open("n1");
+    Object shown =
+        browser
+            .driver()
+            .executeAsyncScript(
+                """
+                const done = arguments[0];
+                import('/page/model.js').then(({ Model }) => {
+                  const model = new Model();
+                  const shown = [];
+                  const take = (node, event) => {
+                    model.take({ node, ...event });
+                    shown.push([...model.nodes.values()].map((each) => each.status.slots.chosen).join('/'));
+                  };
+                  const status = (chosen) => ({ kind: 'status', status: { slots: { chosen }, revision: 1 } });
+                  const progress = (moment, chosen) => ({ kind: 'progress', moment, slots: { chosen }, revision: 1 });
+                  take('n1', status(1));
+                  take('n2', status(1));
+                  take('n1', progress(7, 1));
+                  take('n2', progress(7, 1));
+                  take('n2', progress(8, 20));
+                  take('n2', status(29));
+                  take('n2', progress(9, 30));
+                  take('n1', progress(8, 20));
+                  take('n1', progress(9, 30));
+                  done(shown.join(' '));
+                });
+                """);
+    assertThat(shown).isEqualTo("1 1/1 1/1 1/1 1/1 1/1 1/1 20/20 30/30");
+  }
+
+  @Test
+  void slowMotionTellsEachPromisesReportAndTheAcceptorOfBothQuorums() {
+    String steps =
+        withModel(
+            """
+        take('accepted', 'n1', { slot: 7, ballot: '1.n1' });
+        take('accepted', 'n2', { slot: 7, ballot: '1.n1' });
+        take('chosen', 'n1', { slot: 7, ballot: '1.n1', acceptedBy: ['n1', 'n2'], micros: 2 });
+        take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 7 });
+        take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
+        take('accepted', 'n3', { slot: 7, ballot: '2.n3' });
+        take('chosen', 'n3', { slot: 7, ballot: '2.n3', acceptedBy: ['n2', 'n3'], micros: 2 });
+        const { stepsOf } = await import('/page/sequence.js');
+        return stepsOf(model, model.slot(7)).map((step) => step.text).join(' ');
+        """);
+    assertThat(steps)
+        .contains(
+            "n2 promises, and reports its vote for slot 7 at ballot 1.n1.",
+            "n3 promises, and has no vote",
+            "the old quorum (n1, n2), which chose slot 7, and the new one (n2, n3) share n2.",
+            "proposes it again");
+  }
+
+  @Test
+  void ofSeveralNodesThatClaimToLeadTheHighestBallotIsShown() {
+    String leader =
+        withModel(
+            """
+        for (const [node, round] of [['n1', 10], ['n2', 10], ['n3', 9]]) {
+          const leader = { epoch: 0, round, proposer: node };
+          take('status', node, { status: { node, leader, leading: true, roles: { proposer: { state: 'up' } } } });
+        }
+        return model.leader().node;
+        """);
+    assertThat(leader).isEqualTo("n2");
+  }
+
+  @Test
+  void theWinnerOfADuelLeadsOnTheTimelineThoughTheLoserWasElectedLater() {
+    String bars =
+        withModel(
+            """
+            take('elected', 'n3', { ballot: '4.n3' });
+            take('elected', 'n2', { ballot: '4.n2' });
+            take('stepped-down', 'n2', { ballot: '4.n2' });
+            const { bars } = await import('/page/timeline.js');
+            return bars(model.news, 9).map(({ node, to }) => `${node} until ${to}`).join();
+            """);
+    assertThat(bars).isEqualTo("n3 until 9");
+  }
+
+  /** Runs a script that has an empty {@code model}, and {@code take} to give it events. */
+  private static String withModel(String script) {
+    open("n1");
+    String whole =
+        """
+        return import('/page/model.js').then(async ({ Model }) => {
+          const model = new Model();
+          let atMicros = 0;
+          const take = (kind, node, rest) => model.take({ kind, node, atMicros: ++atMicros, ...rest });
+          %s
+        });
+        """;
+    return (String) browser.driver().executeScript(whole.formatted(script));
+  }
+
+  @Tag("long")
+  @Test
+  void itGoesOnWhenTheNodeBehindItIsKilled() {
+    open("n1");
+    LocalNode first = cluster.node("n1");
+    first.kill();
+    try {
+      browser.await("connection", "live, from n[23]", PATIENCE);
+      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n1.", PATIENCE);
+      browser.await("health", "n1unreachable––––127", PATIENCE);
+      browser.id("follow").click();
+      browser.await("steps", "is chosen", PATIENCE);
+    } finally {
+      first.start();
+      cluster.awaitServing(List.of(first), Duration.ofSeconds(60), System.out::println);
+    }
+    browser.await(role("n1", "acceptor") + " === 'up'", PATIENCE);
+  }
+
+  @Tag("long")
+  @Test
+  void itGoesOnWhenTheNodeBehindItIsFrozen() {
+    open("n2");
+    LocalNode behind = cluster.node("n2");
+    behind.pause();
+    try {
+      browser.await("connection", "live, from n[13]", PATIENCE);
+      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n2.", PATIENCE);
+    } finally {
+      behind.resume();
+    }
+    browser.await(role("n2", "acceptor") + " === 'up'", PATIENCE);
+  }
+
+  @Tag("long")
+  @Test
+  void whatNobodySeesLetsGoOfItsStreamAndGoesOnWhereItWas() throws Exception {
+    open("n1");
+    see(false);
+    browser.await(
+        "performance.getEntriesByType('resource').some(one => one.name.endsWith('/v1/events'))",
+        PATIENCE);
+    send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"2s\"}");
+    see(true);
+    browser.await("connection", "live, from n1", PATIENCE);
+    browser.await("news", "acceptor of n3 stopped", PATIENCE);
+    browser.await(role("n3", "acceptor") + " === 'up'", PATIENCE);
+  }
+
+  /** Simulates that the browser's tab is shown or hidden. */
+  private static void see(boolean seen) {
+    browser
+        .driver()
+        .executeScript(
+            "Object.defineProperty(document, 'hidden', { configurable: true, value: "
+                + !seen
+                + " }); document.dispatchEvent(new Event('visibilitychange'))");
+  }
+
+  @Tag("long")
+  @Test
+  void everybodyCanUseItInLightAndDarkOnWideAndNarrowScreens() throws Exception {
+    open("n1");
+    for (String scheme : List.of("light", "dark")) {
+      for (int width : new int[] {1280, 390}) {
+        browser.colours(scheme);
+        browser.size(width, 900);
+        for (String view : List.of("Cluster", "Keys", "Paxos")) {
+          show(view);
+          String place = view + ", " + scheme + " at " + width;
+          Object violations = browser.driver().executeAsyncScript(axe() + RUN_AXE);
+          assertThat(violations).asString().as(place).isEqualTo("[]");
+          Object overflow =
+              browser
+                  .driver()
+                  .executeScript("return document.documentElement.scrollWidth > innerWidth");
+          assertThat(overflow).as("wider than the screen: " + place).isEqualTo(false);
+        }
+      }
+    }
+    browser.size(1280, 900);
+  }
+
+  private static final String RUN_AXE =
+      """
+      ;const done = arguments[0];
+      axe.run(document).then(found => done(JSON.stringify(found.violations.map(one =>
+          one.id + ': ' + one.nodes.map(node => node.target + ' ' + node.failureSummary).join('; ')))));
+      """;
+
+  private static String axe() throws IOException {
+    try (InputStream script = LivePageTest.class.getResourceAsStream("/axe.min.js")) {
+      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Whether the browser logged this for a refused connection, as it does on any page. */
+  private static boolean isOfAnOutage(LogEntry entry) {
+    return Stream.of("ERR_CONNECTION", "ERR_INCOMPLETE", "ERR_EMPTY")
+        .anyMatch(entry.getMessage()::contains);
+  }
+
+  private static void open(String node) {
+    browser.driver().get(cluster.node(node).url() + "/");
+    browser.await("connection", "live, from " + node, PATIENCE);
+    browser.await("summary", "all 3 acceptors are up", PATIENCE);
+    browser.await(
+        "document.querySelectorAll('.role[data-state=up]:enabled').length === 12", PATIENCE);
+    show("Paxos");
+  }
+
+  private static void show(String view) {
+    browser.driver().findElement(By.linkText(view)).click();
+  }
+
+  private static String role(String node, String role) {
+    return "document.querySelector(\"[aria-label^='" + role + " of " + node + "']\").textContent";
+  }
+
+  private static String get(String node, String path) throws Exception {
+    return send(HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path)));
+  }
+
+  private static void put(String node, String key, String value) throws Exception {
+    send(
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/kv/" + key))
+            .PUT(HttpRequest.BodyPublishers.ofString(value)));
+  }
+
+  private static void send(String method, String node, String path, String json) throws Exception {
+    send(
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json)));
+  }
+
+  private static String send(HttpRequest.Builder request) throws Exception {
+    return HttpClient.newHttpClient()
+        .send(request.build(), HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+}

@@ -1,0 +1,2 @@
+/** The settings of the Java client. */
+package synod.client.config;

@@ -1,0 +1,34 @@
+package synod.client.exception;
+
+import synod.model.request.Outcome;
+
+/**
+ * The revision can't be read or watched any more, because it was compacted. Read the keys as they
+ * are now, and watch from the revision after the answer's.
+ */
+public final class CompactedException extends RefusedException {
+  private static final long serialVersionUID = 1L;
+
+  private final long compacted;
+
+  public CompactedException(long revision, long compacted) {
+    this(
+        "revision "
+            + revision
+            + " was compacted, as all up to "
+            + compacted
+            + ": read the keys as they are now, and watch from the revision after that",
+        compacted,
+        null);
+  }
+
+  public CompactedException(String detail, long compacted, Throwable cause) {
+    super(Outcome.Reason.INVALID, detail, cause);
+    this.compacted = compacted;
+  }
+
+  /** The last compacted revision. */
+  public long compacted() {
+    return compacted;
+  }
+}

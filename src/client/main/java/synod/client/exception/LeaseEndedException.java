@@ -1,0 +1,12 @@
+package synod.client.exception;
+
+import synod.model.request.Outcome;
+
+/** The lease has ended, and its keys are deleted: grant another one. */
+public final class LeaseEndedException extends RefusedException {
+  private static final long serialVersionUID = 1L;
+
+  public LeaseEndedException(String detail, Throwable cause) {
+    super(Outcome.Reason.INVALID, detail, cause);
+  }
+}

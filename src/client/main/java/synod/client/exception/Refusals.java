@@ -1,0 +1,60 @@
+package synod.client.exception;
+
+import synod.model.KvLimits;
+import synod.model.Result;
+import synod.model.request.Outcome.Reason;
+
+/** The exceptions for results of writes that changed nothing and aren't an answer. */
+public final class Refusals {
+  private Refusals() {}
+
+  public static RuntimeException of(Result result) {
+    if (result instanceof Result.LeaseNotFound) {
+      return new LeaseEndedException("there is no such lease, or it has ended", null);
+    }
+    if (result instanceof Result.LeaseExists) {
+      return invalid("there is a lease with this id already");
+    }
+    if (result instanceof Result.LeaseFull) {
+      return invalid("the lease has as many keys as can be deleted together: use another one");
+    }
+    if (result instanceof Result.TooManyLeases) {
+      return new RefusedException(
+          Reason.OVERLOADED,
+          "as many leases are open as one client, or all together, may have: revoke some, or wait"
+              + " until they have ended");
+    }
+    if (result instanceof Result.NotFound) {
+      return invalid("a key whose value or lease was to be kept doesn't exist");
+    }
+    if (result instanceof Result.RangeTooLarge) {
+      return invalid(
+          "the transaction's ranges have more than "
+              + KvLimits.MAX_TRANSACTION_KEYS
+              + " keys, or more than 16 MiB of them: take fewer at a time");
+    }
+    if (result instanceof Result.Unreadable unreadable) {
+      return invalid(
+          "the transaction reads a revision outside of those that can be read, which are "
+              + unreadable.oldest()
+              + " to "
+              + unreadable.revision());
+    }
+    if (result instanceof Result.FutureRevision future) {
+      return invalid("the store is only at revision " + future.revision());
+    }
+    if (result instanceof Result.VersionTooLow low) {
+      return invalid(
+          "this needs format version "
+              + low.required()
+              + ", and the cluster has version "
+              + low.cluster()
+              + ": upgrade all nodes");
+    }
+    return new IllegalStateException("unexpected result: " + result);
+  }
+
+  private static RefusedException invalid(String detail) {
+    return new RefusedException(Reason.INVALID, detail);
+  }
+}

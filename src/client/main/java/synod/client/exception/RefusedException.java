@@ -1,0 +1,23 @@
+package synod.client.exception;
+
+import synod.model.request.Outcome;
+
+/** The operation was certainly not applied and won't be; {@link #reason()} says why. */
+public class RefusedException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final Outcome.Reason reason;
+
+  public RefusedException(Outcome.Reason reason, String detail) {
+    this(reason, detail, null);
+  }
+
+  public RefusedException(Outcome.Reason reason, String detail, Throwable cause) {
+    super(detail, cause);
+    this.reason = reason;
+  }
+
+  public Outcome.Reason reason() {
+    return reason;
+  }
+}

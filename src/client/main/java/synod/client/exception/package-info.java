@@ -1,0 +1,2 @@
+/** The failures that callers of the Java client handle. */
+package synod.client.exception;

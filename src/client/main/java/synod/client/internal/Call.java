@@ -1,0 +1,190 @@
+package synod.client.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import synod.client.config.ClientSettings.Node;
+import synod.model.Command;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+
+/**
+ * One operation in flight with its attempts, which decide the outcome to report at its deadline. A
+ * write with an unresolved attempt may be applied, now or later; only a write refused in every
+ * attempt certainly isn't. Belongs to its {@link ClientCore}; all times are nano times.
+ */
+final class Call {
+  /**
+   * One attempt: the call as sent to one node.
+   *
+   * @param id the request's id, for this attempt alone: a late refusal of an earlier attempt says
+   *     nothing about this one
+   * @param limit timeout in nanoseconds, after which the call goes to another node
+   */
+  record Attempt(long id, Call call, Node node, Batch batch, long sentAt, long limit) {
+    boolean isOver(long now) {
+      return now - sentAt >= limit;
+    }
+  }
+
+  private final Operation operation;
+  private final long deadline;
+  private final Consumer<Outcome> whenDone;
+  private final List<Attempt> unresolved = new ArrayList<>(1);
+  private Attempt current;
+  private ClientSession session;
+  private long sequence;
+  private int slowAttempts;
+  private int refusals;
+  private boolean unknown;
+  private long pausedUntil;
+  private boolean paused;
+  private boolean done;
+
+  /**
+   * @param whenDone called once, on the client's thread
+   */
+  Call(Operation operation, long deadline, Consumer<Outcome> whenDone) {
+    this.operation = operation;
+    this.deadline = deadline;
+    this.whenDone = whenDone;
+  }
+
+  boolean isDone() {
+    return done;
+  }
+
+  boolean isDue(long now) {
+    return now - deadline >= 0;
+  }
+
+  /** Whether this is a write that needs a sequence number in a session before it can be sent. */
+  boolean needsSession() {
+    return session == null
+        && operation instanceof Operation.Write write
+        && !(write.command() instanceof Command.OpenSession);
+  }
+
+  /** Assigns the next sequence number of a session, once: every attempt carries the same one. */
+  void enter(ClientSession entered) {
+    session = entered;
+    sequence = entered.begin();
+  }
+
+  /** The write's session; null for a read. */
+  ClientSession session() {
+    return session;
+  }
+
+  /** Number of attempts that timed out at nodes that were alive. */
+  int slowAttempts() {
+    return slowAttempts;
+  }
+
+  int refusals() {
+    return refusals;
+  }
+
+  /** Builds the request for an attempt with this timeout. */
+  Request request(long id, long timeoutMillis) {
+    Request.Stamp stamp = session == null ? null : session.stamp(sequence);
+    return new Request(id, operation, stamp, timeoutMillis);
+  }
+
+  long remainingNanos(long now) {
+    return deadline - now;
+  }
+
+  /** Lower bound of the bytes that the call adds to a message. */
+  int size() {
+    return ClientCodec.sizeOf(operation);
+  }
+
+  void sent(Attempt attempt) {
+    unresolved.add(attempt);
+    current = attempt;
+  }
+
+  /** Attempts that were neither answered nor refused. */
+  List<Attempt> unresolved() {
+    return unresolved;
+  }
+
+  /** The attempt that the call currently waits for; null while it is queued or backing off. */
+  Attempt current() {
+    return current;
+  }
+
+  /**
+   * The current attempt has timed out. It stays unresolved, since a late answer still counts.
+   *
+   * @param alive whether the node has answered other requests meanwhile
+   */
+  void timedOut(boolean alive) {
+    current = null;
+    slowAttempts += alive ? 1 : 0;
+  }
+
+  /**
+   * The node refused this attempt and did nothing.
+   *
+   * @return whether the call waited on this attempt and now needs another
+   */
+  boolean refused(Attempt attempt) {
+    unresolved.remove(attempt);
+    return ended(attempt);
+  }
+
+  /**
+   * The node doesn't know this attempt's outcome.
+   *
+   * @return whether the call waited on this attempt and now needs another
+   */
+  boolean lost(Attempt attempt) {
+    unresolved.remove(attempt);
+    unknown = true;
+    return ended(attempt);
+  }
+
+  private boolean ended(Attempt attempt) {
+    if (attempt != current) {
+      return false;
+    }
+    current = null;
+    refusals++;
+    return true;
+  }
+
+  void pause(long until) {
+    paused = true;
+    pausedUntil = until;
+  }
+
+  /** Whether a backoff has ended; true only once. */
+  boolean resumes(long now) {
+    if (paused && now - pausedUntil >= 0) {
+      paused = false;
+      return true;
+    }
+    return false;
+  }
+
+  /** The outcome of a call that isn't retried any more. */
+  Outcome givenUp(Outcome.Reason reason, String detail) {
+    boolean mayBeApplied =
+        operation instanceof Operation.Write && (unknown || !unresolved.isEmpty());
+    return mayBeApplied
+        ? new Outcome.Unknown("the write may or may not be applied: " + detail)
+        : new Outcome.Refused(reason, detail);
+  }
+
+  void finish(Outcome outcome) {
+    done = true;
+    if (session != null) {
+      session.end(sequence);
+    }
+    whenDone.accept(outcome);
+  }
+}

@@ -1,0 +1,472 @@
+package synod.client.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import synod.bytes.CodecException;
+import synod.client.config.ClientSettings;
+import synod.client.config.ClientSettings.Node;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Outcome.Reason;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+
+/**
+ * The logic of a client: it sends operations in batches to the gateway of one node, if possible the
+ * leader's, and fails over to another when that node is silent or can't serve. A retried write
+ * keeps its sequence number in the session, so that it is applied at most once. Every operation is
+ * answered by its deadline.
+ *
+ * <p>Has no thread, clock or connection of its own: it uses those of a {@link Shell}, which calls
+ * it from one thread at a time.
+ */
+public final class ClientCore {
+  /** The client's thread and its connections. */
+  public interface Shell {
+    /**
+     * Sends requests to a node's gateway, passes its replies to {@link ClientCore#replies}, and
+     * ends with {@link ClientCore#finished}.
+     *
+     * @param requests encoded by {@link ClientCodec}
+     * @param useful the answer is of no use after this time
+     */
+    void send(Node node, Batch batch, byte[] requests, Duration useful);
+
+    /** Calls {@link ClientCore#flush} after the tasks that the client's thread has queued now. */
+    void flushSoon();
+
+    /** Calls {@link ClientCore#tick} after {@link ClientCore#TICK}. */
+    void tickSoon();
+  }
+
+  /** Resolution of timeouts. */
+  public static final Duration TICK = Duration.ofMillis(25);
+
+  /** First backoff after all nodes have refused a call; doubles each time. */
+  private static final Duration BACKOFF = Duration.ofMillis(20);
+
+  /** Timeouts and backoffs double at most this often, to eight times the first one. */
+  private static final int DOUBLINGS = 3;
+
+  /** Time beyond a read's timeout in which its node may still refuse it. */
+  static final Duration GRACE = Duration.ofSeconds(1);
+
+  /** Time that {@link #close} waits for the store to close the session. */
+  private static final Duration CLOSING = Duration.ofMillis(300);
+
+  private final ClientSettings settings;
+  private final LongSupplier clock;
+  private final Shell shell;
+  private final Logger log;
+  private final NodeSelector targets;
+  private final Outbox outbox;
+  private final SessionKeeper sessions;
+  private final AtomicLong lastAttempt;
+
+  /** All unfinished calls, sent or not. */
+  private final Set<Call> calls = new LinkedHashSet<>();
+
+  private final Map<Long, Call.Attempt> attempts = new HashMap<>();
+  private int outstanding;
+  private boolean flushing;
+  private boolean ticking;
+  private boolean closing;
+
+  /**
+   * @param first index of the first node to use
+   * @param clock monotonic, in nanoseconds
+   * @param lastAttempt outlives this core, so that no late reply is taken for one of its
+   *     successor's
+   */
+  public ClientCore(
+      ClientSettings settings,
+      int first,
+      LongSupplier clock,
+      AtomicLong lastAttempt,
+      Shell shell,
+      Logger log) {
+    this.settings = settings;
+    this.clock = clock;
+    this.lastAttempt = lastAttempt;
+    this.shell = shell;
+    this.log = log;
+    this.targets = new NodeSelector(settings, first, log);
+    this.outbox = new Outbox(settings.batchesInFlightMax());
+    this.sessions = new SessionKeeper(settings.sessionTtl(), clock, this::begin, this::onNoSession);
+  }
+
+  /** How often to call {@link #keepAlive}. */
+  public static Duration keepAliveInterval(ClientSettings settings) {
+    return settings.sessionTtl().dividedBy(SessionKeeper.KEEP_ALIVES_PER_TTL);
+  }
+
+  // Calls from the application
+
+  /**
+   * Takes an operation.
+   *
+   * @param timeout null for the client's setting
+   * @param whenDone called once, on the client's thread, maybe at once
+   */
+  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    Optional<String> wrong = check(operation);
+    if (wrong.isPresent()) {
+      whenDone.accept(invalid(wrong.get()));
+    } else if (closing) {
+      whenDone.accept(new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed"));
+    } else if (outstanding >= settings.outstandingMax()) {
+      String detail = outstanding + " operations are outstanding, as many as the client takes";
+      whenDone.accept(new Outcome.Refused(Reason.OVERLOADED, detail));
+    } else {
+      outstanding++;
+      Consumer<Outcome> counted =
+          outcome -> {
+            outstanding--;
+            whenDone.accept(outcome);
+          };
+      long limit = (timeout == null ? settings.requestTimeout() : timeout).toNanos();
+      begin(new Call(operation, clock.getAsLong() + limit, counted));
+    }
+  }
+
+  /**
+   * Lets a read wait for its revision at the present node. Other operations don't wait for it, and
+   * its end says nothing about the node.
+   *
+   * @param timeout after which it is refused
+   * @param whenDone called once, on the client's thread
+   */
+  public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
+    long now = clock.getAsLong();
+    Call call = new Call(read, now + timeout.toNanos(), whenDone);
+    Batch batch = outbox.begin();
+    Call.Attempt attempt =
+        new Call.Attempt(
+            lastAttempt.incrementAndGet(), call, targets.current(), batch, now, Long.MAX_VALUE);
+    batch.add(attempt);
+    attempts.put(attempt.id(), attempt);
+    outbox.end(batch);
+    Request request = call.request(attempt.id(), timeout.toMillis());
+    shell.send(
+        attempt.node(), batch, ClientCodec.encodeRequests(List.of(request)), timeout.plus(GRACE));
+  }
+
+  private static Optional<String> check(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      Command command = write.command();
+      boolean isOfSession =
+          command instanceof Command.OpenSession
+              || command instanceof Command.KeepAlive
+              || command instanceof Command.CloseSession;
+      return isOfSession
+          ? Optional.of("the client manages its session itself")
+          : KvLimits.check(command);
+    }
+    Query query =
+        operation instanceof Operation.LinearizableRead read
+            ? read.query()
+            : ((Operation.StaleRead) operation).query();
+    return KvLimits.check(query);
+  }
+
+  /**
+   * Ends all unfinished operations, takes no more, and closes the session.
+   *
+   * @param whenDone called when the session is closed, or that has taken too long
+   */
+  public void close(Runnable whenDone) {
+    if (closing) {
+      return;
+    }
+    closing = true;
+    giveUp("the client was closed");
+    if (!sessions.close(clock.getAsLong() + CLOSING.toNanos(), outcome -> whenDone.run())) {
+      whenDone.run();
+    }
+  }
+
+  /** Ends all unfinished operations; their outcomes contain the reason. */
+  public void giveUp(String why) {
+    for (Call call : List.copyOf(calls)) {
+      finish(call, call.givenUp(Reason.UNAVAILABLE, why));
+    }
+    outbox.purge();
+  }
+
+  // Replies from nodes
+
+  /**
+   * Takes replies to some of a batch's requests.
+   *
+   * @param leader the name of the leader that the node knows; empty if it knows none
+   * @param encoded by {@link ClientCodec}
+   */
+  public void replies(String leader, byte[] encoded) {
+    List<Reply> replies;
+    try {
+      replies = ClientCodec.decodeReplies(encoded);
+    } catch (CodecException e) {
+      log.warn("Dropped unreadable replies: {}", e.getMessage());
+      return;
+    }
+    for (Reply reply : replies) {
+      Call.Attempt attempt = attempts.remove(reply.id());
+      if (attempt != null) {
+        outbox.end(attempt.batch());
+        targets.heard(attempt.node(), clock.getAsLong());
+        onOutcome(attempt, reply.outcome());
+      }
+    }
+    targets.leads(leader, clock.getAsLong());
+    flushSoon();
+  }
+
+  /** Takes the nodes that serve clients, as one of them has named them. */
+  void nodes(List<Node> members) {
+    targets.learn(members);
+  }
+
+  /**
+   * Ends a batch, once: no more replies will arrive.
+   *
+   * @param isRefused whether the node certainly did nothing for the requests without a reply
+   * @param why the reason for the missing replies
+   */
+  public void finished(Batch batch, boolean isRefused, String why) {
+    finished(
+        batch, isRefused ? new Outcome.Refused(Reason.UNAVAILABLE, why) : new Outcome.Unknown(why));
+  }
+
+  /**
+   * Like {@link #finished(Batch, boolean, String)}, but every node would refuse the batch until the
+   * client's settings are corrected.
+   */
+  public void rejected(Batch batch, String why) {
+    finished(batch, invalid(why));
+  }
+
+  private void finished(Batch batch, Outcome outcome) {
+    outbox.finish(batch);
+    for (Call.Attempt attempt : batch.attempts()) {
+      if (attempts.remove(attempt.id()) != null) {
+        onOutcome(attempt, outcome);
+      }
+    }
+    flushSoon();
+  }
+
+  private void onOutcome(Call.Attempt attempt, Outcome outcome) {
+    Call call = attempt.call();
+    if (!calls.contains(call)) {
+      // It only waited at this node.
+      call.finish(
+          outcome instanceof Outcome.Unknown lost
+              ? new Outcome.Refused(Reason.UNAVAILABLE, lost.detail())
+              : outcome);
+    } else if (outcome instanceof Outcome.Written written) {
+      targets.answered(attempt.node());
+      finish(call, onResult(call, written));
+    } else if (outcome instanceof Outcome.Answered) {
+      targets.answered(attempt.node());
+      finish(call, outcome);
+    } else if (outcome instanceof Outcome.Refused refused) {
+      boolean waited = call.refused(attempt);
+      if (refused.reason() == Reason.INVALID || refused.reason() == Reason.QUOTA_EXCEEDED) {
+        // Another node would give the same answer.
+        finish(call, call.givenUp(refused.reason(), refused.detail()));
+      } else {
+        onUnserved(attempt, waited, refused.detail());
+      }
+    } else if (outcome instanceof Outcome.Unknown unknown) {
+      onUnserved(attempt, call.lost(attempt), unknown.detail());
+    }
+  }
+
+  /** Translates a result for the caller, who doesn't know of the session. */
+  private Outcome onResult(Call call, Outcome.Written written) {
+    Result result = written.result();
+    if (result instanceof Result.SessionExpired) {
+      sessions.expired(call.session());
+      return new Outcome.Unknown("the write may or may not be applied: the session expired");
+    }
+    if (call.session() != null) {
+      call.session().heard(clock.getAsLong());
+    }
+    if (result instanceof Result.AlreadyAcknowledged) {
+      return new Outcome.Unknown("the write may or may not be applied: its result was forgotten");
+    }
+    if (result instanceof Result.OutsideWindow) {
+      return invalid("the write didn't fit into the window of its session");
+    }
+    return written;
+  }
+
+  private void onUnserved(Call.Attempt attempt, boolean again, String why) {
+    targets.failed(attempt.node(), why, clock.getAsLong());
+    if (again) {
+      Call call = attempt.call();
+      if (call.refusals() % targets.size() != 0) {
+        outbox.add(call);
+      } else {
+        int round = call.refusals() / targets.size();
+        long pause = BACKOFF.toNanos() << Math.min(round - 1, DOUBLINGS);
+        call.pause(clock.getAsLong() + pause);
+      }
+    }
+  }
+
+  /** The store refuses to open a session, so waiting writes can't be sent. */
+  private void onNoSession(Outcome.Refused refusal) {
+    outbox.writesWaiting().forEach(call -> finish(call, refusal));
+    outbox.purge();
+  }
+
+  private void finish(Call call, Outcome outcome) {
+    calls.remove(call);
+    for (Call.Attempt attempt : call.unresolved()) {
+      attempts.remove(attempt.id());
+      outbox.end(attempt.batch());
+    }
+    call.finish(outcome);
+  }
+
+  private static Outcome.Refused invalid(String detail) {
+    return new Outcome.Refused(Reason.INVALID, detail);
+  }
+
+  // Sending
+
+  private void begin(Call call) {
+    calls.add(call);
+    outbox.add(call);
+    flushSoon();
+    tickSoon();
+  }
+
+  private void flushSoon() {
+    if (!flushing) {
+      flushing = true;
+      shell.flushSoon();
+    }
+  }
+
+  private void tickSoon() {
+    if (!ticking) {
+      ticking = true;
+      shell.tickSoon();
+    }
+  }
+
+  /** Sends what is queued, as far as may be in flight. */
+  public void flush() {
+    flushing = false;
+    long now = clock.getAsLong();
+    if (outbox.hasWritesWaiting()) {
+      sessions.forNewWrites(now).ifPresent(outbox::enter);
+    }
+    int room = room();
+    while (outbox.maySend()) {
+      List<Call> next = outbox.take(room);
+      if (next.isEmpty()) {
+        break;
+      }
+      room -= next.size();
+      send(next, now);
+    }
+  }
+
+  /** The number of further calls that may be sent now. */
+  private int room() {
+    int max = settings.inFlightMax();
+    if (calls.size() <= max) {
+      return max; // so that few needn't be counted
+    }
+    int inFlight = 0;
+    for (Call call : calls) {
+      inFlight += call.current() == null ? 0 : 1;
+    }
+    return max - inFlight;
+  }
+
+  private void send(List<Call> next, long now) {
+    Node node = targets.current();
+    Batch batch = outbox.begin();
+    List<Request> requests = new ArrayList<>(next.size());
+    long longest = 0;
+    for (Call call : next) {
+      long limit = attemptLimit(call).toNanos();
+      Call.Attempt attempt =
+          new Call.Attempt(lastAttempt.incrementAndGet(), call, node, batch, now, limit);
+      batch.add(attempt);
+      attempts.put(attempt.id(), attempt);
+      call.sent(attempt);
+      // The node needn't keep working on an attempt for long after a retry elsewhere.
+      long useful = Math.min(2 * limit, call.remainingNanos(now));
+      longest = Math.max(longest, useful);
+      requests.add(call.request(attempt.id(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(useful))));
+    }
+    shell.send(node, batch, ClientCodec.encodeRequests(requests), Duration.ofNanos(longest));
+  }
+
+  /**
+   * The timeout of the next attempt. It grows if nodes are alive but slow: retries would only add
+   * load.
+   */
+  private Duration attemptLimit(Call call) {
+    return settings.attemptTimeout().multipliedBy(1L << Math.min(call.slowAttempts(), DOUBLINGS));
+  }
+
+  // Timers
+
+  /** Handles timeouts, and backoffs that are over. */
+  public void tick() {
+    ticking = false;
+    long now = clock.getAsLong();
+    boolean ended = false;
+    for (Call call : List.copyOf(calls)) {
+      Call.Attempt current = call.current();
+      if (call.isDue(now)) {
+        finish(call, call.givenUp(Reason.UNAVAILABLE, "not served in time; " + targets.trouble()));
+        ended = true;
+      } else if (current != null && current.isOver(now)) {
+        outbox.end(current.batch());
+        long millis = TimeUnit.NANOSECONDS.toMillis(current.limit());
+        targets.failed(current.node(), "no answer within " + millis + " ms", now);
+        call.timedOut(targets.isHeardSince(current.node(), current.sentAt()));
+        outbox.add(call);
+      } else if (call.resumes(now)) {
+        outbox.add(call);
+      }
+    }
+    if (ended) {
+      outbox.purge();
+    }
+    if (!calls.isEmpty()) {
+      tickSoon();
+    }
+    if (!outbox.isEmpty()) {
+      flushSoon();
+    }
+  }
+
+  /** Keeps the session of an idle client alive. */
+  public void keepAlive() {
+    sessions.keepAlive(clock.getAsLong());
+  }
+}

@@ -1,0 +1,174 @@
+package synod.client.internal;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.config.ClientSettings;
+import synod.client.config.ClientSettings.Node;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/** The client's single thread, with its connections to the nodes' HTTP servers. */
+public final class HttpWorker implements Worker, ClientCore.Shell {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpWorker.class);
+  private static final int CONNECT_MILLIS = 2_000;
+
+  private final ClientSettings settings;
+  private final EventLoopGroup thread =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("synod-client", true), NioIoHandler.newFactory());
+  private final AtomicLong lastAttempt = new AtomicLong();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  // Only on the thread
+
+  private final Map<Node, List<NodeConnection>> connections = new HashMap<>();
+  private final Optional<Login> login;
+  private ClientCore core;
+
+  public HttpWorker(ClientSettings settings) {
+    this.settings = settings;
+    this.login = settings.user().map(Login::new);
+    this.core = newCore();
+    long interval = ClientCore.keepAliveInterval(settings).toNanos();
+    thread.scheduleWithFixedDelay(
+        () -> run(() -> core.keepAlive()), interval, interval, TimeUnit.NANOSECONDS);
+  }
+
+  private ClientCore newCore() {
+    int first = ThreadLocalRandom.current().nextInt(settings.nodes().size());
+    return new ClientCore(settings, first, System::nanoTime, lastAttempt, this, LOG);
+  }
+
+  /**
+   * Runs a task of the client. If it fails, the unfinished operations end, and the client
+   * continues.
+   */
+  void run(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("the client failed and begins anew", e);
+      ClientCore broken = core;
+      core = newCore();
+      broken.giveUp("the client failed");
+    }
+  }
+
+  private void execute(Runnable step) {
+    try {
+      thread.execute(() -> run(step));
+    } catch (RejectedExecutionException closed) {
+      // The caller learns that the client has stopped from its operation's outcome.
+      LOG.debug("the client has stopped", closed);
+    }
+  }
+
+  @Override
+  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    execute(() -> core.submit(operation, timeout, whenDone));
+  }
+
+  @Override
+  public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
+    execute(
+        () -> {
+          core.await(read, timeout, whenDone);
+          // A node that is gone may leave its connection open, and no tick looks after this one.
+          long late = timeout.plus(ClientCore.GRACE).plus(ClientCore.TICK).toNanos();
+          thread.schedule(this::endLate, late, TimeUnit.NANOSECONDS);
+        });
+  }
+
+  @Override
+  public void close() {
+    execute(() -> core.close(this::stop));
+  }
+
+  private void stop() {
+    thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    stopped.complete(null);
+  }
+
+  @Override
+  public CompletionStage<?> stopped() {
+    return stopped;
+  }
+
+  // Called by the core
+
+  @Override
+  public void flushSoon() {
+    execute(() -> core.flush());
+  }
+
+  @Override
+  public void tickSoon() {
+    thread.schedule(
+        () -> {
+          run(() -> core.tick());
+          endLate();
+        },
+        ClientCore.TICK.toNanos(),
+        TimeUnit.NANOSECONDS);
+  }
+
+  /** Closes connections whose response is overdue. */
+  private void endLate() {
+    connections.values().forEach(all -> List.copyOf(all).forEach(NodeConnection::endIfLate));
+  }
+
+  @Override
+  public void send(Node node, Batch batch, byte[] requests, Duration useful) {
+    List<NodeConnection> toNode = connections.computeIfAbsent(node, none -> new ArrayList<>());
+    for (NodeConnection connection : toNode) {
+      if (connection.isFree()) {
+        connection.send(core, batch, requests, useful);
+        return;
+      }
+    }
+    NodeConnection connection = new NodeConnection(this, settings, login, node, toNode::remove);
+    toNode.add(connection);
+    connection.send(core, batch, requests, useful);
+    new Bootstrap()
+        .group(thread)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .handler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                connection.begin(channel);
+              }
+            })
+        .connect(node.host(), node.port())
+        .addListener(
+            connected -> {
+              if (!connected.isSuccess()) {
+                connection.end(connected.cause());
+              }
+            });
+  }
+}

@@ -1,0 +1,341 @@
+package synod.client.internal;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
+import synod.client.config.ClientSettings;
+import synod.client.config.ClientSettings.Node;
+
+/**
+ * A connection to a node's HTTP server, which carries one batch at a time. Belongs to the client's
+ * thread.
+ */
+final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
+  /** The resource for batches: see docs/http.md. */
+  private static final String PATH = "/v1/batch";
+
+  /** In a request it asks for the nodes that serve clients, in the response it names them. */
+  private static final String NODES = "Synod-Nodes";
+
+  private static final Duration NODES_INTERVAL = Duration.ofMinutes(1);
+
+  private static final int OK = 200;
+  private static final int BAD_REQUEST = 400;
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final int CONFLICT = 409;
+  private static final int SERVER_ERROR = 500;
+
+  /** Limit on the text kept of a response: a token, or a problem. */
+  private static final int TEXT_CHARACTERS = 4_000;
+
+  /** The sentence for people in a problem: see docs/http.md. */
+  private static final Pattern DETAIL = Pattern.compile("\"detail\":\"((?:[^\"\\\\]|\\\\.)*)\"");
+
+  private final HttpWorker worker;
+  private final ClientSettings settings;
+  private final Optional<Login> login;
+  private final Node node;
+  private final Consumer<NodeConnection> whenEnded;
+
+  /** Null while connecting; the request waits for that. */
+  private Channel channel;
+
+  private boolean ended;
+  private long nodesAskedAt = System.nanoTime() - 2 * NODES_INTERVAL.toNanos();
+
+  // The unanswered batch; null if there is none
+
+  private ClientCore core;
+  private Batch batch;
+  private byte[] requests;
+  private long deadline;
+
+  /** Whether the last request was for a user's token, which the batch needs. */
+  private boolean isLoggingIn;
+
+  /** Whether there was such a request for this batch: one is enough to see that it doesn't help. */
+  private boolean hasLoggedIn;
+
+  /** The user's token that went with the batch; empty if none did. */
+  private String shown;
+
+  // The response to it
+
+  private int status;
+  private boolean isLast;
+  private String leader;
+  private RepliesReader replies;
+  private StringBuilder text;
+
+  /** The error that ends the connection; null if the node closes it. */
+  private Throwable failure;
+
+  /**
+   * @param login of the client's user, if it has one
+   */
+  NodeConnection(
+      HttpWorker worker,
+      ClientSettings settings,
+      Optional<Login> login,
+      Node node,
+      Consumer<NodeConnection> whenEnded) {
+    this.worker = worker;
+    this.settings = settings;
+    this.login = login;
+    this.node = node;
+    this.whenEnded = whenEnded;
+  }
+
+  boolean isFree() {
+    return batch == null && !ended;
+  }
+
+  void begin(Channel made) {
+    settings.tls().ifPresent(tls -> made.pipeline().addLast(new SslHandler(engine(tls))));
+    made.pipeline().addLast(new HttpClientCodec()).addLast(this);
+  }
+
+  private SSLEngine engine(SSLContext tls) {
+    SSLEngine engine = tls.createSSLEngine(node.host(), node.port());
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  /**
+   * @param encoded the batch's requests
+   * @param useful time limit for the response, after which the connection is closed
+   */
+  void send(ClientCore sender, Batch sent, byte[] encoded, Duration useful) {
+    core = sender;
+    batch = sent;
+    requests = encoded;
+    deadline = System.nanoTime() + useful.toNanos();
+    hasLoggedIn = false;
+    write();
+  }
+
+  private void write() {
+    if (channel == null) {
+      return;
+    }
+    isLoggingIn = login.isPresent() && login.get().token() == null;
+    hasLoggedIn |= isLoggingIn;
+    byte[] body = isLoggingIn ? new byte[0] : requests;
+    String path = isLoggingIn ? Login.PATH : PATH;
+    FullHttpRequest request =
+        new DefaultFullHttpRequest(
+            HttpVersion.HTTP_1_1, HttpMethod.POST, path, Unpooled.wrappedBuffer(body));
+    request
+        .headers()
+        .set(HttpHeaderNames.HOST, node.uri("http", path).getRawAuthority())
+        .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+    authorization().ifPresent(by -> request.headers().set(HttpHeaderNames.AUTHORIZATION, by));
+    if (settings.findsNodes()
+        && !isLoggingIn
+        && System.nanoTime() - nodesAskedAt > NODES_INTERVAL.toNanos()) {
+      nodesAskedAt = System.nanoTime();
+      request.headers().set(NODES, "?");
+    }
+    channel.writeAndFlush(request, channel.voidPromise());
+  }
+
+  private Optional<String> authorization() {
+    if (isLoggingIn) {
+      return login.map(Login::credentials);
+    }
+    if (login.isEmpty()) {
+      return settings.token().map(token -> "Bearer " + token.get());
+    }
+    shown = login.get().token();
+    return shown.isEmpty() ? Optional.empty() : Optional.of("Bearer " + shown);
+  }
+
+  /** Closes the connection if the response is overdue, and so of no use to the client. */
+  void endIfLate() {
+    if (batch != null && System.nanoTime() - deadline > 0) {
+      end(new IOException("no answer in time"));
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    channel = context.channel();
+    write();
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
+    if (part.decoderResult().isFailure()) {
+      throw new IOException("this is no HTTP", part.decoderResult().cause());
+    }
+    if (part instanceof HttpResponse head) {
+      status = head.status().code();
+      isLast = !HttpUtil.isKeepAlive(head);
+      leader = head.headers().get("Synod-Leader", "");
+      replies = new RepliesReader();
+      text = new StringBuilder();
+      String nodes = head.headers().get(NODES);
+      if (nodes != null && batch != null) {
+        ClientCore asked = core;
+        worker.run(() -> asked.nodes(nodes(nodes)));
+      }
+    }
+    if (part instanceof HttpContent content && batch != null) {
+      take(content.content());
+    }
+    if (part instanceof LastHttpContent) {
+      boolean isUnsent = batch != null && (isLoggingIn ? hasToken() : isTokenRefused());
+      if (isUnsent && !isLast) {
+        write();
+        return;
+      }
+      ClientCore asked = core;
+      Batch answered = batch;
+      batch = null;
+      if (isLast) {
+        context.close();
+      }
+      if (answered != null) {
+        worker.run(() -> answered(asked, answered, isUnsent));
+      }
+    }
+  }
+
+  /** Whether a login has ended well, or isn't needed since the nodes have no users. */
+  private boolean hasToken() {
+    if (status == OK || status == CONFLICT) {
+      login.get().succeeded(status == OK ? text.toString().strip() : "");
+      return true;
+    }
+    return false;
+  }
+
+  /** Whether the node refused the batch for want of a good token, and there may be one. */
+  private boolean isTokenRefused() {
+    if (status != UNAUTHORIZED || login.isEmpty() || hasLoggedIn) {
+      return false;
+    }
+    login.get().refused(shown);
+    return true;
+  }
+
+  /**
+   * @param list {@code NAME=HOST:PORT}, separated by commas
+   */
+  private static List<Node> nodes(String list) {
+    return Stream.of(list.split(","))
+        .map(node -> node.split("=", 2))
+        .map(node -> Node.at(node[0], node[1]))
+        .toList();
+  }
+
+  private void take(ByteBuf bytes) throws IOException {
+    if (status != OK || isLoggingIn) {
+      text.append(bytes.toString(StandardCharsets.UTF_8));
+      text.setLength(Math.min(text.length(), TEXT_CHARACTERS));
+      return;
+    }
+    ClientCore asked = core;
+    ByteBuffer arrived = bytes.nioBuffer();
+    for (byte[] list = replies.next(arrived); list != null; list = replies.next(arrived)) {
+      byte[] whole = list;
+      worker.run(() -> asked.replies(leader, whole));
+    }
+  }
+
+  private void answered(ClientCore asked, Batch answered, boolean isUnsent) {
+    if (isUnsent) {
+      asked.finished(answered, true, "it closed the connection");
+    } else if (status == OK) {
+      asked.finished(answered, false, "it left out an answer");
+    } else if (isLoggingIn && status < SERVER_ERROR) {
+      String user = login.get().user().name();
+      asked.rejected(answered, "node " + node.name() + " refuses user " + user + ": " + problem());
+    } else if (status == UNAUTHORIZED || status == FORBIDDEN || status == BAD_REQUEST) {
+      asked.rejected(answered, "node " + node.name() + " answered " + status + ": " + problem());
+    } else {
+      asked.finished(answered, true, "it answered " + status + ": " + problem());
+    }
+  }
+
+  private String problem() {
+    Matcher detail = DETAIL.matcher(text);
+    return detail.find() ? detail.group(1) : text.toString();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    failure = cause;
+    context.close();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    end(failure);
+  }
+
+  /**
+   * @param cause null if the node has closed the connection
+   */
+  void end(Throwable cause) {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    whenEnded.accept(this);
+    if (channel != null) {
+      channel.close();
+    }
+    Batch lost = batch;
+    if (lost != null) {
+      batch = null;
+      Throwable root = cause == null || cause.getCause() == null ? cause : cause.getCause();
+      boolean isNeverSent = channel == null || isLoggingIn || root instanceof SSLHandshakeException;
+      worker.run(() -> core.finished(lost, isNeverSent, describe(root)));
+    }
+  }
+
+  private static String describe(Throwable cause) {
+    if (cause == null) {
+      return "it closed the connection";
+    } else if (cause instanceof ConnectException) {
+      return "it can't be reached";
+    } else if (cause instanceof SSLHandshakeException) {
+      return "its certificate is not trusted: " + cause.getMessage();
+    }
+    return "the connection broke: " + cause.getMessage();
+  }
+}

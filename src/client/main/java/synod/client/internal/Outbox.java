@@ -1,0 +1,115 @@
+package synod.client.internal;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Queue of calls to send, with a limit on messages in flight: at the limit, calls collect for the
+ * next message. Writes wait in a separate queue for a sequence number in the session. Belongs to
+ * its {@link ClientCore}.
+ */
+final class Outbox {
+  /**
+   * Target size of a message; a larger request is sent alone. If it were smaller, few values of
+   * some kilobytes would reach the leader at a time, which means smaller batches and more flushes.
+   * Each request and each of its parts adds to the size, so that a message of this size stays below
+   * the limits of {@link synod.model.request.ClientCodec#decodeRequests}.
+   */
+  static final int BATCH_BYTES = 256 * 1024;
+
+  /**
+   * Limit on batches that aren't answered in full: each needs a connection, and a read may wait
+   * long for its revision.
+   */
+  private static final int UNFINISHED_MAX = 64;
+
+  private final int batchesMax;
+  private final Deque<Call> ready = new ArrayDeque<>();
+  private final Deque<Call> writes = new ArrayDeque<>();
+  private int inFlight;
+  private int unfinished;
+
+  Outbox(int batchesMax) {
+    this.batchesMax = batchesMax;
+  }
+
+  void add(Call call) {
+    (call.needsSession() ? writes : ready).add(call);
+  }
+
+  boolean isEmpty() {
+    return ready.isEmpty() && writes.isEmpty();
+  }
+
+  boolean hasWritesWaiting() {
+    return !writes.isEmpty();
+  }
+
+  boolean maySend() {
+    return inFlight < batchesMax && unfinished < UNFINISHED_MAX;
+  }
+
+  List<Call> writesWaiting() {
+    return List.copyOf(writes);
+  }
+
+  /** Assigns sequence numbers to waiting writes, as far as the session has room. */
+  void enter(ClientSession session) {
+    while (!writes.isEmpty() && session.hasRoom()) {
+      Call call = writes.remove();
+      call.enter(session);
+      ready.add(call);
+    }
+  }
+
+  /**
+   * The calls of the next message; empty if there is nothing to send.
+   *
+   * @param most the maximum number of calls
+   */
+  List<Call> take(int most) {
+    List<Call> batch = new ArrayList<>();
+    int bytes = 0;
+    for (Call next = peek(); next != null && batch.size() < most; next = peek()) {
+      if (!batch.isEmpty() && bytes + next.size() > BATCH_BYTES) {
+        break;
+      }
+      bytes += next.size();
+      batch.add(ready.remove());
+    }
+    return batch;
+  }
+
+  private Call peek() {
+    while (!ready.isEmpty() && ready.peek().isDone()) {
+      ready.remove();
+    }
+    return ready.peek();
+  }
+
+  Batch begin() {
+    inFlight++;
+    unfinished++;
+    return new Batch();
+  }
+
+  void end(Batch batch) {
+    if (batch.end()) {
+      inFlight--;
+    }
+  }
+
+  /** Ends a batch, once: no more replies will arrive. */
+  void finish(Batch batch) {
+    end(batch);
+    unfinished--;
+  }
+
+  /** Removes calls that ended while queued. */
+  void purge() {
+    ready.removeIf(Call::isDone);
+    writes.removeIf(Call::isDone);
+  }
+}

@@ -1,0 +1,47 @@
+package synod.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.SessionId;
+import synod.model.Transaction;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Request;
+
+/** A client never builds a batch that a node refuses for its size. */
+class OutboxTest {
+  static Stream<Operation> operationsWithLittlePayload() {
+    Transaction empty = new Transaction(List.of(), List.of(), List.of());
+    List<Transaction.Step> steps = Collections.nCopies(128, new Transaction.Nested(empty));
+    return Stream.of(
+        new Operation.LinearizableRead(new Query.ListLeases(0, 1)),
+        new Operation.StaleRead(new Query.ListChanges(new byte[KvLimits.MAX_KEY_BYTES], 1, 1), 0),
+        new Operation.Write(new Command.RenewLeases(Collections.nCopies(1_000, 1L))),
+        new Operation.Write(new Command.Transact(new Transaction(List.of(), steps, steps))));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("operationsWithLittlePayload")
+  void aFullBatchIsWithinTheLimitsOfNodes(Operation operation) {
+    Outbox outbox = new Outbox(1);
+    for (int i = 0; i < 2 * ClientCodec.MAX_REQUESTS; i++) {
+      outbox.add(new Call(operation, Long.MAX_VALUE, outcome -> {}));
+    }
+    outbox.enter(new ClientSession(new SessionId(1, 0), 0));
+
+    List<Request> batch =
+        outbox.take(Integer.MAX_VALUE).stream().map(call -> call.request(1, 1)).toList();
+
+    byte[] encoded = ClientCodec.encodeRequests(batch);
+    assertThat(encoded.length).isLessThanOrEqualTo(Outbox.BATCH_BYTES);
+    assertThat(ClientCodec.decodeRequests(encoded)).hasSameSizeAs(batch).isNotEmpty();
+  }
+}

@@ -1,9 +1,0 @@
-package synod.cli.bench;
-
-/**
- * One operation.
- *
- * @param other a second key that a transaction puts; null otherwise
- * @param value of a put, or of both puts of a transaction; null otherwise
- */
-record KeyAccess(Kind kind, byte[] key, byte[] other, byte[] value) {}

@@ -1,2 +1,0 @@
-/** Pages that need no cluster: their server, and the playback of a recorded run. */
-package synod.cli.page;

@@ -1,0 +1,137 @@
+package synod.lab.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import synod.lab.history.Bytes;
+
+/**
+ * Possible states of a key: absent, or a value at one of a set of mod revisions. The set has one
+ * revision if a client was told it. After a write of unknown outcome it has every revision from a
+ * lower bound on, except those ruled out by failed conditions since. Methods that narrow the state
+ * return null if no state is left.
+ */
+final class KeyState {
+  static final KeyState INITIAL = new KeyState(null, 0, false, List.of());
+
+  private final Bytes value;
+  private final long lowest;
+  private final boolean exact;
+  private final List<Long> ruledOut;
+
+  /**
+   * @param value null if absent
+   * @param lowest the lower bound of the latest change's revision
+   * @param exact whether that is the only possible one; false if absent, where it makes no
+   *     difference
+   * @param ruledOut excluded revisions above the lower bound, ascending; empty if exact or absent
+   */
+  private KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
+    this.value = value;
+    this.lowest = lowest;
+    this.exact = exact;
+    this.ruledOut = ruledOut;
+  }
+
+  boolean absent() {
+    return value == null;
+  }
+
+  /** The value; null if absent. */
+  Bytes value() {
+    return value;
+  }
+
+  boolean holds(Bytes content) {
+    return content.equals(value);
+  }
+
+  long lowestRevision() {
+    return lowest;
+  }
+
+  /** The state after a put or, if the value is null, a deletion at this revision. */
+  KeyState changedAt(long revision, Bytes newValue) {
+    return revision > lowest ? new KeyState(newValue, revision, newValue != null, List.of()) : null;
+  }
+
+  /** The state after a put or, if the value is null, a deletion at an unknown revision. */
+  KeyState changed(Bytes newValue) {
+    return new KeyState(newValue, lowest + 1, false, List.of());
+  }
+
+  /** Narrows to a value at this revision. */
+  KeyState at(long revision) {
+    if (absent() || !mayBeAt(revision)) {
+      return null;
+    }
+    return exact ? this : new KeyState(value, revision, true, List.of());
+  }
+
+  /** Narrows to an absent key or a value at another revision. */
+  KeyState notAt(long revision) {
+    if (absent() || !mayBeAt(revision)) {
+      return this;
+    }
+    if (exact) {
+      return null;
+    }
+    List<Long> without = new ArrayList<>(ruledOut);
+    without.add(revision);
+    without.sort(null);
+    long least = lowest;
+    while (!without.isEmpty() && without.get(0) == least) {
+      without.remove(0);
+      least++;
+    }
+    return new KeyState(value, least, false, List.copyOf(without));
+  }
+
+  private boolean mayBeAt(long revision) {
+    return exact ? revision == lowest : revision >= lowest && !ruledOut.contains(revision);
+  }
+
+  /** The value, which is the same in all states that this one covers. */
+  Object shape() {
+    return Objects.requireNonNullElse(value, INITIAL);
+  }
+
+  /** Whether every possible revision of the other state is also possible in this one. */
+  boolean covers(KeyState other) {
+    if (!Objects.equals(value, other.value)) {
+      return false;
+    }
+    if (absent()) {
+      return lowest <= other.lowest;
+    }
+    if (exact || other.exact) {
+      return (other.exact || !exact) && mayBeAt(other.lowest);
+    }
+    return lowest <= other.lowest && ruledOut.stream().noneMatch(other::mayBeAt);
+  }
+
+  @Override
+  public boolean equals(Object object) {
+    return object instanceof KeyState that
+        && lowest == that.lowest
+        && exact == that.exact
+        && Objects.equals(value, that.value)
+        && ruledOut.equals(that.ruledOut);
+  }
+
+  @Override
+  public int hashCode() {
+    return (Objects.hashCode(value) * 31 + Long.hashCode(lowest)) * 31
+        + ruledOut.hashCode() * 2
+        + (exact ? 1 : 0);
+  }
+
+  @Override
+  public String toString() {
+    if (absent()) {
+      return "absent";
+    }
+    String except = ruledOut.isEmpty() ? "" : " except " + ruledOut;
+    return value + " at revision " + lowest + (exact ? "" : " or later" + except);
+  }
+}

@@ -1,0 +1,86 @@
+package synod.lab.check;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import synod.lab.check.KeyModel.Op;
+import synod.lab.history.Bytes;
+import synod.lab.history.Invocation;
+import synod.lab.history.Response;
+import synod.lab.history.Seen;
+import synod.lab.search.Interval;
+
+/**
+ * Infers outcomes of a key's puts of unknown outcome from the operations that saw their values.
+ *
+ * <ul>
+ *   <li>If exactly one put wrote a value, and an operation saw that value at a revision, then the
+ *       put took effect at that revision, before that operation returned: it counts as acknowledged
+ *       then.
+ *   <li>If no operation saw the value, the value is irrelevant, and such puts are interchangeable.
+ *       They may still have taken effect: a failed condition may imply one.
+ * </ul>
+ *
+ * The history is linearizable exactly if it is with these outcomes, but the search is much smaller.
+ */
+final class Observations {
+  private final Map<Bytes, Integer> writers = new HashMap<>();
+  private final Map<Bytes, Sighting> sightings = new HashMap<>();
+  private final Set<Bytes> seen = new HashSet<>();
+  private Bytes anyUnseen;
+
+  /**
+   * The first operation that saw a value with its revision.
+   *
+   * @param before the position of that operation's return
+   */
+  private record Sighting(long revision, int before) {}
+
+  Observations(KeyState initial, List<Interval<Op>> operations) {
+    if (!initial.absent()) {
+      writers.put(initial.value(), 1);
+    }
+    for (Interval<Op> each : operations) {
+      if (each.operation().operation() instanceof Invocation.Put put) {
+        writers.merge(put.value(), 1, Integer::sum);
+      }
+      Seen told = each.operation().seen();
+      if (told != null && !told.absent()) {
+        seen.add(told.value());
+        if (told.modRevision() != Response.UNREPORTED) {
+          sightings.merge(
+              told.value(),
+              new Sighting(told.modRevision(), each.end()),
+              (a, b) -> a.before() <= b.before() ? a : b);
+        }
+      }
+    }
+  }
+
+  List<Interval<Op>> applyTo(List<Interval<Op>> operations) {
+    List<Interval<Op>> known = new ArrayList<>(operations.size());
+    operations.forEach(each -> known.add(known(each)));
+    return known;
+  }
+
+  private Interval<Op> known(Interval<Op> each) {
+    if (each.operation().outcome() != null
+        || !(each.operation().operation() instanceof Invocation.Put put)) {
+      return each;
+    }
+    Sighting sighting = sightings.get(put.value());
+    if (sighting != null && writers.get(put.value()) == 1 && sighting.before() > each.call()) {
+      Op applied = new Op(put, new Response.Applied(sighting.revision()));
+      return new Interval<>(applied, each.call(), sighting.before(), each.source());
+    }
+    if (!seen.contains(put.value())) {
+      anyUnseen = anyUnseen == null ? put.value() : anyUnseen;
+      Invocation any = new Invocation.Put(put.key(), anyUnseen, put.condition());
+      return new Interval<>(new Op(any, null), each.call(), each.end(), each.source());
+    }
+    return each;
+  }
+}

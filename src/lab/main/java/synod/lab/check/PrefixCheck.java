@@ -1,0 +1,163 @@
+package synod.lab.check;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import synod.lab.check.RevisionCheck.Conflict;
+import synod.lab.history.Bytes;
+import synod.lab.history.History;
+import synod.lab.history.Invocation;
+import synod.lab.history.Response;
+import synod.lab.history.Seen;
+
+/**
+ * Checks stale reads and reads that report the store's revision. A stale read may see any earlier
+ * state that really existed, but none older than its {@code min-revision}. A read that reports the
+ * store's revision must have seen the key as it was at that revision. Stale reads aren't part of
+ * the linearization.
+ */
+final class PrefixCheck {
+  private final Map<Bytes, KeyHistory> keys = new HashMap<>();
+
+  /** Everything known about a key from all operations together. */
+  private static final class KeyHistory {
+    final TreeMap<Long, Version> versions = new TreeMap<>();
+    final List<History.Entry> open = new ArrayList<>();
+    final Map<Long, History.Entry> made = new HashMap<>();
+  }
+
+  /**
+   * @param value null if the key was deleted
+   * @param by the operation that reported this
+   */
+  private record Version(Bytes value, History.Entry by) {}
+
+  private PrefixCheck() {}
+
+  /** The first conflict, if there is any. */
+  static Optional<Conflict> firstConflict(List<History.Entry> entries) {
+    PrefixCheck check = new PrefixCheck();
+    return entries.stream()
+        .map(check::learn)
+        .flatMap(Optional::stream)
+        .findFirst()
+        .or(() -> entries.stream().map(check::judge).flatMap(Optional::stream).findFirst());
+  }
+
+  private Optional<Conflict> learn(History.Entry entry) {
+    KeyHistory key = keys.computeIfAbsent(entry.operation().key(), any -> new KeyHistory());
+    if (entry.open()) {
+      key.open.add(entry);
+    } else if (entry.outcome() instanceof Response.Applied applied) {
+      key.made.put(applied.revision(), entry);
+      Bytes value = entry.operation() instanceof Invocation.Put put ? put.value() : null;
+      Optional<Conflict> conflict = learn(key, applied.revision(), value, entry);
+      return conflict.isPresent() || applied.previous() == null
+          ? conflict
+          : learn(key, applied.previous(), entry);
+    } else if (entry.outcome() instanceof Response.Read read) {
+      return learn(key, read.seen(), entry);
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Conflict> learn(KeyHistory key, Seen seen, History.Entry by) {
+    return seen.modRevision() > 0
+        ? learn(key, seen.modRevision(), seen.value(), by)
+        : Optional.empty();
+  }
+
+  private static Optional<Conflict> learn(
+      KeyHistory key, long revision, Bytes value, History.Entry by) {
+    Version known = key.versions.putIfAbsent(revision, new Version(value, by));
+    boolean same =
+        known == null || (value == null ? known.value() == null : value.equals(known.value()));
+    return same
+        ? Optional.empty()
+        : Optional.of(new Conflict("two things at revision " + revision, known.by(), by));
+  }
+
+  private Optional<Conflict> judge(History.Entry entry) {
+    if (!(entry.outcome() instanceof Response.Read read)) {
+      return Optional.empty();
+    }
+    KeyHistory key = keys.get(entry.operation().key());
+    long asked = entry.operation() instanceof Invocation.StaleGet stale ? stale.minRevision() : 0;
+    long reported = read.storeRevision();
+    if (reported != Response.UNREPORTED
+        && (reported < asked || reported < read.seen().modRevision())) {
+      return conflict(
+          "a read saw a store at revision " + reported + " that can't be", entry, entry);
+    }
+    if (entry.operation() instanceof Invocation.StaleGet && !exists(key, read.seen(), entry)) {
+      return conflict("a stale read saw what nobody had written", entry, entry);
+    }
+    return missed(key, read, Math.max(asked, reported), entry);
+  }
+
+  private static boolean exists(KeyHistory key, Seen seen, History.Entry reader) {
+    if (seen.absent()) {
+      return true;
+    }
+    History.Entry maker = key.made.get(seen.modRevision());
+    if (maker != null) {
+      // The value itself was checked when the versions were collected.
+      return begunBefore(maker, reader);
+    }
+    boolean unsaid = seen.modRevision() == Response.UNREPORTED;
+    return key.open.stream().anyMatch(open -> mayHaveWritten(open, seen.value(), reader))
+        || unsaid
+            && key.made.values().stream()
+                .anyMatch(made -> mayHaveWritten(made, seen.value(), reader));
+  }
+
+  private static boolean mayHaveWritten(History.Entry write, Bytes value, History.Entry reader) {
+    return write.operation() instanceof Invocation.Put put
+        && put.value().equals(value)
+        && begunBefore(write, reader);
+  }
+
+  /** A conflict if the read missed a newer version than the one that it saw. */
+  private static Optional<Conflict> missed(
+      KeyHistory key, Response.Read read, long asOf, History.Entry reader) {
+    Map.Entry<Long, Version> latest = key.versions.floorEntry(asOf);
+    long seen = read.seen().modRevision();
+    if (latest == null || seen == Response.UNREPORTED) {
+      return Optional.empty();
+    }
+    boolean missed =
+        read.seen().absent()
+            ? latest.getValue().value() != null && !mayBeDeleted(key, read, asOf, reader)
+            : latest.getKey() > seen;
+    String what = "a read as of revision %d missed what happened at revision %d";
+    return missed
+        ? conflict(
+            String.format(Locale.ROOT, what, asOf, latest.getKey()), latest.getValue().by(), reader)
+        : Optional.empty();
+  }
+
+  /** Whether a deletion at an unknown or later revision may explain that the key was absent. */
+  private static boolean mayBeDeleted(
+      KeyHistory key, Response.Read read, long asOf, History.Entry reader) {
+    return key.open.stream()
+            .anyMatch(
+                open -> open.operation() instanceof Invocation.Delete && begunBefore(open, reader))
+        || read.storeRevision() == Response.UNREPORTED
+            && key.versions.tailMap(asOf, false).values().stream()
+                .anyMatch(later -> later.value() == null && begunBefore(later.by(), reader));
+  }
+
+  private static boolean begunBefore(History.Entry write, History.Entry reader) {
+    return write.invokedAt() < reader.completedAt()
+        || write.invokedAt() == reader.completedAt()
+            && write.invokeOrder() < reader.completeOrder();
+  }
+
+  private static Optional<Conflict> conflict(String what, History.Entry one, History.Entry other) {
+    return Optional.of(new Conflict(what, one, other));
+  }
+}

@@ -1,0 +1,142 @@
+package synod.lab.check;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import synod.lab.history.Bytes;
+import synod.lab.history.History;
+import synod.lab.history.Invocation;
+import synod.lab.history.Response;
+
+/**
+ * Checks the store's revisions across keys in one pass in real-time order: every write makes its
+ * own revision, a revision belongs to one key, except for those of one transaction, and an
+ * operation called after a revision was made or seen gets a later one (a write) or sees a store
+ * that has reached it (a linearizable read).
+ */
+final class RevisionCheck {
+  private final Map<Long, History.Entry> witnesses = new HashMap<>();
+  private final Map<Long, History.Entry> makers = new HashMap<>();
+
+  /** The transactions that each key is part of. */
+  private final Map<Bytes, Set<Long>> transactions = new HashMap<>();
+
+  private final Map<Long, Reached> reachedAtCall = new HashMap<>();
+  private Reached reached = new Reached(0, null);
+
+  /** The highest revision reported so far, and the operation that reported it. */
+  private record Reached(long revision, History.Entry by) {}
+
+  /** Two contradictory operations. */
+  record Conflict(String what, History.Entry one, History.Entry other) {}
+
+  /** The first conflict, if there is any. */
+  static Optional<Conflict> firstConflict(List<History.Event> events) {
+    RevisionCheck check = new RevisionCheck();
+    events.stream()
+        .map(History.Event::entry)
+        .filter(entry -> entry.transaction() != History.ALONE)
+        .forEach(check::addTransaction);
+    return events.stream().map(check::conflict).flatMap(Optional::stream).findFirst();
+  }
+
+  private void addTransaction(History.Entry entry) {
+    transactions
+        .computeIfAbsent(entry.operation().key(), key -> new HashSet<>())
+        .add(entry.transaction());
+  }
+
+  private Optional<Conflict> conflict(History.Event event) {
+    History.Entry entry = event.entry();
+    if (event.invocation()) {
+      reachedAtCall.put(entry.id(), reached);
+      return Optional.empty();
+    }
+    Reached bound = reachedAtCall.remove(entry.id());
+    Optional<Conflict> found = made(entry, bound).or(() -> read(entry, bound));
+    for (long revision : revisionsOfKey(entry)) {
+      History.Entry witness = witnesses.putIfAbsent(revision, entry);
+      if (found.isEmpty()
+          && witness != null
+          && !mayChangeTogether(witness.operation().key(), entry.operation().key())) {
+        found = conflict("two keys changed at revision " + revision, witness, entry);
+      }
+      reach(revision, entry);
+    }
+    if (entry.outcome() instanceof Response.Read answer) {
+      reach(answer.storeRevision(), entry);
+    }
+    return found;
+  }
+
+  private Optional<Conflict> made(History.Entry entry, Reached bound) {
+    if (!(entry.outcome() instanceof Response.Applied applied)) {
+      return Optional.empty();
+    }
+    History.Entry earlier = makers.putIfAbsent(applied.revision(), entry);
+    if (earlier != null
+        && (earlier.transaction() == History.ALONE
+            || earlier.transaction() != entry.transaction())) {
+      return conflict("two writes made revision " + applied.revision(), earlier, entry);
+    }
+    if (applied.revision() <= bound.revision()) {
+      String what = "a write made revision %d although revision %d was known before it began";
+      return conflict(
+          String.format(Locale.ROOT, what, applied.revision(), bound.revision()),
+          bound.by(),
+          entry);
+    }
+    return Optional.empty();
+  }
+
+  private boolean mayChangeTogether(Bytes one, Bytes other) {
+    return one.equals(other)
+        || !Collections.disjoint(
+            transactions.getOrDefault(one, Set.of()), transactions.getOrDefault(other, Set.of()));
+  }
+
+  private Optional<Conflict> read(History.Entry entry, Reached bound) {
+    boolean late =
+        entry.operation() instanceof Invocation.Get
+            && entry.outcome() instanceof Response.Read answer
+            && answer.storeRevision() != Response.UNREPORTED
+            && answer.storeRevision() < bound.revision();
+    String what = "a read saw a store older than revision %d, which was known before it began";
+    return late
+        ? conflict(String.format(Locale.ROOT, what, bound.revision()), bound.by(), entry)
+        : Optional.empty();
+  }
+
+  /** The revisions at which the key changed, as reported by this operation. */
+  private static List<Long> revisionsOfKey(History.Entry entry) {
+    List<Long> revisions = new ArrayList<>();
+    if (entry.outcome() instanceof Response.Applied applied) {
+      revisions.add(applied.revision());
+      if (applied.previous() != null) {
+        revisions.add(applied.previous().modRevision());
+      }
+    } else if (entry.outcome() instanceof Response.ConditionFailed failed) {
+      revisions.add(failed.modRevision());
+    } else if (entry.outcome() instanceof Response.Read answer) {
+      revisions.add(answer.seen().modRevision());
+    }
+    revisions.removeIf(revision -> revision <= 0);
+    return revisions;
+  }
+
+  private void reach(long revision, History.Entry by) {
+    if (revision > reached.revision()) {
+      reached = new Reached(revision, by);
+    }
+  }
+
+  private static Optional<Conflict> conflict(String what, History.Entry one, History.Entry other) {
+    return Optional.of(new Conflict(what, one, other));
+  }
+}

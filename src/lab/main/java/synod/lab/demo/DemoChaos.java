@@ -1,0 +1,250 @@
+package synod.lab.demo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import synod.cli.io.Endpoint;
+import synod.lab.workload.NodeHttp;
+import synod.lab.workload.NodeStatuses;
+import synod.paxos.Quorums;
+
+/**
+ * Stops roles according to a plan: in its duration every role of every node once, as many acceptors
+ * at the same time as the cluster bears, and the leader's proposer. In a cluster that belongs to
+ * the demo alone every node's own scheduler stops random roles besides; in one that others use a
+ * quorum of acceptors stays up, and nothing is left to be switched off if this program dies.
+ */
+final class DemoChaos {
+  /** Roles to stop. */
+  enum Mode {
+    ACCEPTORS,
+    ALL,
+    OFF
+  }
+
+  private static final List<String> ALL_ROLES =
+      List.of("acceptor", "proposer", "learner", "gateway");
+  private static final int SHORTEST_MILLIS = 400;
+  static final int LONGEST_MILLIS = 1_500;
+
+  /**
+   * Planned stops happen in this part of the duration, so that the last roles are back before the
+   * end.
+   */
+  private static final double LAST_SHOT = 0.85;
+
+  private final Mode mode;
+  private final boolean isShared;
+  private final List<? extends Endpoint> nodes;
+  private final Quorums quorums;
+  private final NodeHttp http;
+  private final Random random;
+  private final Deque<Shot> plan = new ConcurrentLinkedDeque<>();
+  private long intervalNanos;
+
+  /** The next stop's planned time, and the earliest time for it or its retry. */
+  private long dueAt;
+
+  private long nextShotAt;
+  private boolean leaderHit;
+  private boolean togetherHit;
+
+  /**
+   * A planned stop of one role of one node; null if the node depends on the current leader or on
+   * which nodes are up.
+   */
+  private record Shot(Endpoint node, String role) {}
+
+  /**
+   * @param isShared whether others use the cluster
+   */
+  DemoChaos(
+      Mode mode,
+      boolean isShared,
+      List<? extends Endpoint> nodes,
+      Quorums quorums,
+      NodeHttp http,
+      long seed) {
+    this.mode = mode;
+    this.isShared = isShared;
+    this.nodes = nodes;
+    this.quorums = quorums;
+    this.http = http;
+    this.random = new Random(seed);
+  }
+
+  /** How many acceptors may be down while the store serves. */
+  static int bearable(Quorums quorums) {
+    return quorums.size() - Math.max(quorums.phase1(), quorums.phase2());
+  }
+
+  private List<String> roles() {
+    return switch (mode) {
+      case OFF -> List.of();
+      case ACCEPTORS -> List.of("acceptor");
+      case ALL -> ALL_ROLES;
+    };
+  }
+
+  void start(long now, long durationNanos) throws IOException {
+    if (mode == Mode.OFF) {
+      return;
+    }
+    List<Shot> shots = new ArrayList<>();
+    for (Endpoint node : nodes) {
+      for (String role : roles()) {
+        if (isRunBy(node, role)) {
+          shots.add(new Shot(node, role));
+        }
+      }
+    }
+    Collections.shuffle(shots, random);
+    // Stops that need a certain situation come first, to have the whole duration for it.
+    plan.add(new Shot(null, "acceptor"));
+    if (mode == Mode.ALL) {
+      plan.add(new Shot(null, "proposer"));
+    }
+    plan.addAll(shots);
+    intervalNanos = (long) (durationNanos * LAST_SHOT / (plan.size() + 1));
+    dueAt = now + intervalNanos;
+    nextShotAt = dueAt;
+    if (!isShared) {
+      schedule(roles());
+    }
+  }
+
+  /** Ends the random stops; roles that are down restart by themselves. */
+  void stop() throws IOException {
+    if (mode != Mode.OFF && !isShared) {
+      schedule(List.of());
+    }
+  }
+
+  private boolean isRunBy(Endpoint node, String role) {
+    return !role.equals("acceptor") || quorums.acceptors().contains(node.name());
+  }
+
+  private void schedule(List<String> roles) throws IOException {
+    for (Endpoint node : nodes) {
+      boolean done =
+          http.put(
+              node,
+              "/v1/chaos",
+              Map.of(
+                  "roles",
+                  roles,
+                  "meanTimeBetweenFailures",
+                  mode == Mode.ALL ? "15s" : "6s",
+                  "downtimeMin",
+                  SHORTEST_MILLIS + "ms",
+                  "downtimeMax",
+                  LONGEST_MILLIS + "ms"));
+      if (!done) {
+        throw new IOException(node.name() + " refused the chaos schedule");
+      }
+    }
+  }
+
+  /**
+   * Makes the next planned stop if it is due. If that isn't possible now it is tried again soon,
+   * and later stops make up for the delay.
+   */
+  void proceed(long now, NodeStatuses statuses) {
+    if (plan.isEmpty() || now < nextShotAt) {
+      return;
+    }
+    if (fire(plan.element(), statuses)) {
+      plan.remove();
+      dueAt += intervalNanos;
+      nextShotAt = Math.max(dueAt, now + intervalNanos / 2);
+    } else {
+      nextShotAt = now + TimeUnit.MILLISECONDS.toNanos(100);
+    }
+  }
+
+  /** Whether all planned stops were made. Any thread may ask. */
+  boolean isDone() {
+    return plan.isEmpty();
+  }
+
+  private boolean fire(Shot shot, NodeStatuses statuses) {
+    if (shot.node() != null) {
+      return (!isShared || canBear(1, statuses)) && kill(shot.node(), shot.role(), downtime());
+    }
+    return shot.role().equals("proposer") ? killLeader(statuses) : killTogether(statuses);
+  }
+
+  /** Whether a quorum of acceptors is left if so many more stop. */
+  private boolean canBear(int more, NodeStatuses statuses) {
+    return quorums.size() - statuses.upAcceptors().size() + more <= bearable(quorums);
+  }
+
+  private boolean killLeader(NodeStatuses statuses) {
+    Optional<? extends Endpoint> leader =
+        statuses
+            .leader()
+            .flatMap(name -> nodes.stream().filter(node -> node.name().equals(name)).findAny());
+    boolean hit = leader.isPresent() && kill(leader.get(), "proposer", downtime());
+    leaderHit |= hit;
+    return hit;
+  }
+
+  /** Stops as many acceptors at once as the store bears. */
+  private boolean killTogether(NodeStatuses statuses) {
+    int count = bearable(quorums);
+    if (!canBear(count, statuses)) {
+      return false;
+    }
+    List<Endpoint> victims = new ArrayList<>(nodes);
+    victims.removeIf(node -> !isRunBy(node, "acceptor"));
+    Collections.shuffle(victims, random);
+    boolean all = true;
+    for (Endpoint victim : victims.subList(0, count)) {
+      all &= kill(victim, "acceptor", LONGEST_MILLIS + "ms");
+    }
+    togetherHit |= all;
+    return all;
+  }
+
+  private boolean kill(Endpoint node, String role, String downtime) {
+    try {
+      return http.post(node, "/v1/chaos/kill", Map.of("role", role, "downtime", downtime));
+    } catch (IOException e) {
+      return false; // the node doesn't answer now
+    }
+  }
+
+  private String downtime() {
+    return SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS) + "ms";
+  }
+
+  /**
+   * The planned stops that never happened; empty if all did.
+   *
+   * @param stops how often each role was stopped, as {@code n3 acceptor}
+   */
+  List<String> missed(Map<String, Long> stops) {
+    List<String> missed = new ArrayList<>();
+    for (Endpoint node : nodes) {
+      for (String role : roles()) {
+        if (isRunBy(node, role) && stops.getOrDefault(node.name() + " " + role, 0L) == 0) {
+          missed.add("the " + role + " of " + node.name() + " was never stopped");
+        }
+      }
+    }
+    if (mode == Mode.ALL && !leaderHit) {
+      missed.add("the leader's proposer was never stopped");
+    }
+    if (mode != Mode.OFF && !togetherHit) {
+      missed.add(bearable(quorums) + " acceptors were never down at once");
+    }
+    return missed;
+  }
+}

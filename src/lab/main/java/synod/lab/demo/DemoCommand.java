@@ -1,0 +1,149 @@
+package synod.lab.demo;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.io.AddedCommand;
+import synod.cli.io.Durations;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.lab.workload.DiskAudit;
+import synod.lab.workload.NodeHttp;
+import synod.node.config.Ports;
+
+/**
+ * {@code synod demo}: a cluster of real processes serves concurrent clients while roles fail and
+ * restart; then checks that nothing was lost.
+ */
+@Command(
+    name = "demo",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Run clients against a cluster while chaos stops roles, and check that nothing is lost.",
+      "Exit code 0 only if every acknowledged write is there, the history is linearizable, the replicas agree and chaos stopped what it should."
+    })
+public final class DemoCommand implements AddedCommand {
+  /**
+   * Launches short-lived nodes: in a minute an optimizing compiler would take most of the processor
+   * without paying off.
+   */
+  private static final NodeLauncher LAUNCHER =
+      new NodeLauncher(NodeLauncher.REAL.mainClass(), List.of("-XX:TieredStopAtLevel=1"));
+
+  private static final Duration START_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration MARGIN = Duration.ofSeconds(2);
+
+  @Spec private CommandSpec spec;
+
+  @Option(names = "--nodes", defaultValue = "5", description = "number of nodes (${DEFAULT-VALUE})")
+  private int nodes;
+
+  @Option(
+      names = "--chaos",
+      defaultValue = "acceptors",
+      description = "roles to stop: acceptors, all or off (${DEFAULT-VALUE})")
+  private String chaosMode;
+
+  @Mixin private DemoOptions options = new DemoOptions(32, 600);
+
+  @Option(
+      names = "--keep",
+      description = "keep the cluster's directory: data, logs and configuration")
+  private boolean keep;
+
+  private final PrintStream out = System.out;
+
+  @Override
+  public Integer call() throws Exception {
+    DemoChaos.Mode mode = mode();
+    options.check();
+    if (nodes < 1) {
+      throw new ParameterException(spec.commandLine(), "--nodes must be at least 1");
+    }
+    Path directory = Files.createTempDirectory("synod-demo-");
+    out.printf(
+        "%d nodes, %d clients, %s, chaos: %s, seed %d%n",
+        nodes,
+        options.clients(),
+        Durations.text(options.duration()),
+        chaosMode.toLowerCase(Locale.ROOT),
+        options.seed());
+    LocalCluster cluster =
+        LocalCluster.create(
+            directory.resolve("cluster"),
+            Ports.free(nodes),
+            "synod.chaos.seed = " + options.seed(),
+            LAUNCHER);
+    Thread cleanUp = new Thread(() -> cleanUp(cluster, directory));
+    Runtime.getRuntime().addShutdownHook(cleanUp);
+    try {
+      cluster.start(START_PATIENCE, line -> out.println("  " + line));
+      return options.tell(play(cluster, mode));
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(cleanUp);
+      cleanUp(cluster, directory);
+    }
+  }
+
+  private DemoReport play(LocalCluster cluster, DemoChaos.Mode mode)
+      throws IOException, InterruptedException {
+    NodeHttp http = new NodeHttp(MARGIN);
+    DemoRun run = new DemoRun(options, "", cluster.nodes(), http);
+    DemoChaos chaos =
+        new DemoChaos(mode, false, cluster.nodes(), run.quorums(), http, options.seed());
+    run.play(chaos);
+    Map<String, Long> stops = run.stops(run.await(statuses -> statuses.atRest(nodes)));
+    run.readEverywhere();
+    run.await(statuses -> statuses.atRest(nodes));
+    List<String> killed = cluster.stop(STOP_PATIENCE);
+    DemoReport report = run.report(stops);
+    int acknowledged = run.acknowledged().size();
+    List<DiskAudit> audits = DiskAudit.of(cluster.nodes(), run.acknowledged());
+    report.replicas(
+        acknowledged, audits, audits.stream().map(audit -> audit.line(acknowledged)).toList());
+    DiskAudit.problems(audits).forEach(report::problem);
+    chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
+    killed.forEach(name -> report.problem(name + " did not stop when asked to"));
+    report.judge();
+    return report;
+  }
+
+  private DemoChaos.Mode mode() {
+    try {
+      return DemoChaos.Mode.valueOf(chaosMode.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), "--chaos: acceptors, all or off, not " + chaosMode, e);
+    }
+  }
+
+  private void cleanUp(LocalCluster cluster, Path directory) {
+    cluster.nodes().stream().filter(LocalNode::isAlive).forEach(LocalNode::kill);
+    if (keep) {
+      out.println("kept: " + directory);
+      return;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      out.println("not all of " + directory + " could be deleted: " + e);
+    }
+  }
+}

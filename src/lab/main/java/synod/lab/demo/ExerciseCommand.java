@@ -1,0 +1,189 @@
+package synod.lab.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.io.AddedCommand;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Durations;
+import synod.cli.io.Endpoint;
+import synod.cli.io.UsageException;
+import synod.cli.remote.HttpAccess;
+import synod.lab.workload.Failover;
+import synod.lab.workload.HistoryAudit;
+import synod.lab.workload.NodeHttp;
+import synod.lab.workload.NodeStatuses;
+import synod.paxos.Quorums;
+
+/** {@code synod exercise}: the demo's run on a cluster that is there already. */
+@Command(
+    name = "exercise",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Use a running cluster from concurrent clients while some of its acceptors stop, check that nothing is lost, and explain why.",
+      "Uses only keys of its own, and deletes them at the end. A quorum of acceptors stays up, so others can go on using the cluster. Every node must allow chaos: synod.chaos.http = on.",
+      "Exit code 0 only if every replica has every acknowledged write, the history is linearizable and every acceptor was stopped."
+    })
+public final class ExerciseCommand implements AddedCommand {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MARGIN = Duration.ofSeconds(2);
+  private static final Duration AUDIT_PATIENCE = Duration.ofSeconds(30);
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final PrintStream out = System.out;
+
+  @Spec private CommandSpec spec;
+  @Mixin private DemoOptions options = new DemoOptions(8, 200);
+  @Mixin private HttpAccess access = new HttpAccess();
+
+  private boolean isCleanedUp;
+
+  /** A node under the name that it gives itself. */
+  private record Member(String name, String url) implements Endpoint {}
+
+  @Override
+  public Integer call() throws Exception {
+    options.check();
+    try {
+      return exercise(new NodeHttp(MARGIN, access.http(CONNECT_TIMEOUT)));
+    } catch (UsageException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  private int exercise(NodeHttp http) throws IOException, InterruptedException {
+    List<Member> nodes = new ArrayList<>();
+    for (Endpoint given : access.endpoints()) {
+      nodes.add(new Member(ask(given, "/v1/status", http).path("node").asText(), given.url()));
+    }
+    requireFit(nodes, NodeStatuses.read(nodes, http));
+    for (Member node : nodes) {
+      ask(node, "/v1/chaos", http);
+    }
+    String prefix = "exercise-%08x/".formatted(new Random().nextInt());
+    DemoRun run = new DemoRun(options, prefix, nodes, http);
+    announce(prefix, nodes, run.quorums());
+    // For whoever presses Ctrl-C. Later it finds nothing to do.
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, prefix, http)));
+    try {
+      return options.tell(play(run, prefix, nodes, http));
+    } finally {
+      cleanUp(run, prefix, http);
+    }
+  }
+
+  /** The node's answer, if it is a success. */
+  private JsonNode ask(Endpoint node, String path, NodeHttp http) {
+    try {
+      HttpResponse<byte[]> answer = http.get(node, path);
+      JsonNode body = json.readTree(answer.body());
+      if (answer.statusCode() != 200) {
+        throw new CommandFailedException(node.name() + ": " + body.path("detail").asText());
+      }
+      return body;
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "%s (%s) doesn't answer: the exercise begins only when all nodes are up"
+              .formatted(node.name(), node.url()),
+          e);
+    }
+  }
+
+  private static void requireFit(List<Member> nodes, NodeStatuses statuses) {
+    Quorums quorums = statuses.quorums();
+    Set<String> unnamed = new TreeSet<>(quorums.acceptors());
+    nodes.forEach(node -> unnamed.remove(node.name()));
+    if (!unnamed.isEmpty()) {
+      throw new CommandFailedException(
+          Explanation.joined(unnamed)
+              + " vote in this cluster too: name all nodes by --cluster or --http");
+    }
+    if (!statuses.isWhole(nodes.size())) {
+      throw new CommandFailedException(
+          "not every role is up (%s): the exercise begins only when all are"
+              .formatted(String.join(", ", statuses.down().keySet())));
+    }
+    if (DemoChaos.bearable(quorums) == 0) {
+      throw new CommandFailedException(
+          "the store would stop without any one of its %d acceptors: the exercise needs at least 3"
+              .formatted(quorums.size()));
+    }
+  }
+
+  private void announce(String prefix, List<Member> nodes, Quorums quorums) {
+    out.printf(
+        "The cluster has the nodes %s.%n",
+        Explanation.joined(nodes.stream().map(Member::name).toList()));
+    out.printf(
+        "For %s, %d clients write, read and delete keys below %s at any node. These keys are deleted at the end; no others are touched.%n",
+        Durations.text(options.duration()), options.clients(), prefix);
+    out.printf(
+        "Meanwhile acceptors are stopped at random, at most %d of %d at once and each for at most %s. A quorum stays up: others are served as before.%n",
+        DemoChaos.bearable(quorums),
+        quorums.size(),
+        Durations.text(Duration.ofMillis(DemoChaos.LONGEST_MILLIS)));
+    out.printf("seed %d%n%n", options.seed());
+  }
+
+  private DemoReport play(DemoRun run, String prefix, List<Member> nodes, NodeHttp http)
+      throws IOException, InterruptedException {
+    DemoChaos chaos =
+        new DemoChaos(DemoChaos.Mode.ACCEPTORS, true, nodes, run.quorums(), http, options.seed());
+    run.play(chaos);
+    Map<String, Long> stops = run.stops(run.await(statuses -> statuses.isWhole(nodes.size())));
+    run.readEverywhere();
+    List<HistoryAudit> audits = new ArrayList<>();
+    for (Endpoint node : run.gateways()) {
+      audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_PATIENCE));
+    }
+    DemoReport report = run.report(stops);
+    report.replicas(
+        run.acknowledged().size(), audits, audits.stream().map(HistoryAudit::line).toList());
+    for (HistoryAudit audit : audits) {
+      if (audit.missing() > 0) {
+        report.problem(
+            audit.missing() + " acknowledged writes are missing in the replica of " + audit.node());
+      }
+    }
+    chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
+    report.judge();
+    return report;
+  }
+
+  private synchronized void cleanUp(DemoRun run, String prefix, NodeHttp http) {
+    if (isCleanedUp) {
+      return;
+    }
+    isCleanedUp = true;
+    run.end();
+    String path = "/v1/kv?prefix=" + prefix;
+    Failover.Answer answer =
+        new Failover(DemoRun.CLIENT_PATIENCE, new Random())
+            .ask(
+                run.gateways(),
+                node ->
+                    http.send(
+                        node, "DELETE", path, new byte[0], DemoRun.CLIENT_PATIENCE.attempt()));
+    boolean deleted = answer.response() != null && answer.response().statusCode() == 200;
+    out.printf(
+        deleted
+            ? "The keys below %s are deleted.%n"
+            : "The keys below %1$s could not be deleted: \"scripts/client delete --prefix %1$s\" does it.%n",
+        prefix);
+  }
+}

@@ -1,0 +1,115 @@
+package synod.lab.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import synod.lab.workload.NodeStatuses;
+import synod.paxos.Quorums;
+
+/**
+ * The run in plain words: who led, which acceptors were down, why a quorum remained and why nothing
+ * was lost, by the example of a slot that was chosen right before some of its voters stopped.
+ */
+final class Explanation {
+  private final Quorums quorums;
+  private final Set<String> leaders = new LinkedHashSet<>();
+
+  /** The acceptors that were down when the most were. */
+  private Set<String> worst = Set.of();
+
+  private Slot latest;
+
+  /** The slot that had lost the most of its voters. */
+  private Slot example;
+
+  /** The voters of the example that were down. */
+  private Set<String> lost = Set.of();
+
+  /** A chosen slot, and the acceptors whose votes were counted. */
+  private record Slot(String number, Set<String> voters) {}
+
+  Explanation(Quorums quorums) {
+    this.quorums = quorums;
+  }
+
+  void observe(NodeStatuses statuses) {
+    statuses
+        .leader()
+        .ifPresent(name -> leaders.add(name + " (ballot " + statuses.ballot(name) + ")"));
+    Set<String> down = new TreeSet<>(quorums.acceptors());
+    down.removeAll(statuses.upAcceptors());
+    if (down.size() > worst.size()) {
+      worst = down;
+    }
+    if (latest != null) {
+      // Chosen before this look, so that it may have been the last one with these voters.
+      Set<String> gone = new TreeSet<>(latest.voters());
+      gone.retainAll(down);
+      if (gone.size() > lost.size()) {
+        example = latest;
+        lost = gone;
+      }
+    }
+    latest = statuses.latestSlot().map(Explanation::slot).orElse(latest);
+  }
+
+  private static Slot slot(JsonNode json) {
+    Set<String> voters = new TreeSet<>();
+    json.path("acceptedBy").forEach(voter -> voters.add(voter.asText()));
+    return new Slot(json.path("slot").asText(), voters);
+  }
+
+  /** A sentence or two a line; only for a run in which nothing was lost. */
+  List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        leaders.size() == 1
+            ? "The leader was " + leaders.iterator().next() + " all the time."
+            : "The leaders were " + joined(leaders) + ", one after the other.");
+    if (!worst.isEmpty()) {
+      int left = quorums.size() - worst.size();
+      int needed = Math.max(quorums.phase1(), quorums.phase2());
+      lines.add(
+          "At worst the acceptors of %s were down. That left %d of %d, %s."
+              .formatted(
+                  joined(worst),
+                  left,
+                  quorums.size(),
+                  left >= needed
+                      ? "which is a quorum: the store went on"
+                      : "which is no quorum: the store waited instead of guessing"));
+    }
+    if (example != null) {
+      lines.addAll(whyNothingIsLost());
+    }
+    return lines;
+  }
+
+  private List<String> whyNothingIsLost() {
+    Set<String> kept = new TreeSet<>(example.voters());
+    kept.removeAll(lost);
+    return List.of(
+        "Slot %s, for example, was chosen by the votes of %s, who had it on disk. Then %s stopped."
+            .formatted(example.number(), joined(example.voters()), joined(lost)),
+        kept.isEmpty()
+            ? "All of them read it back from their disks before they voted again."
+            : "%s still had it, and %s read it back from disk before voting again."
+                .formatted(joined(kept), joined(lost)),
+        "Nobody can lead without asking %d of the %d acceptors first, and any %d include one of %s: so no leader can miss the slot."
+            .formatted(
+                quorums.phase1(), quorums.size(), quorums.phase1(), joined(example.voters())));
+  }
+
+  /** As in "n1, n2 and n3". */
+  static String joined(Collection<String> names) {
+    List<String> all = List.copyOf(names);
+    int last = all.size() - 1;
+    return last < 1
+        ? String.join("", all)
+        : String.join(", ", all.subList(0, last)) + " and " + all.get(last);
+  }
+}

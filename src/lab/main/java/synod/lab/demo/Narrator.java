@@ -1,0 +1,145 @@
+package synod.lab.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.Tally;
+import synod.paxos.Quorums;
+
+/**
+ * Reports events as they happen: changes of the leader, roles that stop and restart, the votes for
+ * a slot, and sample operations. On a terminal a progress bar follows the last line.
+ */
+final class Narrator {
+  private static final int BAR = 30;
+
+  private final PrintStream out;
+  private final boolean terminal;
+  private final long startNanos;
+  private final long durationNanos;
+  private final Quorums quorums;
+  private String leader = "";
+  private Map<String, Long> down = Map.of();
+  private long nextSummaryAt;
+
+  Narrator(
+      PrintStream out, boolean terminal, Quorums quorums, long startNanos, long durationNanos) {
+    this.out = out;
+    this.terminal = terminal;
+    this.quorums = quorums;
+    this.startNanos = startNanos;
+    this.durationNanos = durationNanos;
+  }
+
+  void observe(NodeStatuses statuses, Tally tally, long now) {
+    tellLeader(statuses, now);
+    tellStops(statuses, now);
+    if (now >= nextSummaryAt) {
+      nextSummaryAt = now + 1_000_000_000L;
+      tellProgress(statuses, tally, now);
+    }
+    bar(tally, now);
+  }
+
+  private void tellLeader(NodeStatuses statuses, long now) {
+    String leads =
+        statuses.leader().map(name -> name + " at ballot " + statuses.ballot(name)).orElse("");
+    if (!leads.equals(leader)) {
+      line(now, leads.isEmpty() ? "no leader: an election will follow" : "LEADER  " + leads);
+      leader = leads;
+    }
+  }
+
+  private void tellStops(NodeStatuses statuses, long now) {
+    Map<String, Long> current = statuses.down();
+    List<String> gone = new ArrayList<>();
+    current.forEach(
+        (role, back) -> {
+          if (!down.containsKey(role)) {
+            gone.add(role + (back > 0 ? " (back in " + back + " ms)" : ""));
+          }
+        });
+    List<String> returned =
+        down.keySet().stream().filter(role -> !current.containsKey(role)).toList();
+    if (!gone.isEmpty()) {
+      line(
+          now,
+          "STOPPED "
+              + String.join(", ", gone)
+              + "; "
+              + statuses.upAcceptors().size()
+              + " of "
+              + quorums.size()
+              + " acceptors are up, "
+              + Math.max(quorums.phase1(), quorums.phase2())
+              + " make a quorum");
+    }
+    if (!returned.isEmpty()) {
+      line(now, "BACK    " + String.join(", ", returned));
+    }
+    down = current;
+  }
+
+  private void tellProgress(NodeStatuses statuses, Tally tally, long now) {
+    statuses.latestSlot().ifPresent(slot -> line(now, vote(slot)));
+    Tally.Sample sample = tally.takeSample();
+    if (sample != null) {
+      line(
+          now,
+          String.format(
+              Locale.ROOT,
+              "%s %s %s -> %s: %s%s, %.1f ms",
+              sample.client(),
+              sample.kind(),
+              sample.key(),
+              sample.node(),
+              sample.result(),
+              sample.slot().isEmpty() ? "" : ", slot " + sample.slot(),
+              sample.micros() / 1e3));
+    }
+  }
+
+  private static String vote(JsonNode slot) {
+    List<String> voters = new ArrayList<>();
+    slot.path("acceptedBy").forEach(voter -> voters.add(voter.asText()));
+    return String.format(
+        Locale.ROOT,
+        "slot %s chosen at ballot %s by the votes of %s in %.1f ms",
+        slot.path("slot").asText(),
+        slot.path("ballot").asText(),
+        voters.stream().collect(Collectors.joining(" ")),
+        slot.path("micros").asLong() / 1e3);
+  }
+
+  private void line(long now, String text) {
+    clearBar();
+    out.printf(Locale.ROOT, "%6.1f s  %s%n", (now - startNanos) / 1e9, text);
+  }
+
+  private void bar(Tally tally, long now) {
+    if (terminal) {
+      double share = Math.min(1, (double) (now - startNanos) / durationNanos);
+      int full = (int) Math.round(share * BAR);
+      out.printf(
+          Locale.ROOT,
+          "\r[%s%s] %3.0f %%  %d operations, %.0f/s ",
+          "#".repeat(full),
+          ".".repeat(BAR - full),
+          100 * share,
+          tally.total(),
+          tally.perSecond(now));
+      out.flush();
+    }
+  }
+
+  void clearBar() {
+    if (terminal) {
+      out.print("\r" + " ".repeat(BAR + 45) + "\r");
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The demo: five nodes, concurrent clients and chaos. */
+package synod.lab.demo;

@@ -1,0 +1,375 @@
+package synod.lab.etcd;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import synod.cli.io.CommandFailedException;
+import synod.lab.workload.Pace;
+import synod.lab.workload.Tally;
+
+/**
+ * The clients of a torture run through etcd's interface. The store must be empty at the start, and
+ * must not compact its history by itself. One thread calls the methods, in their order here.
+ */
+public final class EtcdWorkload {
+  private static final Duration HASTY = Duration.ofSeconds(2);
+
+  /** Longer than the pause of a leader, so that some clients get answers when it resumes. */
+  private static final Duration PATIENT = Duration.ofSeconds(12);
+
+  private static final int ONE_PATIENT_IN = 8;
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
+  private static final int LEASE_HOLDERS = 3;
+  private static final int WATCHERS = 3;
+
+  /** The large keys hold about 8 MB together, and sort before all other keys. */
+  private static final int LARGE_KEYS = 64;
+
+  private static final int LARGE_VALUE_BYTES = 128 << 10;
+
+  private final Path file;
+  private final ObservationLog log;
+  private final RecordingClient.Shared shared;
+  private final Random seeds;
+  private final Tally tally;
+  private final LongConsumer acknowledged;
+  private final Thread reference;
+
+  /** The highest revision in any response. */
+  private final AtomicLong revision = new AtomicLong(1);
+
+  /** The first revision that the reference watch has not received. Compaction stays below it. */
+  private final AtomicLong referencePosition = new AtomicLong(1);
+
+  private final AtomicLong leaseIds = new AtomicLong();
+  private volatile long recentLease;
+  private volatile boolean ended;
+
+  /** One step of a client, which is repeated while the run lasts. */
+  private interface Step {
+    void run(RecordingClient client, RandomRequests requests, Random random);
+  }
+
+  /**
+   * Starts the reference watch.
+   *
+   * @param nodes gives the addresses of the current members; called from any thread
+   * @param ca the file with the CA's certificate, if the nodes use TLS
+   * @param file receives the history
+   * @param acknowledged receives the {@link System#nanoTime} of each acknowledged put
+   */
+  public EtcdWorkload(
+      Supplier<List<InetSocketAddress>> nodes,
+      Optional<Path> ca,
+      Path file,
+      long seed,
+      Tally tally,
+      LongConsumer acknowledged)
+      throws IOException {
+    this.file = file;
+    this.tally = tally;
+    this.acknowledged = acknowledged;
+    seeds = new Random(seed);
+    log = new ObservationLog(file);
+    ChannelCredentials credentials =
+        ca.isEmpty()
+            ? InsecureChannelCredentials.create()
+            : TlsChannelCredentials.newBuilder().trustManager(ca.get().toFile()).build();
+    long start = System.nanoTime();
+    shared =
+        new RecordingClient.Shared(
+            nodes, credentials, this::record, () -> System.nanoTime() - start);
+    reference = new Thread(repeat(EtcdChecker.REFERENCE, HASTY, () -> !ended, this::watchAll));
+    reference.setDaemon(true);
+    reference.start();
+  }
+
+  private void record(Observation call) {
+    log.append(call);
+    revision.accumulateAndGet(call.revision(), Math::max);
+    Tally.Kind kind =
+        switch (call.request().getDescriptorForType().getName()) {
+          case "PutRequest" -> Tally.Kind.PUT;
+          case "RangeRequest" -> Tally.Kind.GET;
+          case "DeleteRangeRequest" -> Tally.Kind.DELETE;
+          case "TxnRequest" -> Tally.Kind.TRANSACTION;
+          default -> null;
+        };
+    if (kind != null && call.hasUnknownOutcome()) {
+      tally.failed(kind);
+    } else if (kind != null) {
+      long micros = (call.end() - call.start()) / 1_000;
+      tally.succeeded(
+          new Tally.Sample(call.client(), kind, "", call.node(), "", "", micros),
+          System.nanoTime());
+    }
+    if (call.response() instanceof PutResponse) {
+      acknowledged.accept(System.nanoTime());
+    }
+  }
+
+  /**
+   * The clients, each of which needs a thread.
+   *
+   * @param count the number of clients that use the small keys; nine others are added
+   * @param rate the target for those clients together, in operations a second
+   */
+  public List<Runnable> clients(int count, int rate, BooleanSupplier working) {
+    List<Runnable> clients = new ArrayList<>();
+    for (int i = 1; i <= count; i++) {
+      Pace pace = new Pace(TimeUnit.SECONDS.toNanos(count) / rate);
+      Step step =
+          (client, requests, random) -> {
+            useSmallKeys(client, requests, random);
+            pace.await();
+          };
+      clients.add(repeat("c" + i, i % ONE_PATIENT_IN == 0 ? PATIENT : HASTY, working, step));
+    }
+    for (int i = 1; i <= LEASE_HOLDERS; i++) {
+      clients.add(repeat("holder" + i, HASTY, working, this::holdLease));
+    }
+    for (int i = 1; i <= WATCHERS; i++) {
+      clients.add(repeat("watcher" + i, HASTY, working, EtcdWorkload::watchAndResume));
+    }
+    clients.add(repeat("large", PATIENT, working, EtcdWorkload::writeLargeKeys));
+    clients.add(repeat("lister", PATIENT, working, EtcdWorkload::listThenWatch));
+    AtomicLong compacted = new AtomicLong(1);
+    clients.add(
+        repeat(
+            "compactor",
+            HASTY,
+            working,
+            (client, requests, random) -> compact(client, random, compacted)));
+    return clients;
+  }
+
+  private Runnable repeat(String name, Duration timeout, BooleanSupplier working, Step step) {
+    Random random = new Random(seeds.nextLong());
+    RandomRequests requests = new RandomRequests(name, random, revision::get, () -> recentLease);
+    return () -> {
+      try (RecordingClient client = new RecordingClient(name, shared, random, timeout)) {
+        while (working.getAsBoolean()) {
+          step.run(client, requests, random);
+        }
+      }
+    };
+  }
+
+  private static void useSmallKeys(RecordingClient client, RandomRequests requests, Random random) {
+    int dice = random.nextInt(100);
+    if (dice < 25) {
+      client.call(KVGrpc.getPutMethod(), requests.put(requests.group()).build());
+    } else if (dice < 35) {
+      client.call(KVGrpc.getDeleteRangeMethod(), requests.delete(requests.group()).build());
+    } else if (dice < 60) {
+      client.call(KVGrpc.getTxnMethod(), requests.transaction());
+    } else {
+      Optional.ofNullable(client.call(KVGrpc.getRangeMethod(), requests.read()))
+          .ifPresent(requests::remember);
+    }
+  }
+
+  /** Grants a lease, attaches keys and renews it, then revokes it or lets it expire. */
+  private void holdLease(RecordingClient client, RandomRequests requests, Random random) {
+    long id = leaseIds.incrementAndGet();
+    if (client.call(
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setID(id).setTTL(random.nextInt(2, 5)).build())
+        == null) {
+      return;
+    }
+    recentLease = id;
+    for (int left = random.nextInt(1, 4); left > 0; left--) {
+      // Other clients attach the small keys too, but overwrite most of them before the lease ends.
+      ByteString key = RandomRequests.text("t/leased/" + random.nextInt(64));
+      client.call(KVGrpc.getPutMethod(), requests.put(0).setKey(key).setLease(id).build());
+      pause(random.nextInt(1_500));
+      client.call(
+          LeaseGrpc.getLeaseKeepAliveMethod(),
+          LeaseKeepAliveRequest.newBuilder().setID(id).build());
+    }
+    if (random.nextBoolean()) {
+      client.call(
+          LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+  }
+
+  private void watchAll(RecordingClient client, RandomRequests requests, Random random) {
+    WatchCreateRequest all =
+        WatchCreateRequest.newBuilder()
+            .setKey(RevisionModel.UNBOUNDED)
+            .setRangeEnd(RevisionModel.UNBOUNDED)
+            .setStartRevision(referencePosition.get())
+            .build();
+    client.watch(all, Duration.ofSeconds(2), referencePosition::set);
+  }
+
+  private static void watchAndResume(
+      RecordingClient client, RandomRequests requests, Random random) {
+    WatchCreateRequest.Builder watch = requests.watch().toBuilder();
+    for (int left = 3; left > 0; left--) {
+      client.watch(
+          watch.build(), Duration.ofMillis(random.nextInt(200, 2_000)), watch::setStartRevision);
+      pause(random.nextInt(500));
+    }
+  }
+
+  private static ByteString largeKey(int number) {
+    return RandomRequests.text("t/big/" + number / 10 + number % 10);
+  }
+
+  /** Creates a missing large key. If all exist, overwrites one or rarely deletes 3 MB of them. */
+  private static void writeLargeKeys(
+      RecordingClient client, RandomRequests requests, Random random) {
+    RangeResponse existing =
+        client.call(
+            KVGrpc.getRangeMethod(),
+            RangeRequest.newBuilder()
+                .setKey(largeKey(0))
+                .setRangeEnd(largeKey(LARGE_KEYS))
+                .setKeysOnly(true)
+                .build());
+    if (existing == null) {
+      return;
+    }
+    int number = 0;
+    while (number < existing.getKvsCount()
+        && existing.getKvs(number).getKey().equals(largeKey(number))) {
+      number++;
+    }
+    if (number == LARGE_KEYS) {
+      pause(1_000);
+      number = random.nextInt(LARGE_KEYS);
+      if (random.nextInt(20) == 0) {
+        client.call(
+            KVGrpc.getDeleteRangeMethod(),
+            requests
+                .delete(0)
+                .setKey(largeKey(LARGE_KEYS - 24))
+                .setRangeEnd(largeKey(LARGE_KEYS))
+                .build());
+        return;
+      }
+    }
+    ByteString value = requests.value(LARGE_VALUE_BYTES / 2 + random.nextInt(LARGE_VALUE_BYTES));
+    client.call(
+        KVGrpc.getPutMethod(),
+        requests.put(0).setKey(largeKey(number)).setValue(value).setLease(0).build());
+  }
+
+  /** Lists megabytes of large keys together with the busy small keys, and watches from there. */
+  private static void listThenWatch(
+      RecordingClient client, RandomRequests requests, Random random) {
+    ByteString from = largeKey(random.nextBoolean() ? 0 : random.nextInt(LARGE_KEYS * 3 / 4));
+    RangeResponse list = client.call(KVGrpc.getRangeMethod(), listFrom(from).build());
+    if (list != null) {
+      WatchCreateRequest.Builder watch =
+          WatchCreateRequest.newBuilder()
+              .setKey(from)
+              .setRangeEnd(RandomRequests.PREFIX_END)
+              .setPrevKv(true);
+      client.watch(
+          watch.setStartRevision(list.getHeader().getRevision() + 1).build(),
+          Duration.ofMillis(1_500),
+          position -> {});
+    }
+  }
+
+  private static RangeRequest.Builder listFrom(ByteString key) {
+    return RangeRequest.newBuilder().setKey(key).setRangeEnd(RandomRequests.PREFIX_END);
+  }
+
+  private void compact(RecordingClient client, Random random, AtomicLong compacted) {
+    pause(random.nextInt(1_000, 6_000));
+    long target = referencePosition.get() - 1 - (random.nextBoolean() ? 0 : random.nextInt(300));
+    if (target > compacted.get()) {
+      compacted.set(target);
+      client.call(
+          KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(target).build());
+    }
+  }
+
+  private static void pause(int millis) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  /**
+   * Waits until all leases have expired, and lists the final state at every node.
+   *
+   * @throws CommandFailedException if that does not succeed in time
+   */
+  public void readEverywhere() {
+    try (RecordingClient client = new RecordingClient("final", shared, seeds, PATIENT)) {
+      RangeRequest all = listFrom(RandomRequests.PREFIX).build();
+      await(
+          "all leases expire",
+          () -> {
+            RangeResponse keys =
+                client.call(KVGrpc.getRangeMethod(), all.toBuilder().setKeysOnly(true).build());
+            return keys != null && keys.getKvsList().stream().allMatch(kv -> kv.getLease() == 0);
+          });
+      for (InetSocketAddress node : shared.nodes().get()) {
+        await(
+            node + " lists all keys",
+            () -> client.call(node, KVGrpc.getRangeMethod(), all) != null);
+      }
+    }
+  }
+
+  /**
+   * Waits until the reference watch has every revision that a client saw, and closes the history.
+   *
+   * @throws CommandFailedException if the watch does not get that far in time
+   */
+  public void finish() throws IOException, InterruptedException {
+    try (log) {
+      try {
+        await(
+            "a watch reaches revision " + revision, () -> referencePosition.get() > revision.get());
+      } finally {
+        ended = true;
+        reference.join();
+      }
+    }
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long start = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - start > END_TIMEOUT.toNanos()) {
+        throw new CommandFailedException("not within " + END_TIMEOUT.toSeconds() + " s: " + what);
+      }
+      pause(200);
+    }
+  }
+
+  /** Checks the history. The nodes are not needed for this. */
+  public Findings check() throws IOException {
+    return EtcdChecker.check(file);
+  }
+}

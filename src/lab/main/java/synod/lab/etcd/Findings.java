@@ -1,0 +1,69 @@
+package synod.lab.etcd;
+
+import com.google.protobuf.Message;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The checker's result: what it checked, the rules that were broken, and known failures. */
+public final class Findings {
+  private final Map<String, Long> checked = new TreeMap<>();
+  private final Map<String, Long> known = new TreeMap<>();
+  private final Map<String, Long> broken = new LinkedHashMap<>();
+  private final Map<String, String> examples = new HashMap<>();
+
+  Findings() {}
+
+  void count(String what) {
+    checked.merge(what, 1L, Long::sum);
+  }
+
+  void known(KnownFailure failure) {
+    known.merge(failure.description(), 1L, Long::sum);
+  }
+
+  /**
+   * Records a violation unless the condition holds, and returns the condition.
+   *
+   * @param evidence printed for the first violation of each rule
+   */
+  boolean require(boolean condition, String violation, Object... evidence) {
+    if (!condition && broken.merge(violation, 1L, Long::sum) == 1) {
+      examples.put(
+          violation,
+          Arrays.stream(evidence)
+              .map(
+                  part ->
+                      part instanceof Message message
+                          ? Observation.show(message)
+                          : String.valueOf(part))
+              .collect(Collectors.joining(" ")));
+    }
+    return condition;
+  }
+
+  /** How many things of each kind were checked. */
+  public Map<String, Long> checked() {
+    return Collections.unmodifiableMap(checked);
+  }
+
+  /** How often each known failure occurred, by its description. */
+  public Map<String, Long> known() {
+    return Collections.unmodifiableMap(known);
+  }
+
+  /** One line for each broken rule, with its first example; empty if the history is correct. */
+  public List<String> problems() {
+    return broken.entrySet().stream()
+        .map(
+            rule ->
+                "%s (%d times), first: %s"
+                    .formatted(rule.getKey(), rule.getValue(), examples.get(rule.getKey())))
+        .toList();
+  }
+}

@@ -1,0 +1,226 @@
+package synod.lab.etcd;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchProgressRequest;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * One client with a gRPC connection to each node. It records every response, and never repeats a
+ * request. Used by one thread.
+ */
+final class RecordingClient implements AutoCloseable {
+  /** Clients avoid a node for this long after a failure, so that one node cannot block them all. */
+  private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder()
+          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+          .build();
+
+  /**
+   * What all clients share.
+   *
+   * @param recorder receives every observation, on the client's thread
+   * @param clock gives the time in nanoseconds since the start of the run
+   */
+  record Shared(
+      Supplier<List<InetSocketAddress>> nodes,
+      ChannelCredentials credentials,
+      Consumer<Observation> recorder,
+      LongSupplier clock) {}
+
+  private final String name;
+  private final Shared shared;
+  private final Random random;
+  private final Duration timeout;
+  private final Map<InetSocketAddress, ManagedChannel> channels = new HashMap<>();
+  private final Map<InetSocketAddress, Long> avoidedUntil = new HashMap<>();
+  private InetSocketAddress previous;
+  private int watches;
+
+  RecordingClient(String name, Shared shared, Random random, Duration timeout) {
+    this.name = name;
+    this.shared = shared;
+    this.random = random;
+    this.timeout = timeout;
+  }
+
+  /** Calls another node than last time, and returns null if the call fails. */
+  <Q extends Message, A extends Message> A call(MethodDescriptor<Q, A> method, Q request) {
+    return call(nextNode(), method, request);
+  }
+
+  <Q extends Message, A extends Message> A call(
+      InetSocketAddress node, MethodDescriptor<Q, A> method, Q request) {
+    long start = now();
+    try {
+      A response =
+          ClientCalls.blockingUnaryCall(
+              channel(node),
+              method,
+              CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS),
+              request);
+      record(name, node, start, request, response, "");
+      return response;
+    } catch (StatusRuntimeException e) {
+      if (record(name, node, start, request, Empty.getDefaultInstance(), e.getMessage())
+          .hasUnknownOutcome()) {
+        avoid(node);
+      }
+      return null;
+    }
+  }
+
+  /**
+   * Watches at another node than last time, and requests progress regularly. Returns when the time
+   * is up, the stream fails or the watch is cancelled.
+   *
+   * @param positions receives the revision from which to resume, after each response
+   */
+  void watch(WatchCreateRequest watch, Duration duration, LongConsumer positions) {
+    InetSocketAddress node = nextNode();
+    String id = name + "/" + ++watches;
+    long start = now();
+    long position = watch.getStartRevision();
+    var stream =
+        ClientCalls.blockingBidiStreamingCall(
+            channel(node), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    try {
+      stream.write(
+          WatchRequest.newBuilder().setCreateRequest(watch).build(),
+          timeout.toNanos(),
+          TimeUnit.NANOSECONDS);
+      long progressDue = start + PROGRESS_NANOS;
+      while (now() - start < duration.toNanos()) {
+        if (now() > progressDue) {
+          stream.write(PROGRESS, timeout.toNanos(), TimeUnit.NANOSECONDS);
+          progressDue = now() + PROGRESS_NANOS;
+        }
+        WatchResponse response = poll(stream);
+        if (response != null) {
+          record(id, node, start, watch, response, "");
+          position = Math.max(position, WatchRules.positionAfter(position, response));
+          positions.accept(position);
+          if (response.getCanceled()) {
+            return;
+          }
+        }
+      }
+    } catch (StatusException e) {
+      record(id, node, start, watch, Empty.getDefaultInstance(), e.getMessage());
+      avoid(node);
+    } catch (TimeoutException e) {
+      avoid(node);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      stream.cancel("the client moves on", null);
+    }
+  }
+
+  /** The next response, or null if none arrives soon. */
+  private static WatchResponse poll(BlockingClientCall<WatchRequest, WatchResponse> stream)
+      throws InterruptedException, StatusException {
+    try {
+      WatchResponse response = stream.read(PROGRESS_NANOS, TimeUnit.NANOSECONDS);
+      if (response == null) {
+        throw Status.OK.withDescription("the server ended the watch stream").asException();
+      }
+      return response;
+    } catch (TimeoutException e) {
+      return null;
+    }
+  }
+
+  private long now() {
+    return shared.clock().getAsLong();
+  }
+
+  private Observation record(
+      String client,
+      InetSocketAddress node,
+      long start,
+      Message request,
+      Message response,
+      String error) {
+    Observation seen =
+        new Observation(
+            client,
+            node.getHostString() + ":" + node.getPort(),
+            start,
+            now(),
+            request,
+            response,
+            error);
+    shared.recorder().accept(seen);
+    return seen;
+  }
+
+  private void avoid(InetSocketAddress node) {
+    avoidedUntil.put(node, now() + AVOID_NANOS);
+    LockSupport.parkNanos(PAUSE_NANOS);
+  }
+
+  private InetSocketAddress nextNode() {
+    List<InetSocketAddress> nodes = new ArrayList<>(shared.nodes().get());
+    Collections.shuffle(nodes, random);
+    long now = now();
+    previous =
+        nodes.stream()
+            .filter(node -> avoidedUntil.getOrDefault(node, 0L) <= now)
+            .min(Comparator.comparing(node -> node.equals(previous)))
+            .orElse(nodes.get(0));
+    return previous;
+  }
+
+  private ManagedChannel channel(InetSocketAddress node) {
+    ManagedChannel channel =
+        channels.computeIfAbsent(
+            node,
+            address ->
+                NettyChannelBuilder.forAddress(address, shared.credentials())
+                    .maxInboundMessageSize(Integer.MAX_VALUE)
+                    .disableRetry()
+                    .build());
+    // After a long outage, gRPC would wait for up to two minutes before it connects again.
+    channel.resetConnectBackoff();
+    return channel;
+  }
+
+  @Override
+  public void close() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+  }
+}

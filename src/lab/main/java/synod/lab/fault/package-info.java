@@ -1,0 +1,2 @@
+/** The faults of a torture run, and their schedule. */
+package synod.lab.fault;

@@ -1,0 +1,127 @@
+package synod.lab.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Records a history to a file as it happens, one line per event, unbuffered: a killed process loses
+ * at most part of the last line, which {@link HistoryReader} tolerates. A crash of the machine may
+ * lose more, since the file isn't synced. The writer takes the times itself, so that the file is in
+ * real-time order. Thread-safe.
+ */
+public final class HistoryWriter implements AutoCloseable {
+  private final FileChannel file;
+  private final LongSupplier nanoClock;
+  private final Map<Long, Invocation> pending = new HashMap<>();
+  private long nextId;
+
+  private HistoryWriter(FileChannel file, LongSupplier nanoClock) {
+    this.file = file;
+    this.nanoClock = nanoClock;
+  }
+
+  /**
+   * A new file, with times of {@link System#nanoTime()}.
+   *
+   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   */
+  public static HistoryWriter create(Path file) throws IOException {
+    return create(file, System::nanoTime);
+  }
+
+  /**
+   * A new file.
+   *
+   * @param nanoClock a monotonic clock, in nanoseconds
+   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   */
+  public static HistoryWriter create(Path file, LongSupplier nanoClock) throws IOException {
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    HistoryWriter writer = new HistoryWriter(channel, nanoClock);
+    writer.write(HistoryCodec.header());
+    return writer;
+  }
+
+  /**
+   * Records the call of an operation; must be called before its request is sent.
+   *
+   * @param process the client that calls it
+   * @param node the node that receives it; empty if irrelevant
+   * @return the operation's number
+   * @throws IllegalStateException if the writer is closed
+   * @throws UncheckedIOException if the file can't be written
+   */
+  public long invoke(String process, String node, Invocation operation) {
+    return invoke(History.ALONE, process, node, operation);
+  }
+
+  /**
+   * Records another operation of a transaction, as {@link History#invokeWith}.
+   *
+   * @param first the number of the transaction's first operation
+   * @param process as for that one, and {@code node} too
+   */
+  public long invokeWith(long first, String process, String node, Invocation operation) {
+    return invoke(first, process, node, operation);
+  }
+
+  private synchronized long invoke(
+      long transaction, String process, String node, Invocation operation) {
+    if (!file.isOpen()) {
+      throw new IllegalStateException("the history is closed");
+    }
+    long id = nextId++;
+    pending.put(id, operation);
+    write(
+        HistoryCodec.invocation(id, transaction, nanoClock.getAsLong(), process, node, operation));
+    return id;
+  }
+
+  /**
+   * Records the return of an operation; must be called after its answer has arrived. An answer
+   * after {@link #close()} isn't recorded: the outcome stays unknown, which is no error.
+   *
+   * @throws IllegalArgumentException if no such operation is in flight or it can't have this
+   *     outcome
+   * @throws UncheckedIOException if the file can't be written
+   */
+  public synchronized void complete(long id, Response outcome) {
+    Invocation operation = pending.get(id);
+    if (operation == null) {
+      throw new IllegalArgumentException("no operation " + id + " is in flight");
+    }
+    if (!outcome.fits(operation)) {
+      throw new IllegalArgumentException("'" + operation + "' can't end as '" + outcome + "'");
+    }
+    pending.remove(id);
+    if (file.isOpen()) {
+      write(HistoryCodec.completion(id, nanoClock.getAsLong(), outcome));
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    file.close();
+  }
+
+  private void write(Map<String, Object> fields) {
+    try {
+      ByteBuffer line =
+          ByteBuffer.wrap((JsonLine.format(fields) + '\n').getBytes(StandardCharsets.UTF_8));
+      while (line.hasRemaining()) {
+        file.write(line);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException("the history can't be written", failed);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package synod.lab.history;
+
+import java.util.Objects;
+
+/** What the client was told of its operation. Revisions are the store's, from 1. */
+public sealed interface Response {
+  /** Stands for a revision missing in the answer. */
+  long UNREPORTED = -1;
+
+  /** Whether an operation of this type can have this outcome. */
+  default boolean fits(Invocation operation) {
+    return true;
+  }
+
+  /**
+   * The write was applied.
+   *
+   * @param revision the revision that it made
+   * @param previous the key's previous state; null if not requested
+   */
+  record Applied(long revision, Seen previous) implements Response {
+    public Applied {
+      if (revision < 1) {
+        throw new IllegalArgumentException("not a revision: " + revision);
+      }
+    }
+
+    public Applied(long revision) {
+      this(revision, null);
+    }
+
+    @Override
+    public boolean fits(Invocation operation) {
+      return operation instanceof Invocation.Put || operation instanceof Invocation.Delete;
+    }
+
+    @Override
+    public String toString() {
+      return "applied at revision " + revision + (previous == null ? "" : ", before: " + previous);
+    }
+  }
+
+  /** The key to delete didn't exist. */
+  record NotFound() implements Response {
+    @Override
+    public boolean fits(Invocation operation) {
+      return operation instanceof Invocation.Delete;
+    }
+
+    @Override
+    public String toString() {
+      return "nothing to delete";
+    }
+  }
+
+  /**
+   * The write's condition didn't hold, so it changed nothing.
+   *
+   * @param modRevision the key's, 0 if it was absent, or {@link #UNREPORTED}
+   */
+  record ConditionFailed(long modRevision) implements Response {
+    public ConditionFailed {
+      if (modRevision < UNREPORTED) {
+        throw new IllegalArgumentException("not a revision: " + modRevision);
+      }
+    }
+
+    @Override
+    public boolean fits(Invocation operation) {
+      return !(operation.condition() instanceof Invocation.Condition.None);
+    }
+
+    @Override
+    public String toString() {
+      if (modRevision == UNREPORTED) {
+        return "condition failed";
+      }
+      return "condition failed: "
+          + (modRevision == 0 ? "absent" : "it is at revision " + modRevision);
+    }
+  }
+
+  /**
+   * The answer to a read.
+   *
+   * @param storeRevision the revision of the store that was read, or {@link #UNREPORTED}
+   */
+  record Read(Seen seen, long storeRevision) implements Response {
+    public Read {
+      Objects.requireNonNull(seen, "seen");
+      if (storeRevision < UNREPORTED) {
+        throw new IllegalArgumentException("not a revision: " + storeRevision);
+      }
+    }
+
+    public Read(Seen seen) {
+      this(seen, UNREPORTED);
+    }
+
+    @Override
+    public boolean fits(Invocation operation) {
+      return operation instanceof Invocation.Get || operation instanceof Invocation.StaleGet;
+    }
+
+    @Override
+    public String toString() {
+      return seen + (storeRevision == UNREPORTED ? "" : " (store at " + storeRevision + ")");
+    }
+  }
+
+  /** Certainly without effect, now or later. */
+  record Refused(String reason) implements Response {
+    public Refused {
+      Objects.requireNonNull(reason, "reason");
+    }
+
+    @Override
+    public String toString() {
+      return "refused: " + reason;
+    }
+  }
+
+  /** A write may take effect at any later time, or never; a read's answer is lost. */
+  record Unknown(String reason) implements Response {
+    public Unknown {
+      Objects.requireNonNull(reason, "reason");
+    }
+
+    @Override
+    public String toString() {
+      return "unknown: " + reason;
+    }
+  }
+}

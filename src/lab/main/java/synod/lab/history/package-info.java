@@ -1,0 +1,2 @@
+/** Recorded operations and their file format. */
+package synod.lab.history;

@@ -1,0 +1,48 @@
+package synod.lab.machine;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A separate program that checks libfaketime: with a clock set ahead, the time of day must be ahead
+ * while waits keep their length.
+ */
+final class ClockProbe {
+  /** Seconds by which the clock must have been set ahead. */
+  static final long SECONDS_AHEAD = 100_000;
+
+  static final String FINE = "fine";
+
+  private static final long TOLERATED_MILLIS = 60_000;
+  private static final long WAIT_MILLIS = 200;
+  private static final long LONGEST_MILLIS = 3_000;
+
+  private ClockProbe() {}
+
+  /**
+   * @param args the correct time, in milliseconds since 1970
+   */
+  public static void main(String[] args) throws InterruptedException {
+    long ahead = System.currentTimeMillis() - Long.parseLong(args[0]);
+    System.out.println(judge(ahead));
+  }
+
+  private static String judge(long aheadMillis) throws InterruptedException {
+    if (Math.abs(aheadMillis - SECONDS_AHEAD * 1_000) > TOLERATED_MILLIS) {
+      return "the clock was set ahead by " + SECONDS_AHEAD + " s and is by " + aheadMillis + " ms";
+    }
+    long start = System.nanoTime();
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));
+    long parked = System.nanoTime();
+    new CountDownLatch(1).await(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    long awaited = System.nanoTime();
+    for (long nanos : new long[] {parked - start, awaited - parked}) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+      if (millis < WAIT_MILLIS - 1 || millis > LONGEST_MILLIS) {
+        return "a wait of " + WAIT_MILLIS + " ms takes " + millis + " ms";
+      }
+    }
+    return FINE;
+  }
+}

@@ -1,0 +1,132 @@
+package synod.lab.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
+
+/**
+ * Separate wall clocks for the nodes, by libfaketime, which can be set while they run. Only the
+ * time of day changes; the monotonic clock doesn't.
+ */
+public final class Clocks {
+  private static final String LIBRARY = "libfaketimeMT.so.1";
+
+  private final String library;
+  private final Path directory;
+
+  /** How many seconds each clock is ahead. */
+  private final Map<String, Long> ahead = new HashMap<>();
+
+  private Clocks(String library, Path directory) {
+    this.library = library;
+    this.directory = directory;
+  }
+
+  /**
+   * Creates the clocks, all showing the correct time.
+   *
+   * @param directory for the files that set the clocks
+   * @throws CommandFailedException with the reason why clocks can't be set
+   */
+  static Clocks create(Path directory, List<String> nodes) {
+    String library =
+        find()
+            .orElseThrow(
+                () ->
+                    new CommandFailedException(
+                        "libfaketime is not installed (Debian: apt install libfaketime)"));
+    Clocks clocks = new Clocks(library, directory);
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new CommandFailedException(directory + " can't be made: " + e, e);
+    }
+    nodes.forEach(node -> clocks.set(node, 0));
+    clocks.requireThatIntervalsStay();
+    return clocks;
+  }
+
+  private static Optional<String> find() {
+    Path libraries = Path.of("/usr/lib");
+    try (Stream<Path> places = Files.list(libraries)) {
+      return Stream.concat(Stream.of(libraries), places)
+          .map(place -> place.resolve("faketime").resolve(LIBRARY))
+          .filter(Files::isReadable)
+          .map(Path::toString)
+          .findFirst();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The words to put before a command that is to see a node's clock. */
+  List<String> wearing(String node) {
+    return List.of(
+        "env",
+        "LD_PRELOAD=" + library,
+        "FAKETIME_TIMESTAMP_FILE=" + file(node),
+        // Seconds for which the offset is cached; without a cache every reading of the clock would
+        // read the file.
+        "FAKETIME_CACHE_DURATION=1",
+        "FAKETIME_DONT_FAKE_MONOTONIC=1",
+        // With the library's default for this fix, a JVM's waits end at once.
+        "FAKETIME_FORCE_MONOTONIC_FIX=0",
+        "NO_FAKE_STAT=1");
+  }
+
+  /** Sets a node's clock; the node notices within about a second. */
+  public void set(String node, long secondsAhead) {
+    Path file = file(node);
+    Path temporary = file.resolveSibling(node + ".tmp");
+    try {
+      Files.writeString(temporary, (secondsAhead < 0 ? "" : "+") + secondsAhead + "\n");
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      ahead.put(node, secondsAhead);
+    } catch (IOException e) {
+      throw new CommandFailedException("the clock of " + node + " can't be set: " + e, e);
+    }
+  }
+
+  /** As it was last set; negative if it is behind. */
+  public long secondsAhead(String node) {
+    return ahead.get(node);
+  }
+
+  private Path file(String node) {
+    return directory.resolve(node);
+  }
+
+  /**
+   * Checks that a changed clock doesn't alter a JVM's waits; otherwise the test would prove nothing
+   * about Synod.
+   */
+  private void requireThatIntervalsStay() {
+    String probe = "probe";
+    set(probe, ClockProbe.SECONDS_AHEAD);
+    List<String> java =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            ClockProbe.class.getName(),
+            Long.toString(System.currentTimeMillis()));
+    Map<Boolean, List<String>> said =
+        Shell.run(Stream.concat(wearing(probe).stream(), java.stream()).toList())
+            .lines()
+            .collect(Collectors.partitioningBy(ClockProbe.FINE::equals));
+    if (said.get(true).isEmpty()) {
+      throw new CommandFailedException(
+          "libfaketime doesn't work here: " + String.join("; ", said.get(false)));
+    }
+  }
+}

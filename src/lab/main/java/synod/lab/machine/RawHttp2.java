@@ -1,0 +1,165 @@
+package synod.lab.machine;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import synod.cli.local.LocalNode;
+
+/**
+ * The part of HTTP/2 that {@code HostileFault} needs, since libraries do not send such requests.
+ * One thread sends, and any thread may close the connection.
+ */
+public final class RawHttp2 {
+  private static final int DATA = 0;
+  private static final int HEADERS = 1;
+  private static final int RESET = 3;
+  private static final int SETTINGS = 4;
+  private static final int PING = 6;
+  private static final int WINDOW_UPDATE = 8;
+  private static final int END_STREAM_OR_ACK = 1;
+  private static final int END_HEADERS = 4;
+  private static final short INITIAL_WINDOW_SIZE = 4;
+  private static final int DEFAULT_WINDOW = 65_535;
+  private static final int MAX_FRAME_BYTES = 16_384;
+
+  private final Socket socket = new Socket();
+  private final AtomicLong sent = new AtomicLong();
+
+  /** The bytes that may be sent on the connection and on stream 1. */
+  private final int[] windows = {DEFAULT_WINDOW, DEFAULT_WINDOW};
+
+  private DataInputStream in;
+  private DataOutputStream out;
+
+  /** Connects to etcd's port, and gives the node no window in which to send a response's body. */
+  public void connect(Lab lab, LocalNode node, int millis) throws IOException {
+    Socket client = lab.connect(socket, Lab.etcdAddress(node), millis, "h2");
+    in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
+    out = new DataOutputStream(new BufferedOutputStream(client.getOutputStream()));
+    out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+    write(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).array());
+    readUntil(SETTINGS);
+    write(SETTINGS, END_STREAM_OR_ACK, 0, new byte[0]);
+  }
+
+  /** Sends a gRPC request, and returns when the node has answered or reset the stream. */
+  public void call(String path, byte[] message) throws IOException {
+    write(HEADERS, END_HEADERS, 1, headers("POST", path, "application/grpc"));
+    byte[] body =
+        ByteBuffer.allocate(5 + message.length)
+            .put((byte) 0)
+            .putInt(message.length)
+            .put(message)
+            .array();
+    int at = 0;
+    while (true) {
+      int size =
+          Math.min(Math.min(body.length - at, MAX_FRAME_BYTES), Math.min(windows[0], windows[1]));
+      if (size > 0) {
+        write(
+            DATA,
+            at + size == body.length ? END_STREAM_OR_ACK : 0,
+            1,
+            Arrays.copyOfRange(body, at, at + size));
+        at += size;
+        windows[0] -= size;
+        windows[1] -= size;
+      } else if (List.of(HEADERS, RESET).contains(read())) {
+        return;
+      }
+    }
+  }
+
+  /** Starts GET requests without finishing them, and returns when the node has read them all. */
+  public void openStreams(String path, int count) throws IOException {
+    byte[] headers = headers("GET", path, "text/plain");
+    for (int i = 0; i < count; i++) {
+      write(HEADERS, END_HEADERS, 2 * i + 1, headers);
+    }
+    write(PING, 0, 0, new byte[8]);
+    readUntil(PING);
+  }
+
+  /** Encodes each header as an HPACK literal, which works for texts below 127 bytes. */
+  private static byte[] headers(String method, String path, String type) {
+    List<String> texts =
+        List.of(
+            ":method",
+            method,
+            ":scheme",
+            "http",
+            ":path",
+            path,
+            ":authority",
+            "127.0.0.1",
+            "content-type",
+            type,
+            "te",
+            "trailers");
+    StringBuilder block = new StringBuilder();
+    for (int i = 0; i < texts.size(); i++) {
+      block
+          .append(i % 2 == 0 ? "\0" : "")
+          .append((char) texts.get(i).length())
+          .append(texts.get(i));
+    }
+    return block.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private void write(int type, int flags, int stream, byte[] payload) throws IOException {
+    out.writeInt(payload.length << 8 | type);
+    out.writeByte(flags);
+    out.writeInt(stream);
+    out.write(payload);
+    sent.addAndGet(payload.length);
+  }
+
+  private void readUntil(int type) throws IOException {
+    int last;
+    do {
+      last = read();
+    } while (last != type);
+  }
+
+  /** Reads a frame, applies it to the windows, and returns its type. */
+  private int read() throws IOException {
+    out.flush();
+    int head = in.readInt();
+    in.readByte();
+    int stream = in.readInt();
+    byte[] bytes = new byte[head >>> 8];
+    in.readFully(bytes);
+    ByteBuffer payload = ByteBuffer.wrap(bytes);
+    int type = head & 0xff;
+    if (type == WINDOW_UPDATE && stream < windows.length) {
+      windows[stream] += payload.getInt();
+    }
+    while (type == SETTINGS && payload.hasRemaining()) {
+      boolean isWindow = payload.getShort() == INITIAL_WINDOW_SIZE;
+      int value = payload.getInt();
+      windows[1] = isWindow ? value : windows[1];
+    }
+    return type;
+  }
+
+  public long sentBytes() {
+    return sent.get();
+  }
+
+  public void close() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

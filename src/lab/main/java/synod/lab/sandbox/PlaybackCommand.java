@@ -1,0 +1,56 @@
+package synod.lab.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.AddedCommand;
+import synod.cli.io.CommandFailedException;
+
+/** {@code synod playback}: the live page, fed from a recording instead of a cluster. */
+@Command(
+    name = "playback",
+    mixinStandardHelpOptions = true,
+    description = "Play a recorded run in the page, without a cluster.")
+public final class PlaybackCommand implements AddedCommand {
+  /** The first line of a recording, as recorder.js writes it. */
+  private static final byte[] HEADER = "{\"synodRecording\":1}".getBytes(UTF_8);
+
+  private static final String ADVICE =
+      "; Record, at the top of a cluster's page, makes a recording";
+
+  @Parameters(paramLabel = "FILE", description = "A file saved by Record on a cluster's page.")
+  private Path file;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (PageServer server = serve(file)) {
+      server.serveUntilEnded("#/paxos");
+    }
+    return 0;
+  }
+
+  /**
+   * Starts a server whose page plays the file.
+   *
+   * @throws CommandFailedException if the file is no recording
+   */
+  public static PageServer serve(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
+        throw new CommandFailedException(file + " is no recording" + ADVICE);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(file + " is no readable file" + ADVICE, e);
+    }
+    return new PageServer(
+        Map.of("/", "/page/index.html", "/page/main.js", "/page/playback.js"),
+        query -> Files.newInputStream(file));
+  }
+}

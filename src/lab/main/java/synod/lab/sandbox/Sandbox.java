@@ -1,0 +1,285 @@
+package synod.lab.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+
+/**
+ * Plays a schedule: three acceptors and two proposers in memory. At the end a third proposer, which
+ * keeps every rule, reads the log from all acceptors: what it doesn't find there nobody can.
+ */
+final class Sandbox {
+  static final PaxosSettings SETTINGS =
+      new PaxosSettings(
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(20),
+          Duration.ofSeconds(5),
+          Integer.MAX_VALUE,
+          1,
+          Integer.MAX_VALUE);
+
+  private static final String READER = "r";
+
+  private final Rule broken;
+  private final Map<String, SandboxAcceptor> acceptors = new TreeMap<>();
+  private final Map<String, SandboxProposer> proposers = new TreeMap<>();
+  private final List<String> lines = new ArrayList<>();
+  private final List<String> acknowledged = new ArrayList<>();
+  private int writes;
+
+  /**
+   * What came of a schedule.
+   *
+   * @param story for people, line by line
+   * @param log the values of the log's slots at the end, in their order
+   * @param lost the acknowledged writes that aren't in it
+   * @param acceptors their disks after the last step
+   */
+  record Outcome(
+      List<String> story,
+      List<String> log,
+      List<String> acknowledged,
+      List<String> lost,
+      List<Disk> acceptors) {}
+
+  /**
+   * An acceptor's durable state.
+   *
+   * @param promised null if it has promised nothing
+   */
+  record Disk(String name, String promised, List<Vote> votes) {}
+
+  /** An accepted value. */
+  record Vote(long slot, String ballot, String value) {}
+
+  /** A quorum of one, which the production class refuses to make. */
+  private static final class OneIsEnough extends Quorums {
+    OneIsEnough() {
+      super(Step.ACCEPTORS, 2, 2);
+    }
+
+    @Override
+    public boolean isPhase1(Set<String> votes) {
+      return !votes.isEmpty();
+    }
+
+    @Override
+    public boolean isPhase2(Set<String> votes) {
+      return !votes.isEmpty();
+    }
+  }
+
+  private Sandbox(Rule broken) {
+    this.broken = broken;
+    Configuration configuration =
+        configuration(
+            broken == Rule.MAJORITY ? new OneIsEnough() : Quorums.majority(Step.ACCEPTORS));
+    Step.ACCEPTORS.forEach(
+        name -> acceptors.put(name, new SandboxAcceptor(name, configuration, broken)));
+    Step.PROPOSERS.forEach(name -> proposers.put(name, new SandboxProposer(name, configuration)));
+  }
+
+  private static Configuration configuration(Quorums quorums) {
+    List<String> all = new ArrayList<>(Step.PROPOSERS);
+    all.add(READER);
+    return Configuration.first(quorums, all, List.of());
+  }
+
+  /**
+   * @param broken the rule that nobody keeps; null to keep all
+   */
+  static Outcome play(List<Step> schedule, Rule broken) {
+    Sandbox sandbox = new Sandbox(broken);
+    for (Step step : schedule) {
+      sandbox.lines.add(step.toString());
+      sandbox.take(step);
+    }
+    return sandbox.end();
+  }
+
+  private void take(Step step) {
+    switch (step.kind()) {
+      case LEADS -> {
+        SandboxProposer proposer = proposers.get(step.who());
+        lead(proposer, step.reached());
+        if (!proposer.leads()) {
+          tell(proposer.name() + " doesn't lead: no quorum has promised");
+        }
+      }
+      case WRITES -> write(proposers.get(step.who()), step.reached());
+      case RESTARTS -> {
+        SandboxAcceptor acceptor = acceptors.get(step.who());
+        tell(
+            step.who()
+                + (broken == Rule.MEMORY ? " has forgotten: " : " reads from its disk: ")
+                + known(acceptor));
+        acceptor.restart();
+      }
+    }
+  }
+
+  private static String known(SandboxAcceptor acceptor) {
+    if (acceptor.promised().equals(Ballot.NONE)) {
+      return "nothing, as it had no part in anything yet";
+    }
+    return "promised " + acceptor.promised() + "; accepted " + text(acceptor.accepted());
+  }
+
+  private void lead(SandboxProposer proposer, List<String> reached) {
+    proposer.campaign(
+        reached.stream()
+            .map(name -> acceptors.get(name).highest())
+            .max(Ballot::compareTo)
+            .orElse(Ballot.NONE));
+    exchange(proposer, reached);
+  }
+
+  private void write(SandboxProposer proposer, List<String> reached) {
+    String write = "w" + ++writes;
+    if (!proposer.leads()) {
+      tell(proposer.name() + " doesn't lead, and sends the client with " + write + " away");
+      return;
+    }
+    proposer.submit(write);
+    exchange(proposer, reached);
+    if (proposer.log().contains(write)) {
+      acknowledged.add(write);
+      tell(
+          "a quorum accepted "
+              + write
+              + ": it is chosen, and the client is told that it is written");
+    } else {
+      tell(
+          write
+              + (proposer.knowsToBeChosen(write)
+                  ? " is chosen, but a slot before it isn't: the client has to wait"
+                  : " is not chosen: the client gets no answer"));
+    }
+  }
+
+  /** Lets messages go back and forth until the proposer has nothing more to say. */
+  private void exchange(SandboxProposer proposer, List<String> reached) {
+    boolean led = proposer.leads();
+    List<Effect.Send> sent = proposer.takeSent();
+    while (!sent.isEmpty()) {
+      sent.stream()
+          .map(send -> question(send.message()))
+          .distinct()
+          .forEach(
+              question ->
+                  tell(proposer.name() + " asks " + String.join(", ", reached) + ": " + question));
+      Map<String, List<Message>> answers = new TreeMap<>();
+      for (Effect.Send send : sent) {
+        if (reached.contains(send.node())) {
+          answers
+              .computeIfAbsent(send.node(), any -> new ArrayList<>())
+              .addAll(acceptors.get(send.node()).receive(proposer.name(), send.message()));
+        }
+      }
+      tell(answers);
+      answers.forEach(
+          (name, all) -> all.forEach(answer -> proposer.receive(name, asHeard(proposer, answer))));
+      if (!led && proposer.leads()) {
+        tell(proposer.name() + " leads");
+        led = true;
+      }
+      sent = proposer.takeSent();
+    }
+  }
+
+  /** The answer as the proposer takes it: one that breaks the rule reads no reports. */
+  private Message asHeard(SandboxProposer proposer, Message answer) {
+    return broken == Rule.VALUE
+            && !proposer.name().equals(READER)
+            && answer instanceof Message.Promise promise
+        ? new Message.Promise(promise.ballot(), promise.from(), List.of(), 0, 1)
+        : answer;
+  }
+
+  private void tell(Map<String, List<Message>> answers) {
+    Map<String, List<String>> byText = new LinkedHashMap<>();
+    answers.forEach(
+        (name, all) ->
+            all.stream()
+                .map(Sandbox::answer)
+                .distinct()
+                .forEach(text -> byText.computeIfAbsent(text, any -> new ArrayList<>()).add(name)));
+    byText.forEach((text, names) -> tell(String.join(", ", names) + ": " + text));
+  }
+
+  private void tell(String line) {
+    lines.add("  " + line);
+  }
+
+  private static String question(Message message) {
+    if (message instanceof Message.Accept accept) {
+      return "accept " + text(new Entry(accept.slot(), accept.ballot(), accept.value()));
+    }
+    return "promise " + ((Message.Prepare) message).ballot() + ", and what have you accepted?";
+  }
+
+  private static String answer(Message message) {
+    if (message instanceof Message.Promise promise) {
+      return "promised; accepted so far: " + text(promise.entries());
+    } else if (message instanceof Message.Rejected rejected) {
+      return "no, " + rejected.promised() + " has my promise";
+    }
+    return "accepted";
+  }
+
+  private static String text(List<Entry> entries) {
+    return entries.isEmpty()
+        ? "nothing"
+        : entries.stream().map(Sandbox::text).collect(Collectors.joining(", "));
+  }
+
+  private static String text(Entry entry) {
+    String value = text(new String(entry.value(), UTF_8));
+    return value + " in slot " + entry.slot() + " at " + entry.ballot();
+  }
+
+  private static String text(String value) {
+    return value.isEmpty() ? "a no-op" : value;
+  }
+
+  private Outcome end() {
+    int all = Step.ACCEPTORS.size();
+    SandboxProposer reader =
+        new SandboxProposer(READER, configuration(new Quorums(Step.ACCEPTORS, all, 1)));
+    List<String> story = List.copyOf(lines);
+    List<Disk> disks = Step.ACCEPTORS.stream().map(this::disk).toList();
+    lead(reader, Step.ACCEPTORS);
+    List<String> lost = new ArrayList<>(acknowledged);
+    lost.removeAll(reader.log());
+    return new Outcome(
+        story, reader.log().stream().map(Sandbox::text).toList(), acknowledged, lost, disks);
+  }
+
+  private Disk disk(String name) {
+    SandboxAcceptor acceptor = acceptors.get(name);
+    return new Disk(
+        name,
+        acceptor.promised().equals(Ballot.NONE) ? null : acceptor.promised().toString(),
+        acceptor.accepted().stream().map(Sandbox::vote).toList());
+  }
+
+  private static Vote vote(Entry entry) {
+    return new Vote(
+        entry.slot(), entry.ballot().toString(), text(new String(entry.value(), UTF_8)));
+  }
+}

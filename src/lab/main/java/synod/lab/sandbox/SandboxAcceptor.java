@@ -1,0 +1,84 @@
+package synod.lab.sandbox;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.acceptor.Acceptor;
+
+/** The acceptor that nodes run, with a disk in memory, and perhaps a broken rule. */
+final class SandboxAcceptor {
+  private final String name;
+  private final Configuration configuration;
+  private final Rule broken;
+  private MemoryLog disk = new MemoryLog();
+  private Acceptor core;
+
+  /**
+   * @param broken null for none
+   */
+  SandboxAcceptor(String name, Configuration configuration, Rule broken) {
+    this.name = name;
+    this.configuration = configuration;
+    this.broken = broken;
+    begin();
+  }
+
+  private void begin() {
+    core = new Acceptor(name, false, Sandbox.SETTINGS, disk, 0);
+    core.enter(configuration, true);
+  }
+
+  void restart() {
+    if (broken == Rule.MEMORY) {
+      disk = new MemoryLog();
+    }
+    begin();
+  }
+
+  Ballot promised() {
+    return core.promised();
+  }
+
+  /** The highest ballot that it has heard of and not forgotten. */
+  Ballot highest() {
+    return accepted().stream()
+        .map(Entry::ballot)
+        .reduce(promised(), (one, other) -> one.isBelow(other) ? other : one);
+  }
+
+  List<Entry> accepted() {
+    return disk.entries(1, Integer.MAX_VALUE);
+  }
+
+  /** Its answers to a prepare or an accept. */
+  List<Message> receive(String from, Message message) {
+    if (broken == Rule.PROMISE
+        && message instanceof Message.Accept accept
+        && accept.ballot().isBelow(promised())
+        && disk.entry(accept.slot()).isEmpty()) {
+      disk.forgetPromise();
+      begin();
+    }
+    List<Message> answers = new ArrayList<>();
+    for (Effect effect : core.receive(from, message, 0)) {
+      if (effect instanceof Effect.Persist write) {
+        write.records().forEach(disk::write);
+        core.persisted(write.id());
+        write.release().forEach(released -> add(released, answers));
+      } else {
+        add(effect, answers);
+      }
+    }
+    return answers;
+  }
+
+  private static void add(Effect effect, List<Message> answers) {
+    if (effect instanceof Effect.Send send) {
+      answers.add(send.message());
+    }
+  }
+}

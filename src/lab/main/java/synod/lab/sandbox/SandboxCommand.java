@@ -1,0 +1,155 @@
+package synod.lab.sandbox;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.io.AddedCommand;
+
+/** {@code synod sandbox}: the same schedule without a rule of Paxos and with it. */
+@Command(
+    name = "sandbox",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Break a rule of Paxos, watch an acknowledged write vanish, and see the same schedule with the rule.",
+      "Plays in this process alone, with three acceptors in memory: no cluster is asked or changed."
+    })
+public final class SandboxCommand implements AddedCommand {
+  /** So many seeds are enough to choose from. */
+  private static final int LISTED = 10;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--break",
+      paramLabel = "RULE",
+      defaultValue = "memory",
+      description = "The rule to break: memory, promise, value or majority (${DEFAULT-VALUE}).")
+  private String rule;
+
+  @ArgGroup private Choice choice = new Choice();
+
+  /** Which schedules are played: one of these. */
+  private static final class Choice {
+    @Option(
+        names = "--seed",
+        paramLabel = "N",
+        description =
+            "The schedule of this seed. If not given, that of the first seed that loses a write.")
+    private Long seed;
+
+    @Option(
+        names = "--steps",
+        paramLabel = "STEPS",
+        description =
+            "A schedule of your own, as in \"p leads A B, p writes A B, B restarts\": the proposers p and q"
+                + " reach those that are named of the acceptors A, B and C.")
+    private String steps;
+
+    @Option(
+        names = "--count",
+        paramLabel = "N",
+        description = "The seeds from 1 to N: tells only which of them lose a write.")
+    private int count;
+
+    @Option(
+        names = "--page",
+        description = "Choose and watch schedules in a browser: prints the page's address.")
+    private boolean page;
+  }
+
+  private final PrintStream out = System.out;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Rule broken = rule();
+    if (choice.page) {
+      try (PageServer server = SandboxPage.serve()) {
+        server.serveUntilEnded("#" + broken);
+      }
+      return 0;
+    }
+    if (choice.count > 0) {
+      List<String> losing =
+          LongStream.rangeClosed(1, choice.count)
+              .filter(seed -> loses(seed, broken))
+              .mapToObj(Long::toString)
+              .toList();
+      out.printf(
+          "%d of %d seeds lose an acknowledged write%s%s%s%n",
+          losing.size(),
+          choice.count,
+          losing.isEmpty() ? "" : ": ",
+          losing.stream().limit(LISTED).collect(Collectors.joining(" ")),
+          losing.size() > LISTED ? " ..." : "");
+      return 0;
+    }
+    List<Step> schedule = schedule(broken);
+    Sandbox.Outcome without = Sandbox.play(schedule, broken);
+    out.println("The rule: " + broken.text());
+    out.println("Broken: " + broken.broken());
+    out.println("Schedule: " + Step.text(schedule));
+    tell("WITHOUT THE RULE", without);
+    tell("THE SAME SCHEDULE WITH THE RULE", Sandbox.play(schedule, null));
+    if (!without.lost().isEmpty()) {
+      out.println();
+      out.println("Why: " + broken.why());
+    }
+    return 0;
+  }
+
+  private Rule rule() {
+    try {
+      return Rule.named(rule);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--break: " + e.getMessage(), e);
+    }
+  }
+
+  private List<Step> schedule(Rule broken) {
+    if (choice.steps != null) {
+      try {
+        return Step.parse(choice.steps);
+      } catch (IllegalArgumentException e) {
+        throw new ParameterException(spec.commandLine(), "--steps: " + e.getMessage(), e);
+      }
+    }
+    long seed =
+        choice.seed != null
+            ? choice.seed
+            : LongStream.iterate(1, next -> next + 1)
+                .filter(each -> loses(each, broken))
+                .findFirst()
+                .orElseThrow();
+    out.println("Seed: " + seed);
+    return Step.draw(seed);
+  }
+
+  private static boolean loses(long seed, Rule broken) {
+    return !Sandbox.play(Step.draw(seed), broken).lost().isEmpty();
+  }
+
+  private void tell(String title, Sandbox.Outcome outcome) {
+    out.println();
+    out.println(title);
+    outcome.story().forEach(out::println);
+    out.println();
+    out.println(
+        "The log in the end: "
+            + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
+    out.println(
+        outcome.lost().isEmpty()
+            ? "No acknowledged write is lost."
+            : "LOST: "
+                + String.join(", ", outcome.lost())
+                + ", though the client was told that it is written.");
+  }
+}

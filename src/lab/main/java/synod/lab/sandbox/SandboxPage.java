@@ -1,0 +1,73 @@
+package synod.lab.sandbox;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * The sandbox in a browser. The page decides nothing: it draws the outcomes of {@link Sandbox}.
+ * Nodes serve neither its files nor its data.
+ */
+public final class SandboxPage {
+  /** Limit on a schedule's steps, because each of its beginnings is played. */
+  private static final int STEPS_MAX = 30;
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** A schedule, with its outcomes after 0, 1, 2 and more steps. */
+  record Play(
+      String rule,
+      String instead,
+      String why,
+      List<String> steps,
+      List<Sandbox.Outcome> broken,
+      List<Sandbox.Outcome> kept) {}
+
+  private SandboxPage() {}
+
+  /** Starts the page's server. */
+  public static PageServer serve() throws IOException {
+    return new PageServer(
+        Map.of("/", "/page/sandbox.html"),
+        query -> new ByteArrayInputStream(JSON.writeValueAsBytes(play(query))));
+  }
+
+  private static Play play(Map<String, String> query) {
+    Rule rule = Rule.named(query.get("rule"));
+    String text = query.getOrDefault("schedule", "").strip();
+    List<Step> steps =
+        text.matches("\\d{1,18}")
+            ? Step.draw(Long.parseLong(text))
+            : Step.parse(text.isEmpty() ? example(rule) : text);
+    if (steps.size() > STEPS_MAX) {
+      throw new IllegalArgumentException(
+          "the page plays up to " + STEPS_MAX + " steps; synod sandbox --steps plays more");
+    }
+    return new Play(
+        rule.text(),
+        rule.broken(),
+        rule.why(),
+        steps.stream().map(Step::toString).toList(),
+        outcomes(steps, rule),
+        outcomes(steps, null));
+  }
+
+  /** A short schedule that loses the first write if the rule is broken. */
+  private static String example(Rule rule) {
+    return switch (rule) {
+      case MEMORY -> "p leads A B, p writes A B, B restarts, q leads B C, q writes B C";
+      case PROMISE -> "p leads A B, q leads B C, p writes A B, q writes B C";
+      case VALUE -> "p leads A B, p writes A B, q leads B C, q writes B C";
+      case MAJORITY -> "p leads A B, p writes A B, q leads C, q writes C";
+    };
+  }
+
+  private static List<Sandbox.Outcome> outcomes(List<Step> steps, Rule broken) {
+    return IntStream.rangeClosed(0, steps.size())
+        .mapToObj(count -> Sandbox.play(steps.subList(0, count), broken))
+        .toList();
+  }
+}

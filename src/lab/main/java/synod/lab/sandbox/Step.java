@@ -1,0 +1,108 @@
+package synod.lab.sandbox;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+/**
+ * A step of a schedule. It says who acts and whom it reaches, and nothing of what comes of it: so
+ * the same schedule can be played with a rule and without it.
+ *
+ * @param who a proposer, or for {@link Kind#RESTARTS} an acceptor
+ * @param reached the acceptors that hear it and are heard; messages to the others are lost
+ */
+record Step(String who, Kind kind, List<String> reached) {
+  static final List<String> ACCEPTORS = List.of("A", "B", "C");
+  static final List<String> PROPOSERS = List.of("p", "q");
+
+  private static final int SHORTEST = 4;
+  private static final int LONGEST = 5;
+
+  /** What is done. */
+  enum Kind {
+    /** Phase 1, for all slots; then phase 2 for what the promises report. */
+    LEADS,
+    /** Phase 2, for the write of a client. */
+    WRITES,
+    RESTARTS;
+
+    private String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * Reads a schedule in the form that {@link #toString} gives, separated by commas.
+   *
+   * @throws IllegalArgumentException if a step is wrong; the message says what is expected
+   */
+  static List<Step> parse(String schedule) {
+    return Arrays.stream(schedule.split(",")).map(String::strip).map(Step::parseOne).toList();
+  }
+
+  private static Step parseOne(String text) {
+    List<String> words = List.of(text.split("\\s+"));
+    for (Kind kind : Kind.values()) {
+      boolean isRestart = kind == Kind.RESTARTS;
+      if (words.size() >= 2
+          && words.get(1).equals(kind.word())
+          && (isRestart ? ACCEPTORS : PROPOSERS).contains(words.get(0))
+          && words.size() > 2 != isRestart
+          && ACCEPTORS.containsAll(words.subList(2, words.size()))) {
+        return new Step(words.get(0), kind, words.stream().skip(2).distinct().sorted().toList());
+      }
+    }
+    throw new IllegalArgumentException(
+        "\""
+            + text
+            + "\" is no step; steps are like \"p leads A B\", \"q writes B C\", \"C restarts\"");
+  }
+
+  /**
+   * The schedule of a seed: always the same. The proposers lead in turn, and one that was deposed
+   * may not know it and go on writing.
+   */
+  static List<Step> draw(long seed) {
+    Random random = new Random(seed);
+    List<Step> steps = new ArrayList<>();
+    steps.add(new Step("p", Kind.LEADS, majority(random)));
+    int length = SHORTEST + random.nextInt(LONGEST - SHORTEST + 1);
+    int leaders = 1;
+    while (steps.size() < length) {
+      steps.add(
+          switch (random.nextInt(4)) {
+            case 0 -> new Step(PROPOSERS.get(leaders++ % 2), Kind.LEADS, majority(random));
+            case 1 ->
+                new Step(ACCEPTORS.get(random.nextInt(ACCEPTORS.size())), Kind.RESTARTS, List.of());
+            default ->
+                new Step(
+                    PROPOSERS.get(random.nextInt(Math.min(leaders, 2))),
+                    Kind.WRITES,
+                    majority(random));
+          });
+    }
+    return steps;
+  }
+
+  private static List<String> majority(Random random) {
+    List<String> all = new ArrayList<>(ACCEPTORS);
+    Collections.shuffle(all, random);
+    return all.stream().limit(2).sorted().toList();
+  }
+
+  static String text(List<Step> schedule) {
+    return schedule.stream().map(Step::toString).collect(Collectors.joining(", "));
+  }
+
+  @Override
+  public String toString() {
+    return who
+        + " "
+        + kind.word()
+        + reached.stream().map(name -> " " + name).collect(Collectors.joining());
+  }
+}

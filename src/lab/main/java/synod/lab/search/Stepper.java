@@ -1,0 +1,30 @@
+package synod.lab.search;
+
+/** Runs the model's steps and counts them against a limit. */
+final class Stepper<S, O> {
+  private final Model<S, O> model;
+  private final long limit;
+  private long taken;
+
+  Stepper(Model<S, O> model, long limit) {
+    this.model = model;
+    this.limit = limit;
+  }
+
+  Model<S, O> model() {
+    return model;
+  }
+
+  S step(S state, O operation) {
+    taken++;
+    return model.step(state, operation);
+  }
+
+  long taken() {
+    return taken;
+  }
+
+  boolean exhausted() {
+    return taken > limit;
+  }
+}

@@ -1,0 +1,36 @@
+package synod.lab.search;
+
+import java.util.List;
+import java.util.function.IntFunction;
+
+/**
+ * Input of the checker: a history split into independent parts.
+ *
+ * @param parts in the order in which to check them
+ * @param lines describes the operation with this {@link Interval#source()}
+ * @param timeUnit the unit of the times in these lines
+ */
+public record Subject<S, O>(
+    Model<S, O> model, List<Part<O>> parts, IntFunction<Line> lines, String timeUnit) {
+
+  /**
+   * The operations of one key.
+   *
+   * @param name its name in a report
+   */
+  public record Part<O>(String name, List<Interval<O>> operations) {}
+
+  /** An operation in a report. The end is empty if it has none. */
+  public record Line(String from, String to, String process, String node, String text) {}
+
+  public int operations() {
+    return parts.stream().mapToInt(part -> part.operations().size()).sum();
+  }
+
+  public long openOperations() {
+    return parts.stream()
+        .flatMap(part -> part.operations().stream())
+        .filter(interval -> model.open(interval.operation()))
+        .count();
+  }
+}

@@ -1,0 +1,2 @@
+/** The linearizability search, for any model. */
+package synod.lab.search;

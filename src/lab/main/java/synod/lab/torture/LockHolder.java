@@ -1,0 +1,86 @@
+package synod.lab.torture;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.client.recipe.Lock;
+import synod.client.recipe.Ownership;
+
+/**
+ * A program that wants the same lock as others, again and again, and keeps it for a moment. It uses
+ * the Java client as applications do.
+ */
+final class LockHolder implements Runnable {
+  /** Short, so that faults cost holders the lock. */
+  private static final Duration TTL = Duration.ofSeconds(2);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final int LONGEST_MILLIS = 4_000;
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final String name;
+  private final ClientSettings settings;
+  private final LockTally tally;
+  private final Random random;
+  private final BooleanSupplier working;
+
+  /**
+   * @param working whether to continue
+   */
+  LockHolder(
+      String name,
+      ClientSettings settings,
+      LockTally tally,
+      Random random,
+      BooleanSupplier working) {
+    this.name = name;
+    this.settings = settings;
+    this.tally = tally;
+    this.random = random;
+    this.working = working;
+  }
+
+  @Override
+  public void run() {
+    try (SynodClient client = SynodClient.connect(settings)) {
+      Lock lock = new Lock(client, "lock", TTL);
+      while (working.getAsBoolean()) {
+        try {
+          Optional<Ownership> owned = lock.tryAcquire(PATIENCE).await();
+          owned.ifPresent(this::keep);
+        } catch (RefusedException | UnknownOutcomeException e) {
+          tally.failed();
+        }
+      }
+    }
+  }
+
+  /** Looks at the clock first, so that the lock was held at that moment if it is held now. */
+  private void keep(Ownership owned) {
+    try (owned) {
+      long from = System.nanoTime();
+      long end = from + TimeUnit.MILLISECONDS.toNanos(random.nextInt(LONGEST_MILLIS));
+      long until = from;
+      long now = from;
+      boolean isHeld = owned.isHeld();
+      if (!isHeld) {
+        tally.failed();
+        return;
+      }
+      while (isHeld && now - end < 0) {
+        until = now;
+        LockSupport.parkNanos(LOOK_NANOS);
+        now = System.nanoTime();
+        isHeld = owned.isHeld();
+      }
+      tally.held(new LockTally.Term(name, owned.token(), from, until), !isHeld);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package synod.lab.torture;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import synod.lab.history.Bytes;
+
+/**
+ * The few keys shared by all clients. Each is replaced after a while, or when a write to it has an
+ * unknown outcome: the checker's search grows with the number of operations on a key, and much
+ * faster with those of unknown outcome. Thread-safe.
+ */
+final class Registers {
+  static final int KEYS = 8;
+
+  /** Number of operations after which a key is replaced. */
+  private static final int OPERATIONS_PER_KEY = 300;
+
+  private final int[] generation = new int[KEYS];
+  private final int[] uses = new int[KEYS];
+
+  /** A register's index, and the number of its current key. */
+  record Register(int place, int generation) {
+    Bytes key() {
+      return Bytes.utf8("register-" + place + "/" + generation);
+    }
+  }
+
+  synchronized Register draw(Random random) {
+    return use(random.nextInt(KEYS));
+  }
+
+  /**
+   * Draws several different ones.
+   *
+   * @param count at most {@link #KEYS}
+   */
+  synchronized List<Register> draw(Random random, int count) {
+    List<Integer> places = new ArrayList<>(IntStream.range(0, KEYS).boxed().toList());
+    Collections.shuffle(places, random);
+    return places.subList(0, count).stream().map(this::use).toList();
+  }
+
+  private Register use(int place) {
+    if (++uses[place] > OPERATIONS_PER_KEY) {
+      replace(place);
+    }
+    return new Register(place, generation[place]);
+  }
+
+  /** Replaces a key, if it is still in use. */
+  synchronized void retire(Register register) {
+    if (generation[register.place()] == register.generation()) {
+      replace(register.place());
+    }
+  }
+
+  private void replace(int place) {
+    generation[place]++;
+    uses[place] = 1;
+  }
+
+  /** The keys in use. */
+  synchronized List<Register> current() {
+    return IntStream.range(0, KEYS).mapToObj(i -> new Register(i, generation[i])).toList();
+  }
+}

@@ -1,0 +1,122 @@
+package synod.lab.workload;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import synod.cli.local.LocalNode;
+import synod.model.Query;
+import synod.storage.DataDirectory;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.KvStateMachine;
+import synod.store.backend.WriteBuffer;
+
+/**
+ * Audit of a stopped node's disk: the state's digest, recomputed from every key, its metadata, the
+ * sessions and the revision, and the number of acknowledged writes missing in its history of
+ * changes.
+ */
+public record DiskAudit(String node, long slot, long revision, String sha256, int missing) {
+  private static final int CHANGES_AT_ONCE = 1_000;
+
+  /**
+   * While nodes stop one after another, the others may still write this many entries of their own,
+   * such as for their sessions.
+   */
+  private static final int SLOTS_WHILE_STOPPING = 10;
+
+  /**
+   * Audits the disks of a cluster that has come to rest and was stopped. Entries that a node missed
+   * while it stopped are applied to what is read of its state, so that all are compared at the same
+   * slot. Blocks while the whole states are read.
+   */
+  public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged) {
+    List<StateStorage> states = new ArrayList<>();
+    try {
+      List<KvStateMachine> machines = new ArrayList<>();
+      for (LocalNode node : nodes) {
+        StateStorage state = DataDirectory.openStateReadOnly(node.dataDirectory());
+        states.add(state);
+        // What is applied stays in the buffer.
+        machines.add(new KvStateMachine(new WriteBuffer(state, Long.MAX_VALUE)));
+      }
+      KvStateMachine last =
+          Collections.max(machines, Comparator.comparingLong(KvStateMachine::applied));
+      List<DiskAudit> audits = new ArrayList<>();
+      for (int i = 0; i < nodes.size(); i++) {
+        audits.add(of(nodes.get(i).name(), machines.get(i), last, acknowledged));
+      }
+      return audits;
+    } finally {
+      states.forEach(StateStorage::close);
+    }
+  }
+
+  static DiskAudit of(
+      String node, KvStateMachine machine, KvStateMachine last, Acknowledged acknowledged) {
+    long next = machine.applied() + 1;
+    if (last.applied() - machine.applied() <= SLOTS_WHILE_STOPPING) {
+      machine.apply(next, last.log(next, Integer.MAX_VALUE));
+    }
+    return new DiskAudit(
+        node,
+        machine.applied(),
+        machine.revision(),
+        HexFormat.of().formatHex(machine.digest()),
+        missing(machine, acknowledged));
+  }
+
+  private static int missing(KvStateMachine machine, Acknowledged acknowledged) {
+    Acknowledged.Missing missing = acknowledged.missing();
+    long from = 1;
+    while (from <= machine.revision()) {
+      Query.ChangesAnswer page =
+          (Query.ChangesAnswer)
+              machine.read(new Query.ListChanges(new byte[0], from, CHANGES_AT_ONCE));
+      page.changes().forEach(missing::found);
+      from = Math.max(page.next(), page.compacted() + 1);
+    }
+    return missing.size();
+  }
+
+  /**
+   * Problems found by comparing the disks with each other and with the acknowledged writes; empty
+   * if there are none.
+   */
+  public static List<String> problems(List<DiskAudit> audits) {
+    List<String> problems = new ArrayList<>();
+    for (DiskAudit audit : audits) {
+      if (audit.missing > 0) {
+        problems.add(audit.missing + " acknowledged writes are missing on " + audit.node);
+      }
+      if (!audit.agreesWith(audits.get(0))) {
+        problems.add(audit.node + " holds another state than " + audits.get(0).node);
+      }
+    }
+    return problems;
+  }
+
+  private boolean agreesWith(DiskAudit other) {
+    return slot == other.slot && sha256.equals(other.sha256);
+  }
+
+  /**
+   * The audit as one line for people.
+   *
+   * @param acknowledged the number of acknowledged writes that were looked for
+   */
+  public String line(int acknowledged) {
+    return String.format(
+        Locale.ROOT,
+        "%s on disk: slot %d, revision %d, digest %s%s",
+        node,
+        slot,
+        revision,
+        sha256.substring(0, 16),
+        acknowledged == 0
+            ? ""
+            : ", " + (acknowledged - missing) + " of " + acknowledged + " acknowledged writes");
+  }
+}

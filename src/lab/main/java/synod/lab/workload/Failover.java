@@ -1,0 +1,108 @@
+package synod.lab.workload;
+
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import synod.cli.io.Endpoint;
+
+/**
+ * Sends a request to random nodes, one after the other, until one gives a definite answer. Used by
+ * one thread.
+ */
+public final class Failover {
+  /** Pause before the first retry; doubles each time, to let nodes recover. */
+  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+  private static final int UNAVAILABLE = 503;
+  private static final int OUTCOME_UNKNOWN = 504;
+
+  private final Patience patience;
+  private final Random random;
+
+  /** Time until which a silent node isn't used, unless all are silent. */
+  private final Map<Endpoint, Long> silentUntil = new HashMap<>();
+
+  /**
+   * A client's timeouts.
+   *
+   * @param attempt the timeout of one request
+   * @param whole the timeout of an operation with all its retries
+   * @param silence the time for which a silent node isn't used again
+   */
+  public record Patience(Duration attempt, Duration whole, Duration silence) {}
+
+  /** One request to one node. */
+  public interface Attempt {
+    HttpResponse<byte[]> at(Endpoint node) throws IOException;
+  }
+
+  /**
+   * The answer to one of several attempts.
+   *
+   * @param node the last one that was asked
+   * @param response null if no definite answer came in time
+   * @param sentNanos the time when the last attempt began
+   * @param lost whether an earlier attempt may still take effect
+   */
+  public record Answer(
+      Endpoint node, HttpResponse<byte[]> response, long sentNanos, boolean lost) {}
+
+  public Failover(Patience patience, Random random) {
+    this.patience = patience;
+    this.random = random;
+  }
+
+  /** Chooses a node that wasn't silent lately, if there is one. */
+  Endpoint choose(List<? extends Endpoint> at) {
+    long now = System.nanoTime();
+    List<? extends Endpoint> answering =
+        at.stream().filter(node -> silentUntil.getOrDefault(node, now) - now <= 0).toList();
+    List<? extends Endpoint> choice = answering.isEmpty() ? at : answering;
+    return choice.get(random.nextInt(choice.size()));
+  }
+
+  /**
+   * @param at the nodes to choose from
+   */
+  public Answer ask(List<? extends Endpoint> at, Attempt attempt) {
+    return ask(choose(at), at, attempt);
+  }
+
+  /**
+   * @param first the node to ask first
+   * @param at the nodes to choose from afterwards
+   */
+  Answer ask(Endpoint first, List<? extends Endpoint> at, Attempt attempt) {
+    long start = System.nanoTime();
+    Endpoint node = first;
+    boolean lost = false;
+    long pause = SHORTEST_PAUSE_NANOS;
+    while (true) {
+      long sent = System.nanoTime();
+      try {
+        HttpResponse<byte[]> response = attempt.at(node);
+        if (response.statusCode() != UNAVAILABLE && response.statusCode() != OUTCOME_UNKNOWN) {
+          return new Answer(node, response, sent, lost);
+        }
+        lost |= response.statusCode() == OUTCOME_UNKNOWN;
+      } catch (IOException e) {
+        // The node is down, or its answer was lost: try the next one.
+        lost = true;
+        silentUntil.put(node, System.nanoTime() + patience.silence().toNanos());
+      }
+      if (System.nanoTime() - start >= patience.whole().toNanos()) {
+        return new Answer(node, null, sent, lost);
+      }
+      LockSupport.parkNanos(pause);
+      pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+      node = choose(at);
+    }
+  }
+}

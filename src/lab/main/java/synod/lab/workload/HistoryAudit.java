@@ -1,0 +1,82 @@
+package synod.lab.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.stream.Stream;
+import synod.cli.io.Endpoint;
+import synod.model.KeyChange;
+
+/**
+ * Audit of a running replica over HTTP: the number of acknowledged writes missing in its history of
+ * changes.
+ *
+ * @param checked the writes looked for: all but those whose history was compacted meanwhile
+ */
+public record HistoryAudit(String node, int checked, int missing) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String DATA = "data: ";
+
+  /**
+   * Reads the node's history of changes until it has every acknowledged write.
+   *
+   * @param prefix that of the keys written
+   * @param patience time that the replica has to apply the last write
+   * @throws IOException if the node doesn't answer, or its answer breaks off
+   */
+  public static HistoryAudit of(
+      Endpoint node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration patience)
+      throws IOException {
+    Acknowledged.Missing missing = acknowledged.missing();
+    missing.forget(http.status(node).at("/history/compacted").asLong());
+    int checked = missing.size();
+    long last = missing.last();
+    long deadline = System.nanoTime() + patience.toNanos();
+    String path =
+        "/v1/watch?from="
+            + missing.first()
+            + "&prefix="
+            + URLEncoder.encode(prefix, StandardCharsets.UTF_8);
+    try (Stream<String> stream = http.lines(node, path)) {
+      Iterator<String> lines = stream.iterator();
+      // The stream has no end, but a line every few seconds even if nothing happens.
+      while (missing.size() > 0 && System.nanoTime() < deadline && lines.hasNext()) {
+        String line = lines.next();
+        if (line.startsWith(DATA)) {
+          JsonNode event = JSON.readTree(line.substring(DATA.length()));
+          if (event.has("key64")) {
+            missing.found(change(event));
+          } else if (event.path("revision").asLong() >= last) {
+            break;
+          }
+        }
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    return new HistoryAudit(node.name(), checked, missing.size());
+  }
+
+  private static KeyChange change(JsonNode event) throws IOException {
+    byte[] value =
+        event.path("type").asText().equals("delete") ? null : event.path("value64").binaryValue();
+    return new KeyChange(
+        event.path("revision").asLong(), event.path("key64").binaryValue(), value, 0, 0);
+  }
+
+  /** The audit as one line for people. */
+  public String line() {
+    return String.format(
+        Locale.ROOT,
+        "replica of %s: %d of %d acknowledged writes",
+        node,
+        checked - missing,
+        checked);
+  }
+}

@@ -1,0 +1,147 @@
+package synod.lab.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Endpoint;
+import synod.paxos.Quorums;
+
+/** Status of all nodes at one moment; a node that doesn't answer is missing. */
+public record NodeStatuses(Map<String, JsonNode> nodes) {
+  public static NodeStatuses read(List<? extends Endpoint> nodes, NodeHttp http) {
+    Map<String, JsonNode> seen = new LinkedHashMap<>();
+    for (Endpoint node : nodes) {
+      try {
+        seen.put(node.name(), http.status(node));
+      } catch (IOException e) {
+        seen.remove(node.name()); // counts as not answering
+      }
+    }
+    return new NodeStatuses(seen);
+  }
+
+  /** The node that leads at the highest ballot. */
+  public Optional<String> leader() {
+    String leader = null;
+    long highest = -1;
+    for (Map.Entry<String, JsonNode> node : nodes.entrySet()) {
+      long round = node.getValue().path("leader").path("round").asLong();
+      if (node.getValue().path("leading").asBoolean() && round > highest) {
+        leader = node.getKey();
+        highest = round;
+      }
+    }
+    return Optional.ofNullable(leader);
+  }
+
+  public String ballot(String node) {
+    JsonNode leader = nodes.get(node).path("leader");
+    return leader.path("round").asText() + "." + leader.path("proposer").asText();
+  }
+
+  /**
+   * The roles that are not up, as {@code n3 acceptor}, with the milliseconds until they are back.
+   */
+  public Map<String, Long> down() {
+    Map<String, Long> down = new TreeMap<>();
+    nodes.forEach(
+        (name, status) ->
+            status
+                .path("roles")
+                .properties()
+                .forEach(
+                    role -> {
+                      if (!"up".equals(role.getValue().path("state").asText())) {
+                        down.put(
+                            name + " " + role.getKey(),
+                            role.getValue().path("backInMillis").asLong());
+                      }
+                    }));
+    return down;
+  }
+
+  /** Whether this node answers and has a role of this name, up or not. */
+  public boolean runs(String node, String role) {
+    return nodes.containsKey(node) && nodes.get(node).path("roles").has(role);
+  }
+
+  /** The nodes whose acceptors are up. */
+  public Set<String> upAcceptors() {
+    Set<String> up = new TreeSet<>();
+    nodes.forEach(
+        (name, status) -> {
+          if (status.at("/roles/acceptor/state").asText().equals("up")) {
+            up.add(name);
+          }
+        });
+    return up;
+  }
+
+  /** The acceptors and their quorums, as the first node that answers knows them. */
+  public Quorums quorums() {
+    JsonNode config =
+        nodes.values().stream()
+            .findFirst()
+            .orElseThrow(() -> new CommandFailedException("no node answers"))
+            .path("config");
+    List<String> acceptors = new ArrayList<>();
+    config.path("acceptors").forEach(name -> acceptors.add(name.asText()));
+    JsonNode sizes = config.path("quorums");
+    return new Quorums(acceptors, sizes.path("phase1").asInt(), sizes.path("phase2").asInt());
+  }
+
+  /** Whether chaos has stopped so many acceptors that a quorum is missing for either phase. */
+  public boolean lacksQuorum(Quorums quorums) {
+    long stopped =
+        down().entrySet().stream()
+            .filter(role -> role.getKey().endsWith(" acceptor") && role.getValue() > 0)
+            .count();
+    return quorums.size() - stopped < Math.max(quorums.phase1(), quorums.phase2());
+  }
+
+  /** How often chaos stopped each role, as {@code n3 acceptor}. */
+  public Map<String, Long> stops() {
+    Map<String, Long> stops = new TreeMap<>();
+    nodes.forEach(
+        (name, status) ->
+            status
+                .path("roles")
+                .properties()
+                .forEach(
+                    role ->
+                        stops.put(
+                            name + " " + role.getKey(), role.getValue().path("stops").asLong())));
+    return stops;
+  }
+
+  /** The latest slot that the leader knows to be chosen. */
+  public Optional<JsonNode> latestSlot() {
+    return leader()
+        .map(name -> nodes.get(name).path("recentSlots"))
+        .filter(slots -> !slots.isEmpty())
+        .map(slots -> slots.get(slots.size() - 1));
+  }
+
+  /** Whether this many nodes answer, and all their roles are up. */
+  public boolean isWhole(int expected) {
+    return nodes.size() == expected && down().isEmpty();
+  }
+
+  /** Whether the cluster {@link #isWhole}, and all replicas have applied the same slots. */
+  public boolean atRest(int expected) {
+    return isWhole(expected)
+        && nodes.values().stream()
+                .map(status -> status.path("slots").path("applied").asLong())
+                .distinct()
+                .count()
+            == 1;
+  }
+}

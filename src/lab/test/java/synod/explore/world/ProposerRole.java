@@ -1,0 +1,174 @@
+package synod.explore.world;
+
+import java.util.Arrays;
+import java.util.List;
+import synod.explore.Mutant;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.proposer.Proposer;
+
+/**
+ * A proposer of the world. As soon as it leads it gets a command for each of its slots that
+ * recovery leaves free, another one at each ballot.
+ */
+final class ProposerRole extends LocalRole {
+  private final String name;
+  private final String other;
+  private Proposer core;
+
+  /** The highest round that ever left, whatever the disk says. */
+  private long used;
+
+  /** How often a ballot was used again, so that it proposes another value then. */
+  private int reuses;
+
+  /** Whether it proposes to change the members when it leads. */
+  private boolean changes;
+
+  private ProtocolEvent.LeaderElected elected;
+
+  ProposerRole(int place, World world, Mutant mutant, Messages messages) {
+    super(world, mutant, messages);
+    this.name = World.PROPOSERS.get(place);
+    this.other = World.PROPOSERS.get(1 - place);
+    begin();
+  }
+
+  @Override
+  void begin() {
+    core =
+        new Proposer(
+            name,
+            0,
+            mutant.roundFound(disk.round()),
+            world.configuration(),
+            world.settings(),
+            () -> batch -> batch.get(0),
+            mutant.values(),
+            bound -> 0,
+            0);
+  }
+
+  @Override
+  void act(int input) {
+    if (Input.isCampaign(input)) {
+      changes = Input.changes(input);
+      campaign(Input.campaignFrom(input), Input.heardOf(input), Input.epoch(input));
+    } else {
+      mutant.deliver(
+          World.ACCEPTORS.get(Input.from(input)),
+          messages.message(Input.message(input)),
+          core.ballot(),
+          this::receive);
+    }
+  }
+
+  private void campaign(long from, long heardOf, int epoch) {
+    while (core.phase() != Proposer.Phase.FOLLOWING) {
+      core.tick(core.wakeUpAt()); // nothing is heard in time, and what it sends meanwhile is lost
+    }
+    if (heardOf > 0) {
+      Ballot promised = new Ballot(heardOf, other, 0);
+      receive(World.ACCEPTORS.get(0), new Message.PreCampaignReply(-1, true, promised));
+    }
+    receive(name, new Message.Progress(from, 0, world.configuration(epoch)));
+    receive(other, new Message.Handover(core.leader(), epoch));
+  }
+
+  private void receive(String from, Message message) {
+    execute(core.receive(from, message, 0));
+  }
+
+  @Override
+  void settle() {
+    boolean hasRecovered = false;
+    while (elected != null || core.wantsFlush()) {
+      if (elected != null) {
+        submitUpToTheLastSlot();
+        elected = null;
+        hasRecovered = true;
+      }
+      execute(core.flush(0));
+    }
+    if (hasRecovered && !world.has(World.Option.VOTES)) {
+      begin(); // it has no more to say: the same as one that comes back
+    }
+  }
+
+  private void submitUpToTheLastSlot() {
+    for (int slot = (int) elected.recoverUpTo() + 1; slot <= world.slots(); slot++) {
+      byte[] command = {(byte) Messages.rank(elected.ballot()), (byte) slot, (byte) reuses};
+      byte[] change = Arrays.copyOf(command, World.CHANGE_BYTES);
+      receive("client", new Message.Submit(0, slot, changes ? change : command));
+    }
+    changes = false;
+  }
+
+  @Override
+  void persisted(long id) {
+    core.persisted(id);
+  }
+
+  @Override
+  void release(Effect.Released effect, Outcome to) {
+    if (effect instanceof Effect.Publish publish) {
+      watch(publish.event());
+    } else if (effect instanceof Effect.Send send) {
+      if (send.message() instanceof Message.Prepare prepare) {
+        require(
+            disk.round() >= prepare.ballot().round(),
+            "nothing leaves ahead of the disk",
+            "%s; its disk holds round %d",
+            prepare,
+            disk.round());
+      }
+      send(send, to);
+    }
+  }
+
+  private void send(Effect.Send send, Outcome to) {
+    Message message = send.message();
+    if (message instanceof Message.Prepare || message instanceof Message.Accept) {
+      to.receivers.add(World.ACCEPTORS.indexOf(send.node()));
+      to.sent.add(messages.number(message));
+    } else if (message instanceof Message.ChosenHere here) {
+      to.claims.add(Outcome.claim(here.slot(), messages.value(here.value())));
+    }
+  }
+
+  private void watch(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.LeaderElected now) {
+      elected = now;
+    } else if (event instanceof ProtocolEvent.CampaignStarted started) {
+      long round = started.ballot().round();
+      require(round > used, "ballots are used once", "%s is used again", started.ballot());
+      reuses += round > used ? 0 : 1;
+      used = Math.max(used, round);
+    }
+  }
+
+  @Override
+  List<Object> state() {
+    return List.of(core, used, reuses, changes);
+  }
+
+  @Override
+  int rank() {
+    return switch (core.phase()) {
+      case PREPARING, LEADING -> Messages.rank(core.ballot());
+      case FOLLOWING, ASKING -> -1;
+    };
+  }
+
+  @Override
+  boolean isPreparing() {
+    boolean recovers = core.phase() == Proposer.Phase.LEADING && world.has(World.Option.PARTS);
+    return recovers || core.phase() == Proposer.Phase.PREPARING;
+  }
+
+  long used() {
+    return used;
+  }
+}

@@ -1,0 +1,42 @@
+package synod.explore.world;
+
+import java.util.List;
+import java.util.stream.Stream;
+import synod.explore.world.World.Option;
+
+/** The worlds that are explored. */
+public final class Worlds {
+  /** So small that every test run explores them. */
+  public static final List<World> SMALL =
+      List.of(
+          World.of("duel", 1, 2, 1),
+          World.of("two-slots", 2, 1, 1),
+          World.of("parts", 2, 1, 1, Option.PARTS),
+          World.of("refusals", 1, 1, 1, Option.REFUSALS),
+          World.of("votes", 1, 1, 1, Option.VOTES),
+          World.of("slow-disks", 1, 1, 1, Option.SLOW_WRITES).crashes(1, 1),
+          World.of("replaced", 2, 1, 1, Option.CHANGE),
+          World.of("moved", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL),
+          World.of("two-by-two", 2, 1, 1, Option.CHANGE, Option.CHANGE_OF_ALL, Option.TWO_BY_TWO));
+
+  private static final List<World> LARGE =
+      List.of(
+          World.of("long-duel", 1, 2, 2),
+          World.of("long-refusals", 1, 2, 2, Option.REFUSALS),
+          World.of("two-slots-votes", 2, 1, 1, Option.VOTES),
+          World.of("all-heard", 1, 1, 1, Option.SLOW_WRITES, Option.REFUSALS, Option.VOTES)
+              .crashes(1, 1),
+          World.of("two-slots-three-campaigns", 2, 2, 1),
+          World.of("long-parts", 2, 2, 1, Option.PARTS),
+          World.of("slow-duel", 1, 2, 1, Option.SLOW_WRITES).crashes(1, 1),
+          World.of("slow-two-slots", 2, 1, 1, Option.SLOW_WRITES).crashes(1, 1),
+          World.of("two-slots-four-campaigns", 2, 2, 2),
+          World.of("long-replaced", 2, 2, 1, Option.CHANGE),
+          World.of("long-moved", 2, 2, 1, Option.CHANGE, Option.CHANGE_OF_ALL),
+          World.of(
+              "long-two-by-two", 2, 2, 1, Option.CHANGE, Option.CHANGE_OF_ALL, Option.TWO_BY_TWO));
+
+  public static final List<World> ALL = Stream.concat(SMALL.stream(), LARGE.stream()).toList();
+
+  private Worlds() {}
+}

@@ -1,0 +1,75 @@
+package synod.lab.check;
+
+import static synod.lab.history.Invocation.Condition.NONE;
+
+import org.junit.jupiter.api.Test;
+import synod.lab.check.LinearizabilityCheckerTest.Scenario;
+import synod.lab.history.Bytes;
+import synod.lab.history.History;
+import synod.lab.history.Invocation;
+import synod.lab.history.Response;
+import synod.lab.history.Seen;
+
+/** Histories with a transaction that puts a key and another one together. */
+class TransactionHistoriesTest {
+  private static final Bytes ONE = Bytes.utf8("one");
+  private static final Bytes OTHER = Bytes.utf8("other");
+
+  private final Scenario scenario = new Scenario();
+
+  /**
+   * @param outcome null if the client isn't told any
+   */
+  private Scenario putBoth(long from, long to, Response outcome) {
+    History history = scenario.history();
+    long first = history.invoke("t", "n1", new Invocation.Put(ONE, Bytes.utf8("a"), NONE), from);
+    long second = history.invokeWith(first, new Invocation.Put(OTHER, Bytes.utf8("b"), NONE));
+    if (outcome != null) {
+      history.complete(first, outcome, to);
+      history.complete(second, outcome, to);
+    }
+    return scenario;
+  }
+
+  private Scenario read(long from, long to, Bytes key, Seen seen, long storeRevision) {
+    return scenario.add(from, to, new Invocation.Get(key), new Response.Read(seen, storeRevision));
+  }
+
+  private static Seen seen(String value, long revision) {
+    return new Seen(Bytes.utf8(value), revision);
+  }
+
+  @Test
+  void itsChangesShareARevision() {
+    putBoth(1, 2, new Response.Applied(1));
+    read(3, 4, ONE, seen("a", 1), 1);
+    read(3, 4, OTHER, seen("b", 1), 1).isLinearizable();
+  }
+
+  @Test
+  void othersDoNot() {
+    scenario.onKey("one").put(1, 10, "a", 1).onKey("other").put(1, 10, "b", 1);
+    scenario.isViolation("two writes made revision 1");
+  }
+
+  @Test
+  void aReadInItsMiddleIsAViolation() {
+    putBoth(1, 10, new Response.Applied(1));
+    read(2, 3, ONE, seen("a", 1), 1);
+    read(2, 3, OTHER, Seen.ABSENT, 1).isViolation("missed what happened at revision 1");
+  }
+
+  @Test
+  void ifNobodyWasToldItsOutcomeOneHalfStillShowsTheOther() {
+    putBoth(1, History.NEVER, null);
+    read(2, 3, ONE, seen("a", 1), 1);
+    read(4, 5, OTHER, Seen.ABSENT, 1).isViolation("put \"b\"");
+  }
+
+  @Test
+  void ifNobodyWasToldItsOutcomeItMayTakeNone() {
+    putBoth(1, History.NEVER, null);
+    read(2, 3, ONE, Seen.ABSENT, 0);
+    read(4, 5, OTHER, Seen.ABSENT, 0).isLinearizable();
+  }
+}

@@ -1,0 +1,365 @@
+package synod.lab.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.Main;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Streams;
+import synod.testkit.Certificates;
+import synod.testkit.Certificates.Ended;
+import synod.testkit.PackagedNodes;
+
+/**
+ * {@code scripts/deploy} against machines in network namespaces, each with an sshd: installs, runs
+ * and removes a cluster there, and says of each machine what became of it. They share one file
+ * system, so each node has a directory of its own in it.
+ */
+@Tag("long")
+@Tag("parallel")
+@Timeout(400)
+class DeployScriptTest {
+  private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+  /** A machine that has no node yet. */
+  private static final String SPARE = "n4";
+
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  @TempDir private Path directory;
+  private final List<Process> daemons = new ArrayList<>();
+  private Network network;
+  private Path script;
+  private Path hosts;
+
+  @BeforeEach
+  void makeMachines() throws Exception {
+    for (String tool : List.of("sshd", "ssh", "ssh-keygen", "rsync", "setsid")) {
+      if (Shell.find(tool).isEmpty()) {
+        abort(tool + " is not installed (Debian: apt install openssh-server rsync)");
+      }
+    }
+    try {
+      network =
+          Network.create(
+              "synod-dep" + ProcessHandle.current().pid() % 10_000,
+              Stream.concat(NODES.stream(), Stream.of(SPARE)).toList());
+    } catch (CommandFailedException e) {
+      abort("no network namespaces here: " + e.getMessage());
+    }
+    script = PackagedNodes.directory().resolve("scripts/deploy");
+    makeKeys();
+    for (String node : NODES) {
+      startSshd(node);
+    }
+    hosts = hosts("hosts.txt", "");
+  }
+
+  @AfterEach
+  void removeMachines() throws IOException {
+    if (hosts != null) {
+      deploy(hosts, "uninstall", "--purge");
+    }
+    for (Process daemon : daemons) {
+      daemon.destroyForcibly().onExit().join();
+    }
+    if (network != null) {
+      network.close();
+    }
+  }
+
+  // What the machines are made of
+
+  private void makeKeys() throws IOException {
+    for (String key : List.of("host.key", "user.key")) {
+      Shell.run(List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path(key)));
+    }
+    Files.writeString(
+        directory.resolve("ssh.conf"),
+        """
+        IdentityFile %s
+        UserKnownHostsFile %s
+        StrictHostKeyChecking accept-new
+        LogLevel ERROR
+        # The default exchange of keys takes far longer, at each of many logins.
+        KexAlgorithms curve25519-sha256
+        """
+            .formatted(path("user.key"), path("known_hosts")));
+    // What sshd wants to be there, and a service manager would make.
+    Files.createDirectories(Path.of("/run/sshd"));
+  }
+
+  private String path(String file) {
+    return directory.resolve(file).toString();
+  }
+
+  private void startSshd(String node) throws IOException {
+    Path config =
+        Files.writeString(
+            directory.resolve("sshd-" + node + ".conf"),
+            """
+            ListenAddress %s:22
+            HostKey %s
+            AuthorizedKeysFile %s
+            PermitRootLogin prohibit-password
+            StrictModes no
+            UsePAM no
+            PidFile none
+            SetEnv JAVA_HOME=%s "SYNOD_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+            """
+                .formatted(
+                    network.address(node),
+                    path("host.key"),
+                    path("user.key.pub"),
+                    System.getProperty("java.home")));
+    List<String> command = new ArrayList<>(network.enter(node));
+    command.addAll(List.of(Shell.find("sshd").orElseThrow(), "-D", "-e", "-f", config.toString()));
+    daemons.add(
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("sshd-" + node + ".log").toFile())
+            .start());
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(network.address(node), 22), 1000);
+        return;
+      } catch (IOException e) {
+        assertThat(System.nanoTime()).as("sshd answers: " + e).isLessThan(deadline);
+      }
+    }
+  }
+
+  private Path hosts(String name, String more) throws IOException {
+    StringBuilder text = new StringBuilder("# made by a test\n");
+    for (String node : NODES) {
+      text.append("%s %s dir=%s\n".formatted(node, network.address(node), path("m-" + node)));
+      skipArchive(node);
+    }
+    return Files.writeString(directory.resolve(name), text + more);
+  }
+
+  /** No time is spent on preparing fast starts. */
+  private void skipArchive(String node) throws IOException {
+    String app = directory.toRealPath().resolve("m-" + node + "/app").toString();
+    Path archive = directory.resolve("m-" + node + "/cache/" + app.replace('/', '-') + ".jsa");
+    Files.createDirectories(archive.getParent());
+    Files.writeString(archive, "");
+    Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plus(Duration.ofDays(1))));
+  }
+
+  private Ended deploy(Path hostsFile, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of(script.toString(), hostsFile.toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("SYNOD_SSH", "ssh -F " + path("ssh.conf"));
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    System.out.print("deploy " + String.join(" ", arguments) + "\n" + said);
+    return new Ended(process.onExit().join().exitValue(), said);
+  }
+
+  /** The line about a node. */
+  private static String line(Ended ended, String node) {
+    return ended.said().lines().filter(line -> line.startsWith(node + " ")).findAny().orElse("");
+  }
+
+  // The test
+
+  private String[] secured() throws IOException {
+    Certificates.make(
+        directory.resolve("certs"),
+        NODES.stream().map(node -> node + "=" + network.address(node)).toArray(String[]::new));
+    for (String file :
+        List.of("tokens:write,members,backup write-0123456789", "token:write-0123456789")) {
+      Path secret = directory.resolve(file.split(":")[0]);
+      Files.writeString(secret, file.split(":")[1]);
+      Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    }
+    return new String[] {"install", "--certs", path("certs"), "--tokens", path("tokens")};
+  }
+
+  private String client(String node, String... command) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    List<String> line = new ArrayList<>(List.of(command));
+    line.addAll(List.of("--http", network.address(node) + ":8080", "--timeout", "20s"));
+    line.addAll(List.of("--ca", path("certs/ca.crt"), "--token-file", path("token")));
+    int code =
+        Main.commandLine(
+                new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))
+            .setErr(new PrintWriter(err))
+            .execute(line.toArray(String[]::new));
+    assertThat(code).as(err.toString()).isZero();
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void aClusterIsInstalledRunAndRemoved() throws IOException {
+    String[] install = secured();
+    Path withAbsent = hosts("hosts4.txt", "n4 " + network.address("n1") + "23 roles=learner\n");
+    Certificates.make(directory.resolve("certs"), "n4=127.0.0.1");
+
+    Ended partly = deploy(withAbsent, install);
+    assertThat(partly.exitCode()).isEqualTo(1);
+    assertThat(line(partly, "n4")).contains("can't be reached: ssh: ");
+    NODES.forEach(node -> assertThat(line(partly, node)).contains("installed in "));
+    assertThat(deploy(hosts, install).exitCode()).isZero();
+    assertThat(
+            PosixFilePermissions.toString(
+                Files.getPosixFilePermissions(directory.resolve("m-n1/etc/certs/n1.key"))))
+        .isEqualTo("rw-------");
+
+    Ended started = deploy(hosts, "start");
+    assertThat(started.exitCode()).isZero();
+    NODES.forEach(
+        node ->
+            assertThat(line(started, node))
+                .contains("started, serves at https://" + network.address(node) + ":8080, pid "));
+    assertThat(client("n1", "put", "deployed", "yes")).startsWith("revision 2");
+    assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
+    assertThat(
+            deploy(hosts, "install", "--certs", path("certs"), "--tokens", path("tokens"))
+                .exitCode())
+        .isZero();
+
+    assertThat(deploy(hosts, "restart").exitCode()).isZero();
+    assertThat(client("n3", "get", "deployed")).isEqualTo("yes");
+    assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
+
+    kill("n2");
+    Files.writeString(directory.resolve("m-n3/node.log"), ""); // as just after its start
+    Ended status = deploy(hosts, "status");
+    assertThat(status.exitCode()).isEqualTo(1);
+    assertThat(line(status, "n1")).contains("serves at https://");
+    assertThat(line(status, "n2")).contains("isn't running");
+    assertThat(line(status, "n3")).contains("not serving yet, pid ");
+    assertThat(line(deploy(hosts, "start"), "n2")).contains("started, serves at ");
+
+    Ended stopped = deploy(hosts, "stop");
+    assertThat(stopped.exitCode()).isZero();
+    NODES.forEach(node -> assertThat(line(stopped, node)).endsWith(" stopped"));
+    assertThat(line(deploy(hosts, "stop"), "n1")).contains("isn't running");
+    assertThat(line(deploy(hosts, "uninstall"), "n1")).contains("its data is kept in ");
+    assertThat(directory.resolve("m-n1/data/n1")).isDirectory();
+    assertThat(directory.resolve("m-n1/app")).doesNotExist();
+    assertThat(line(deploy(hosts, "status"), "n1")).contains("not installed");
+  }
+
+  @Test
+  void membersAreReplacedRemovedAndAddedByOneCommandEach() throws IOException {
+    assertThat(deploy(hosts, secured()).exitCode()).isZero();
+    assertThat(deploy(hosts, "start").exitCode()).isZero();
+    client("n1", "put", "deployed", "yes");
+    skipArchive(SPARE);
+    String at = network.address(SPARE);
+    String[] replace = {"replace", "n3", at, "dir=" + path("m-" + SPARE), "--certs", path("certs")};
+
+    // The new machine isn't there yet.
+    String before = Files.readString(hosts);
+    Ended failed = deploy(hosts, replace);
+    assertThat(failed.exitCode()).isEqualTo(1);
+    assertThat(line(failed, SPARE)).contains("can't be reached: ssh: ");
+    assertThat(failed.said()).contains("repeat the command");
+    assertThat(hosts).hasContent(before);
+
+    startSshd(SPARE);
+    Ended replaced = deploy(hosts, replace);
+    assertThat(replaced.exitCode()).isZero();
+    assertThat(replaced.said()).contains("n4 has taken the place of n3");
+    assertThat(line(replaced, "n3")).contains("uninstalled, its data is kept in ");
+    assertThat(Files.readString(hosts))
+        .contains("n4 " + at + " dir=", "joins=", "# made by a test")
+        .doesNotContain("n3 ");
+    assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
+    assertThat(deploy(hosts, replace).said()).contains("nothing to do");
+
+    assertThat(deploy(hosts, "remove", "n1").exitCode()).isZero();
+    skipArchive("n3");
+    String n3 = network.address("n3");
+    Ended added = deploy(hosts, "add", "n3", n3, "dir=" + path("m-n3"), "--certs", path("certs"));
+    assertThat(added.said()).contains("n3 votes");
+    assertThat(client("n3", "member", "list"))
+        .contains("3 of 3 acceptors vote")
+        .doesNotContain("n1 ");
+
+    goOnAfterTheLossOfAMajority();
+  }
+
+  /** As docs/operations.md tells it, with a survivor that didn't form the old cluster. */
+  private void goOnAfterTheLossOfAMajority() throws IOException {
+    client(SPARE, "put", "last", "applied");
+    kill("n2");
+    kill("n3");
+    Path left = directory.resolve("left.txt");
+    Files.writeString(left, Files.readString(hosts).replaceAll("(?m)^n[23] .*\n", ""));
+    client(SPARE, "backup", path("last.backup"), "--stale");
+    assertThat(deploy(left, "restore", path("last.backup")).said())
+        .contains("is running: stop the cluster first", "nothing is restored");
+
+    assertThat(deploy(left, "stop").exitCode()).isZero();
+    assertThat(deploy(left, "restore", path("last.backup")).said())
+        .contains("restored, its old data is kept in ", "EVEN IF THEY WERE ACKNOWLEDGED");
+    assertThat(Files.readString(left)).doesNotContain("joins=");
+    assertThat(deploy(left, "start").exitCode()).isZero();
+    assertThat(client(SPARE, "get", "last")).isEqualTo("applied");
+    assertThat(client(SPARE, "put", "next", "one")).startsWith("revision ");
+  }
+
+  private void kill(String node) throws IOException {
+    String pid = Files.readString(directory.resolve("m-" + node + "/node.pid")).split(" ")[0];
+    ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    process.destroyForcibly();
+    process.onExit().join();
+  }
+
+  @Test
+  void aNodeThatMayNotStartSaysWhy() throws IOException {
+    assertThat(deploy(hosts, "install").exitCode()).isZero();
+
+    Ended started = deploy(hosts, "start");
+
+    assertThat(started.exitCode()).isEqualTo(1);
+    assertThat(line(started, "n1"))
+        .contains("exited at once: synod.security: other machines can reach n1");
+  }
+
+  @Test
+  void whatIsWrongInTheFileOrTheCommandIsOneLine() throws IOException {
+    Path wrong = hosts("wrong.txt", "n4 10.0.0.4 memory=4g\n");
+    assertThat(deploy(wrong, "status").said())
+        .contains("wrong.txt: line 5: \"memory=4g\" is none of");
+    assertThat(deploy(hosts("twice.txt", "n1 10.0.0.4\n"), "status").said())
+        .contains("another node is named n1");
+    assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
+    assertThat(deploy(hosts, "explode").said()).contains("no such command: explode");
+    assertThat(deploy(hosts, "replace", "n3").said()).contains("needs a node's name and");
+    assertThat(deploy(hosts, "start", "--purge").said()).contains("start doesn't take --purge");
+    assertThat(deploy(hosts, "install", "--certs", path("wrong.txt")).said())
+        .contains("lacks ca.crt");
+  }
+}

@@ -1,0 +1,145 @@
+package synod.lab.workload;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.lab.history.Invocation.Condition.NONE;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.lab.history.Bytes;
+import synod.lab.history.History;
+import synod.lab.history.Invocation;
+import synod.lab.history.Response;
+import synod.lab.history.Seen;
+import synod.node.config.Ports;
+
+/** How the answers to transactions come into the history. */
+class StoreClientTest {
+  private static final Bytes A = Bytes.utf8("a");
+  private static final Bytes B = Bytes.utf8("b");
+  private static final Invocation PUT_A = put(A, NONE);
+  private static final Invocation PUT_B = put(B, NONE);
+
+  private record Answer(int status, String body) {}
+
+  private final History history = new History();
+  private final Acknowledged acknowledged = new Acknowledged();
+
+  /** Those to transactions. */
+  private final Deque<Answer> answers = new ArrayDeque<>();
+
+  private final List<String> sequences = new ArrayList<>();
+  private HttpServer server;
+  private List<LocalNode> nodes;
+  private StoreClient client;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/v1/sessions", exchange -> send(exchange, 201, "{\"session\":\"1-0\"}"));
+    server.createContext("/v1/txn", this::answer);
+    server.start();
+    Ports ports = new Ports(1, server.getAddress().getPort());
+    nodes = LocalCluster.create(directory, List.of(ports), "", NodeLauncher.REAL).nodes();
+    client =
+        new StoreClient(
+            "c1",
+            new NodeHttp(Duration.ofSeconds(5)),
+            Recorder.of(history),
+            acknowledged,
+            new Failover.Patience(Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO),
+            new Random(1));
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    sequences.add(exchange.getRequestHeaders().getFirst("Synod-Sequence"));
+    Answer next = answers.remove();
+    send(exchange, next.status(), next.body());
+  }
+
+  private static void send(HttpExchange exchange, int status, String body) throws IOException {
+    exchange.sendResponseHeaders(status, body.length());
+    exchange.getResponseBody().write(body.getBytes(UTF_8));
+    exchange.close();
+  }
+
+  private static Invocation put(Bytes key, Invocation.Condition condition) {
+    return new Invocation.Put(key, Bytes.utf8("x"), condition);
+  }
+
+  private List<Response> outcomes(String answer, Invocation... operations) {
+    answers.add(new Answer(200, answer));
+    client.transact(List.of(operations), nodes);
+    return history.entries().stream().map(History.Entry::outcome).toList();
+  }
+
+  @Test
+  void allChangesHaveTheTransactionsRevision() {
+    String answer =
+        "{\"revision\":7,\"succeeded\":true,\"results\":[{},{\"deleted\":1},{\"deleted\":0}]}";
+
+    assertThat(
+            outcomes(
+                answer,
+                PUT_A,
+                new Invocation.Delete(B, NONE),
+                new Invocation.Delete(Bytes.utf8("c"), NONE)))
+        .containsExactly(new Response.Applied(7), new Response.Applied(7), new Response.NotFound());
+    assertThat(acknowledged.size()).isEqualTo(2);
+  }
+
+  @Test
+  void aFailedConditionTellsOfItsOwnKeyAlone() {
+    String answer =
+        "{\"revision\":7,\"succeeded\":false,\"results\":[{\"entries\":[{\"modRevision\":3}],\"more\":false}]}";
+
+    assertThat(outcomes(answer, put(A, Invocation.Condition.modRevision(2)), PUT_B))
+        .containsExactly(
+            new Response.ConditionFailed(3),
+            new Response.Refused("the first one's condition failed"));
+    assertThat(acknowledged.size()).isZero();
+  }
+
+  @Test
+  void readsSawTheStoreAtOneRevision() {
+    String answer =
+        "{\"revision\":7,\"succeeded\":true,\"results\":["
+            + "{\"entries\":[{\"modRevision\":3,\"value64\":\"eA==\"}],\"more\":false},"
+            + "{\"entries\":[],\"more\":false}]}";
+
+    assertThat(outcomes(answer, new Invocation.Get(A), new Invocation.Get(B)))
+        .containsExactly(
+            new Response.Read(new Seen(Bytes.utf8("x"), 3), 7), new Response.Read(Seen.ABSENT, 7));
+  }
+
+  @Test
+  void aTransactionOfUnknownOutcomeIsRepeatedWithItsNumber() {
+    answers.add(new Answer(504, ""));
+
+    assertThat(outcomes("{\"revision\":7,\"succeeded\":true,\"results\":[{},{}]}", PUT_A, PUT_B))
+        .containsExactly(new Response.Applied(7), new Response.Applied(7));
+    assertThat(sequences).containsExactly("1", "1");
+  }
+}

@@ -1,0 +1,392 @@
+package synod.sim.client;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import synod.lab.history.Bytes;
+import synod.lab.history.Seen;
+import synod.model.Command;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.sim.Schedule;
+import synod.sim.SimulationFailure;
+import synod.sim.Swarm;
+import synod.sim.node.Computer;
+
+/**
+ * A client: issues one operation after the other, in a session of its own or without one, and
+ * repeats what wasn't answered at other nodes where that is safe. It records what it asked and was
+ * told.
+ */
+public final class Client {
+  /** Not an operation of the history, but what a session needs. */
+  private static final long UNRECORDED = -1;
+
+  private final Schedule sim;
+  private final SplittableRandom random;
+  private final String name;
+  private final boolean inSession;
+
+  /** Where it sends everything; null for anywhere. */
+  private final Computer home;
+
+  private final Function<Client, Optional<Operation>> plan;
+  private final long timeoutMillis;
+  private final int maxAttempts;
+  private final boolean acknowledgesAbandoned;
+  private final long ttlMillis;
+
+  private SessionId session;
+  private long sequence;
+  private long acknowledged;
+  private long highestRevision;
+
+  /** The request that is waited for, if any is. */
+  private long lastRequest;
+
+  private Call call;
+  private boolean finished;
+
+  private static final class Call {
+    final Operation operation;
+    final Request.Stamp stamp;
+    final long recordedAs;
+    final long firstRequest;
+    int attempts;
+
+    /** Whether an attempt may have left the client's sight and take effect at any time. */
+    boolean mayTakeEffect;
+
+    Call(Operation operation, Request.Stamp stamp, long recordedAs, long firstRequest) {
+      this.operation = operation;
+      this.stamp = stamp;
+      this.recordedAs = recordedAs;
+      this.firstRequest = firstRequest;
+    }
+
+    Command command() {
+      return operation instanceof Operation.Write write ? write.command() : null;
+    }
+
+    /** Whether sending it twice can't change anything twice. */
+    boolean isRepeatable() {
+      return stamp != null || recordedAs == UNRECORDED || command() == null;
+    }
+  }
+
+  public Client(
+      Schedule sim,
+      String name,
+      boolean inSession,
+      Computer home,
+      Function<Client, Optional<Operation>> plan) {
+    this.sim = sim;
+    this.random = sim.random();
+    this.name = name;
+    this.inSession = inSession;
+    this.home = home;
+    this.plan = plan;
+    int[] timeouts = {100, 300, 800};
+    this.timeoutMillis = timeouts[random.nextInt(timeouts.length)];
+    this.maxAttempts = 1 + random.nextInt(6);
+    this.acknowledgesAbandoned = random.nextBoolean();
+    int[] ttls = {1_000, 5_000, 60_000};
+    this.ttlMillis = ttls[random.nextInt(ttls.length)];
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** The highest revision that it was told of. */
+  long highestRevision() {
+    return highestRevision;
+  }
+
+  /** Whether it has nothing under way and nothing left to do. */
+  public boolean isFinished() {
+    return finished;
+  }
+
+  /** What it is waiting for, for people. */
+  public String pending() {
+    return name
+        + (call == null ? " between two operations" : " waits for " + describe(call.operation))
+        + (call == null ? "" : ", attempts: " + call.attempts);
+  }
+
+  public void start(long delay) {
+    sim.queue().after(delay, this::next);
+  }
+
+  private void next() {
+    if (inSession && session == null && !sim.isHealed()) {
+      Command open = new Command.OpenSession(ttlMillis, name);
+      begin(call(new Operation.Write(open), null, UNRECORDED));
+      return;
+    }
+    Optional<Operation> operation = plan.apply(this);
+    if (operation.isEmpty()) {
+      finished = true;
+      return;
+    }
+    begin(called(operation.get()));
+  }
+
+  private Call called(Operation operation) {
+    if (!(operation instanceof Operation.Write write)) {
+      return call(operation, null, record(operation));
+    }
+    boolean housekeeping = isHousekeeping(write.command());
+    Request.Stamp stamp =
+        session == null ? null : new Request.Stamp(session, ++sequence, acknowledged);
+    return call(operation, stamp, housekeeping ? UNRECORDED : record(operation));
+  }
+
+  private Call call(Operation operation, Request.Stamp stamp, long recordedAs) {
+    return new Call(operation, stamp, recordedAs, lastRequest + 1);
+  }
+
+  private static boolean isHousekeeping(Command command) {
+    return !(command instanceof Command.Put
+        || command instanceof Command.Delete
+        || command instanceof Command.Transact);
+  }
+
+  /** Returns the number of the first of what is recorded; the others follow it. */
+  private long record(Operation operation) {
+    List<synod.lab.history.Invocation> recorded = recorded(operation);
+    long first =
+        sim.history()
+            .invoke(name, home == null ? "" : home.name(), recorded.get(0), sim.queue().now());
+    for (synod.lab.history.Invocation more : recorded.subList(1, recorded.size())) {
+      sim.history().invokeWith(first, more);
+    }
+    return first;
+  }
+
+  private static List<synod.lab.history.Invocation> recorded(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return Payloads.operations(write.command());
+    } else if (operation instanceof Operation.StaleRead read) {
+      return List.of(
+          new synod.lab.history.Invocation.StaleGet(key(read.query()), read.minRevision()));
+    }
+    return List.of(
+        new synod.lab.history.Invocation.Get(
+            key(((Operation.LinearizableRead) operation).query())));
+  }
+
+  private static Bytes key(Query query) {
+    return Bytes.of(((Query.Get) query).key());
+  }
+
+  private void begin(Call next) {
+    call = next;
+    attempt();
+  }
+
+  // Attempts
+
+  private void attempt() {
+    Call asked = call;
+    asked.attempts++;
+    long request = ++lastRequest;
+    Computer node = home == null ? sim.anyNode() : home;
+    sim.trace().say("%s -> %s  %s", name, node, describe(asked.operation));
+    asked.mayTakeEffect |=
+        sim.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));
+    long patience = timeoutMillis * Swarm.MILLI * (5 + random.nextInt(10)) / 10;
+    sim.queue()
+        .after(
+            patience,
+            () -> {
+              if (asked == call && request == lastRequest) {
+                asked.mayTakeEffect = true;
+                retryOrGiveUp();
+              }
+            });
+  }
+
+  /** A node has answered a request of this client, maybe one that it waits for no longer. */
+  public void answered(long request, Outcome outcome) {
+    if (call == null || request < call.firstRequest) {
+      return;
+    }
+    sim.trace().add(4, request);
+    if (sim.trace().isReadable()) {
+      sim.trace().say("%s <- %s", name, describe(outcome));
+    }
+    if (outcome instanceof Outcome.Written written) {
+      written(written.result());
+    } else if (outcome instanceof Outcome.Answered answered) {
+      read((Query.KeyAnswer) answered.answer());
+    } else if (outcome instanceof Outcome.Refused refused
+        && refused.reason() == Outcome.Reason.INVALID) {
+      if (call.command() instanceof Command.Transact) {
+        giveUp(); // Nodes take none before the cluster's version is raised.
+        return;
+      }
+      throw new SimulationFailure("valid requests are taken", "%s", refused.detail());
+    } else if (request == lastRequest) {
+      call.mayTakeEffect |= outcome instanceof Outcome.Unknown;
+      retryOrGiveUp();
+    }
+  }
+
+  private void retryOrGiveUp() {
+    Call asked = call;
+    long given = ++lastRequest; // refusals of the last one come too late
+    if (asked.isRepeatable() && (sim.isHealed() || asked.attempts < maxAttempts)) {
+      sim.queue()
+          .after(
+              random.nextLong(30 * Swarm.MILLI),
+              () -> {
+                if (asked == call && given == lastRequest) {
+                  attempt();
+                }
+              });
+    } else {
+      giveUp();
+    }
+  }
+
+  private void giveUp() {
+    end(
+        call.mayTakeEffect
+            ? new synod.lab.history.Response.Unknown("gave up")
+            : new synod.lab.history.Response.Refused("gave up"));
+  }
+
+  // Answers
+
+  private void written(Result result) {
+    Command command = call.command();
+    if (result instanceof Result.SessionOpened opened) {
+      session = opened.session();
+      sequence = 0;
+      acknowledged = 0;
+      end(null);
+    } else if (result instanceof Result.SessionExpired) {
+      session = null;
+      end(new synod.lab.history.Response.Unknown("session expired"));
+    } else if (isHousekeeping(command)) {
+      acknowledge();
+      end(null);
+    } else {
+      sim.watch().acknowledged(command, result);
+      acknowledge();
+      if (command instanceof Command.Transact transact) {
+        complete(outcomes(transact, result));
+      } else {
+        end(outcome(command, result));
+      }
+    }
+  }
+
+  /** The outcome of each operation of a transaction. */
+  private List<synod.lab.history.Response> outcomes(Command.Transact transact, Result result) {
+    List<synod.lab.history.Response> outcomes = new ArrayList<>();
+    if (result instanceof Result.VersionTooLow) {
+      transact
+          .transaction()
+          .success()
+          .forEach(step -> outcomes.add(new synod.lab.history.Response.Refused("version too low")));
+      return outcomes;
+    }
+    Result.Transacted done = (Result.Transacted) result;
+    highestRevision = Math.max(highestRevision, done.revision());
+    for (Transaction.Step step : transact.transaction().success()) {
+      if (!done.succeeded().get(0)) {
+        outcomes.add(
+            outcomes.isEmpty()
+                ? new synod.lab.history.Response.ConditionFailed(
+                    synod.lab.history.Response.UNREPORTED)
+                : new synod.lab.history.Response.Refused("the first one's condition failed"));
+      } else if (step instanceof Transaction.Delete && done.deleted().get(0) == 0) {
+        outcomes.add(new synod.lab.history.Response.NotFound());
+      } else {
+        outcomes.add(new synod.lab.history.Response.Applied(done.revision()));
+      }
+    }
+    return outcomes;
+  }
+
+  private void acknowledge() {
+    if (call.stamp != null && (acknowledgesAbandoned || acknowledged == sequence - 1)) {
+      acknowledged = sequence;
+    }
+  }
+
+  private synod.lab.history.Response outcome(Command command, Result result) {
+    if (result instanceof Result.Applied applied) {
+      highestRevision = Math.max(highestRevision, applied.revision());
+      return new synod.lab.history.Response.Applied(
+          applied.revision(), wantsPrevious(command) ? seen(applied.previous()) : null);
+    } else if (result instanceof Result.NotFound) {
+      return new synod.lab.history.Response.NotFound();
+    } else if (result instanceof Result.ConditionFailed failed) {
+      return new synod.lab.history.Response.ConditionFailed(failed.modRevision());
+    }
+    throw new SimulationFailure(
+        "sessions apply once", "%s was told %s of %s", name, result, Payloads.describe(command));
+  }
+
+  private static boolean wantsPrevious(Command command) {
+    return command instanceof Command.Put put
+        ? put.wantPrevious()
+        : ((Command.Delete) command).wantPrevious();
+  }
+
+  private void read(Query.KeyAnswer answer) {
+    highestRevision = Math.max(highestRevision, answer.revision());
+    end(new synod.lab.history.Response.Read(seen(answer.found()), answer.revision()));
+  }
+
+  private static Seen seen(KeyValue found) {
+    return found == null ? Seen.ABSENT : new Seen(Bytes.of(found.value()), found.modRevision());
+  }
+
+  private void end(synod.lab.history.Response outcome) {
+    int recorded = call.recordedAs == UNRECORDED ? 0 : recorded(call.operation).size();
+    complete(Collections.nCopies(recorded, outcome));
+  }
+
+  private void complete(List<synod.lab.history.Response> outcomes) {
+    long recordedAs = call.recordedAs;
+    for (synod.lab.history.Response outcome : outcomes) {
+      sim.history().complete(recordedAs++, outcome, sim.queue().now());
+    }
+    call = null;
+    long pause = sim.isHealed() ? 0 : random.nextLong(2 * sim.swarm().pace());
+    sim.queue().after(pause, this::next);
+  }
+
+  private static String describe(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return Payloads.describe(write.command());
+    }
+    return (operation instanceof Operation.StaleRead ? "stale get " : "get ")
+        + recorded(operation).get(0).key();
+  }
+
+  private static String describe(Outcome outcome) {
+    if (outcome instanceof Outcome.Answered answered) {
+      Query.KeyAnswer answer = (Query.KeyAnswer) answered.answer();
+      return seen(answer.found()) + ", store at " + answer.revision();
+    } else if (outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Applied applied) {
+      return "revision " + applied.revision() + ", slot " + written.slot();
+    }
+    return outcome.toString();
+  }
+}

@@ -1,0 +1,230 @@
+package synod.sim.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.helpers.NOPLogger;
+import synod.client.Scheduler;
+import synod.client.config.ClientSettings;
+import synod.client.internal.Batch;
+import synod.client.internal.ClientCore;
+import synod.client.internal.Worker;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.sim.Simulation;
+import synod.sim.Swarm;
+import synod.sim.mutant.RecipeMistake;
+import synod.sim.node.SimNode;
+
+/**
+ * The process around a production client, in virtual time: its clock, threads and connections. It
+ * is paused, cut off and deprived of answers, also for longer than leases last. Its clock is up to
+ * 5 % fast or slow, and jumps ahead.
+ */
+public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler {
+  private static final long LONGEST_FAULT = 2_500 * Swarm.MILLI;
+
+  private enum Fault {
+    PAUSE,
+    PARTITION,
+    LOST_ANSWERS,
+    CLOCK_JUMP
+  }
+
+  private final Simulation sim;
+  private final SplittableRandom random;
+  private final String name;
+  private final RecipeMistake mistake;
+  private final ClientCore core;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** In thousandths. */
+  private final long clockRate;
+
+  private long clockOffset;
+  private long pausedUntil;
+  private long muteUntil;
+  private long deafUntil;
+
+  public ClientProcess(Simulation sim, String name, RecipeMistake mistake) {
+    this.sim = sim;
+    this.random = sim.random();
+    this.name = name;
+    this.mistake = mistake;
+    clockRate = random.nextInt(950, 1_051);
+    clockOffset = random.nextLong(-1L << 50, 1L << 50);
+    ClientSettings.Builder settings =
+        ClientSettings.builder()
+            .attemptTimeout(Duration.ofMillis(random.nextInt(100, 600)))
+            .requestTimeout(Duration.ofMillis(random.nextInt(600, 5_000)));
+    sim.nodes().forEach(node -> settings.node(node.name(), node.name(), 8080));
+    int first = random.nextInt(sim.nodes().size());
+    core =
+        new ClientCore(
+            settings.build(), first, this::nanoTime, new AtomicLong(), this, NOPLogger.NOP_LOGGER);
+    planFault();
+  }
+
+  private void planFault() {
+    after(random.nextLong(2 * LONGEST_FAULT), this::strike);
+  }
+
+  private void strike() {
+    if (sim.isHealed()) {
+      return;
+    }
+    Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
+    long lasting = random.nextLong(LONGEST_FAULT);
+    long end = sim.queue().now() + lasting;
+    sim.trace().say("%s strikes %s: %d ms", fault, name, lasting / Swarm.MILLI);
+    switch (fault) {
+      case PAUSE -> {
+        pausedUntil = end;
+        clockOffset -= mistake == RecipeMistake.PAUSES_NOT_COUNTED ? lasting : 0;
+      }
+      case PARTITION -> {
+        muteUntil = end;
+        deafUntil = end;
+      }
+      case LOST_ANSWERS -> deafUntil = end;
+      case CLOCK_JUMP -> clockOffset += lasting;
+    }
+    planFault();
+  }
+
+  /** Whether the process has run for long enough since its last pause to have fired its timers. */
+  public boolean isAwake() {
+    return sim.queue().now() > pausedUntil + 10 * Swarm.MILLI;
+  }
+
+  /** Runs a task after so many nanoseconds. After a pause, threads resume in any order. */
+  private void after(long delay, Runnable task) {
+    sim.queue().after(delay, () -> whenAwake(task));
+  }
+
+  private void whenAwake(Runnable task) {
+    long pause = pausedUntil - sim.queue().now();
+    if (pause > 0) {
+      after(pause + random.nextLong(Swarm.MILLI), task);
+    } else {
+      task.run();
+    }
+  }
+
+  @Override
+  public long nanoTime() {
+    return clockOffset + sim.queue().now() / 1_000 * clockRate;
+  }
+
+  @Override
+  public Future<?> later(Duration delay, Runnable task) {
+    CompletableFuture<Void> timer = new CompletableFuture<>();
+    after(
+        delay.toNanos() * 1_000 / clockRate + 1_000,
+        () -> {
+          if (timer.complete(null)) {
+            task.run();
+          }
+        });
+    return timer;
+  }
+
+  @Override
+  public Executor callbacks() {
+    return task -> after(random.nextLong(2 * Swarm.MILLI), task);
+  }
+
+  @Override
+  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    after(0, () -> core.submit(mistake.sent(operation), timeout, whenDone));
+  }
+
+  @Override
+  public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
+    after(0, () -> core.await(read, timeout, whenDone));
+  }
+
+  @Override
+  public void close() {
+    core.close(() -> stopped.complete(null));
+  }
+
+  @Override
+  public CompletionStage<?> stopped() {
+    return stopped;
+  }
+
+  @Override
+  public void flushSoon() {
+    after(0, core::flush);
+  }
+
+  @Override
+  public void tickSoon() {
+    later(ClientCore.TICK, core::tick);
+  }
+
+  @Override
+  public void send(ClientSettings.Node to, Batch batch, byte[] encoded, Duration useful) {
+    List<Request> requests = ClientCodec.decodeRequests(encoded);
+    Exchange exchange = new Exchange(batch, requests.size());
+    later(useful, exchange::end);
+    if (sim.queue().now() >= muteUntil) {
+      SimNode node = sim.node(to.name());
+      sim.network().carryForClient(() -> requests.forEach(request -> exchange.ask(node, request)));
+    }
+  }
+
+  /** A batch in flight. */
+  private final class Exchange {
+    private final Batch batch;
+    private int unanswered;
+    private boolean isOver;
+
+    Exchange(Batch batch, int requests) {
+      this.batch = batch;
+      this.unanswered = requests;
+    }
+
+    void ask(SimNode node, Request request) {
+      Consumer<Outcome> asker =
+          outcome -> {
+            Reply reply = new Reply(request.id(), mistake.received(outcome));
+            sim.network().carryForClient(() -> whenAwake(() -> answered(reply)));
+          };
+      if (!node.request(request, asker)) {
+        asker.accept(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "connection refused"));
+      }
+    }
+
+    private void answered(Reply reply) {
+      if (!isOver && sim.queue().now() >= deafUntil) {
+        core.replies("", ClientCodec.encodeReplies(List.of(reply)));
+        if (--unanswered == 0) {
+          end();
+        }
+      }
+    }
+
+    void end() {
+      if (!isOver) {
+        isOver = true;
+        core.finished(batch, false, "no answer");
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,122 @@
+package synod.sim.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.request.Operation;
+import synod.model.request.Request;
+import synod.paxos.Configuration;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.sim.Simulation;
+import synod.sim.Swarm;
+import synod.sim.mutant.Mutant;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
+import synod.sim.rule.Epochs;
+import synod.store.Epoch;
+
+/**
+ * Replaces the members by any others, at any time; and machines and disks are lost, but not more
+ * than the protocol promises to bear. That is, each configuration that may still be needed has its
+ * quorums:
+ *
+ * <ul>
+ *   <li>the latest one;
+ *   <li>the one before, until somebody leads in the latest;
+ *   <li>those that were asked for, and may still come, as nobody knows who holds such a value.
+ * </ul>
+ */
+public final class Operator {
+  private static final int LARGEST = 5;
+  private static final int MOST_DISKS = 40;
+
+  private final Simulation sim;
+  private final SplittableRandom random;
+  private final Epochs epochs;
+  private final List<Asked> asked = new ArrayList<>();
+
+  /** The highest epoch that had a leader. */
+  private long led;
+
+  private int disksLost;
+
+  private record Asked(long from, Configuration members) {}
+
+  public Operator(Simulation sim) {
+    this.sim = sim;
+    this.random = sim.random();
+    this.epochs = sim.watch().epochs();
+  }
+
+  public void published(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.LeaderElected elected) {
+      led = Math.max(led, elected.ballot().epoch());
+    }
+  }
+
+  public void strike(Swarm.Fault fault, Computer victim) {
+    if (fault == Swarm.Fault.CHANGE) {
+      change();
+    } else if (canDoWithout(victim) && fault == Swarm.Fault.MACHINE_LOSS) {
+      victim.lose();
+    } else if (canDoWithout(victim) && disksLost < MOST_DISKS) {
+      disksLost++;
+      victim.crash();
+      victim.disk().replace();
+    }
+  }
+
+  private void change() {
+    List<Computer> able =
+        new ArrayList<>(
+            sim.present().stream()
+                .filter(node -> !sim.swarm().learners().contains(node.name()))
+                .toList());
+    List<String> disks = new ArrayList<>();
+    for (int left = 1 + random.nextInt(LARGEST); left > 0 && !able.isEmpty(); left--) {
+      disks.add(able.remove(random.nextInt(able.size())).disk().id());
+    }
+    int n = disks.size();
+    int phase2 = random.nextInt(4) == 0 ? 1 + random.nextInt(n) : n / 2 + 1;
+    byte[] members = Epochs.encode(Math.max(n / 2 + 1, n - phase2 + 1), phase2, disks);
+    long present = epochs.latest().epoch();
+    // Two people may change the members at once, or one may be late.
+    long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
+    asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
+    SimNode gateway = (SimNode) sim.anyNode();
+    ask(gateway, new Command.RaiseVersion(FormatVersion.LATEST));
+    ask(gateway, new Command.Configure(from, members));
+  }
+
+  private void ask(SimNode gateway, Command command) {
+    gateway.request(new Request(0, new Operation.Write(command), null, 800), outcome -> {});
+  }
+
+  private boolean canDoWithout(Computer victim) {
+    Configuration latest = epochs.latest();
+    List<Configuration> needed = new ArrayList<>(List.of(latest));
+    if (led < latest.epoch()) {
+      needed.add(epochs.of(latest.epoch() - 1));
+    }
+    asked.stream()
+        .filter(change -> change.from() >= latest.epoch())
+        .forEach(change -> needed.add(change.members()));
+    return sim.present().size() > 1
+        && needed.stream().allMatch(members -> hasQuorums(members, victim));
+  }
+
+  private boolean hasQuorums(Configuration members, Computer without) {
+    Quorums quorums = members.quorums();
+    TreeSet<String> left = new TreeSet<>();
+    for (Computer node : sim.present()) {
+      if (node != without && Mutant.NONE.admits(members, (SimNode) node)) {
+        left.add(node.name());
+      }
+    }
+    return quorums.isPhase1(left) && quorums.isPhase2(left);
+  }
+}

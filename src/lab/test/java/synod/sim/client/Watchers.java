@@ -1,0 +1,165 @@
+package synod.sim.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import synod.model.Command;
+import synod.model.Result;
+import synod.paxos.Ballot;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.sim.Chronicle;
+import synod.sim.SimulationFailure;
+import synod.sim.Swarm;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
+import synod.sim.rule.BallotsAreUsedOnce;
+import synod.sim.rule.CampaignsAreGranted;
+import synod.sim.rule.DeafLeadersFallSilent;
+import synod.sim.rule.DiskNeverGoesBack;
+import synod.sim.rule.Epochs;
+import synod.sim.rule.LaggardsCatchUpFirst;
+import synod.sim.rule.LeadersHaveTheirPromises;
+import synod.sim.rule.LearnersAreTold;
+import synod.sim.rule.Ledger;
+import synod.sim.rule.LogTimeIsMeasured;
+import synod.sim.rule.NothingAheadOfTheDisk;
+import synod.sim.rule.OneValuePerSlot;
+import synod.sim.rule.PrimaryOrder;
+import synod.sim.rule.PromisesHaveCome;
+import synod.sim.rule.ReadIndexesAreCurrent;
+import synod.sim.rule.ReadsAreConfirmed;
+import synod.sim.rule.ReferenceReplica;
+import synod.sim.rule.ReplicasAgree;
+import synod.sim.rule.TrimmedIsHeld;
+import synod.store.KvStateMachine;
+import synod.store.log.AppliedCommand;
+
+/**
+ * All rules of a run; the ledger hears of everything first. The first breach is kept until the
+ * simulation asks for it: supervision takes what is thrown within an actor's turn for a failure of
+ * that actor.
+ */
+public final class Watchers implements Watcher {
+  private final Epochs epochs;
+  private final Ledger ledger;
+  private final ReplicasAgree replicas;
+  private final Chronicle chronicle = new Chronicle();
+  private final List<Watcher> all = new ArrayList<>();
+  private SimulationFailure broken;
+
+  public Watchers(Swarm swarm) {
+    epochs = new Epochs(swarm);
+    ledger = new Ledger(epochs, this);
+    replicas = new ReplicasAgree(ledger);
+    all.addAll(
+        List.of(
+            ledger,
+            new OneValuePerSlot(),
+            epochs,
+            new DiskNeverGoesBack(),
+            new NothingAheadOfTheDisk(ledger),
+            new BallotsAreUsedOnce(),
+            new LeadersHaveTheirPromises(epochs, ledger),
+            replicas,
+            new TrimmedIsHeld(epochs),
+            new PrimaryOrder(),
+            chronicle));
+  }
+
+  /** Adds the rules that need to see into the nodes. */
+  public void addRulesOfCores(PaxosSettings settings) {
+    all.addAll(
+        List.of(
+            new PromisesHaveCome(epochs),
+            new CampaignsAreGranted(settings),
+            new DeafLeadersFallSilent(epochs, settings),
+            new ReadIndexesAreCurrent(),
+            new ReadsAreConfirmed(epochs),
+            new LearnersAreTold(),
+            new LogTimeIsMeasured(),
+            new LaggardsCatchUpFirst(settings)));
+  }
+
+  public void add(Watcher watcher) {
+    all.add(watcher);
+  }
+
+  public Epochs epochs() {
+    return epochs;
+  }
+
+  /** Adds a replica beside the nodes', where nobody sees what these apply. */
+  public void addReplica() {
+    all.add(new ReferenceReplica(replicas, chronicle));
+  }
+
+  /**
+   * @throws SimulationFailure if a rule was broken
+   */
+  public void check() {
+    if (broken != null) {
+      throw broken;
+    }
+  }
+
+  /** Keeps a breach of a rule that somebody else has found. */
+  public void broken(SimulationFailure breach) {
+    if (broken == null) {
+      broken = breach;
+    }
+  }
+
+  private void tell(Consumer<Watcher> what) {
+    try {
+      all.forEach(what);
+    } catch (SimulationFailure breach) {
+      broken(breach);
+      throw breach;
+    }
+  }
+
+  @Override
+  public void writing(SimNode node, List<DurableRecord> records) {
+    tell(watcher -> watcher.writing(node, records));
+  }
+
+  @Override
+  public void written(Computer node, List<DurableRecord> records) {
+    tell(watcher -> watcher.written(node, records));
+  }
+
+  @Override
+  public void chosen(long slot, Ballot ballot, byte[] value) {
+    tell(watcher -> watcher.chosen(slot, ballot, value));
+  }
+
+  @Override
+  public void received(SimNode node, Role role, String from, Message message) {
+    tell(watcher -> watcher.received(node, role, from, message));
+  }
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    tell(watcher -> watcher.sent(from, send));
+  }
+
+  @Override
+  public void applied(
+      SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
+    tell(watcher -> watcher.applied(node, firstSlot, values, results));
+  }
+
+  @Override
+  public void compared(Computer node, KvStateMachine machine) {
+    tell(watcher -> watcher.compared(node, machine));
+  }
+
+  @Override
+  public void acknowledged(Command command, Result result) {
+    tell(watcher -> watcher.acknowledged(command, result));
+  }
+}

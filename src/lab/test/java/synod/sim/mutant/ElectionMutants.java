@@ -1,0 +1,136 @@
+package synod.sim.mutant;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Values;
+import synod.sim.node.SimNode;
+import synod.store.log.EntryCodec;
+
+/** The classic mistakes in choosing a leader, one class each. */
+final class ElectionMutants {
+  private ElectionMutants() {}
+
+  /** A proposer that misses the leader campaigns without asking whether others miss it too. */
+  static final class CampaignsUnasked implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send send
+            && send.message() instanceof Message.PreCampaign question) {
+          Message yes = new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE);
+          node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), yes)));
+        }
+      }
+      return effects;
+    }
+  }
+
+  /** An acceptor that is asked says that it misses the leader, whether it does or not. */
+  static final class AlwaysMissesTheLeader implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      List<Effect> changed = new ArrayList<>();
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send send
+            && send.message() instanceof Message.PreCampaignReply reply) {
+          Message yes = new Message.PreCampaignReply(reply.nonce(), true, reply.promised());
+          changed.add(new Effect.Send(send.node(), send.role(), yes));
+        } else {
+          changed.add(effect);
+        }
+      }
+      return changed;
+    }
+  }
+
+  /** A candidate doesn't know that its replica is far behind. */
+  static final class CampaignsFarBehind implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (role == Role.PROPOSER && message instanceof Message.Progress progress) {
+        if (from.equals(node.name())) {
+          core.accept(
+              from,
+              new Message.Progress(progress.firstUnchosenSlot(), 0, progress.configuration()));
+        }
+      } else {
+        core.accept(from, message);
+      }
+    }
+  }
+
+  /** A leader that hears nobody goes on telling that it leads. */
+  static final class LeadsDeaf implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send send
+            && send.role() == Role.ACCEPTOR
+            && send.message() instanceof Message.Heartbeat beat) {
+          // Counts as an answer of that acceptor, but for no round of reads.
+          Message ack = new Message.HeartbeatAck(beat.ballot(), -1, beat.ballot());
+          node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), ack)));
+        }
+      }
+      return effects;
+    }
+  }
+
+  /**
+   * A leader tells those who don't wait of a chosen slot with the next accept alone. If it dies
+   * before, or nobody writes any more, they never hear of it.
+   */
+  static final class TellsWithAcceptsAlone implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      return role == Role.PROPOSER && effects.stream().noneMatch(TellsWithAcceptsAlone::hasReason)
+          ? effects.stream().filter(effect -> !isNoticeToOthers(node, effect)).toList()
+          : effects;
+    }
+
+    private static boolean hasReason(Effect effect) {
+      return effect instanceof Effect.Send send
+          && (send.message() instanceof Message.Accept
+              || send.message() instanceof Message.ChosenHere
+              || send.message() instanceof Message.ReadIndex);
+    }
+
+    private static boolean isNoticeToOthers(SimNode node, Effect effect) {
+      return effect instanceof Effect.Send send
+          && send.message() instanceof Message.Chosen
+          && !send.node().equals(node.name());
+    }
+  }
+
+  /** A proposer that was outbid campaigns again at once, with a higher ballot. */
+  static final class DuelsForEver implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Publish publish
+            && publish.event() instanceof ProtocolEvent.SteppedDown) {
+          Ballot leader = node.proposer().orElseThrow().ballot();
+          Effect.Send again =
+              new Effect.Send(node.name(), Role.PROPOSER, new Message.Handover(leader));
+          node.here(() -> node.send(again));
+        }
+      }
+      return effects;
+    }
+  }
+
+  /** A new leader proposes right behind the last slot that its promises have reported. */
+  static final class IgnoresPrimaryOrder implements Mutant {
+    @Override
+    public Values values(SimNode node) {
+      return EntryCodec::endsEpoch;
+    }
+  }
+}

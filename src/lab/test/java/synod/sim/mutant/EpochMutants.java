@@ -1,0 +1,256 @@
+package synod.sim.mutant;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import synod.model.Command;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.Values;
+import synod.paxos.acceptor.Acceptor;
+import synod.sim.node.AcceptorLife;
+import synod.sim.node.SimNode;
+import synod.sim.rule.Epochs;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** Mistakes in changing the members, one class each. */
+public final class EpochMutants {
+  private EpochMutants() {}
+
+  /** A leader proposes behind its change, and counts the votes of the old members there. */
+  static final class ProposesBehindTheEnd implements Mutant {
+    @Override
+    public Values values(SimNode node) {
+      return Values.inPrimaryOrder((value, epoch) -> false);
+    }
+  }
+
+  /** A new epoch begins without phase 1, as if its acceptors had promised and held nothing. */
+  static final class AsksForNoPromises implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (!(message instanceof Message.Prepare prepare) || prepare.ballot().epoch() == 0) {
+        core.accept(from, message);
+        return;
+      }
+      Message nothing = new Message.Promise(prepare.ballot(), prepare.from(), List.of(), 0, 1);
+      SimNode leader = node.sim().node(prepare.ballot().proposer());
+      for (String name : leader.configuration().quorums().acceptors()) {
+        leader.here(() -> leader.proposer().ifPresent(life -> life.deliver(name, nothing)));
+      }
+    }
+  }
+
+  /** The reported entries, with ballots that the mutant gives them. */
+  private abstract static class Reranks implements Mutant {
+    abstract Ballot ballot(Entry entry, Ballot mine);
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (!(message instanceof Message.Promise promise)) {
+        core.accept(from, message);
+        return;
+      }
+      List<Entry> entries = new ArrayList<>();
+      for (Entry entry : promise.entries()) {
+        entries.add(new Entry(entry.slot(), ballot(entry, promise.ballot()), entry.value()));
+      }
+      core.accept(
+          from,
+          new Message.Promise(
+              promise.ballot(), promise.from(), entries, promise.next(), promise.trimmedBelow()));
+    }
+  }
+
+  /** Of two reported entries the one with the higher round counts, whatever its epoch is. */
+  public static final class RoundBeforeEpoch extends Reranks {
+    @Override
+    Ballot ballot(Entry entry, Ballot mine) {
+      Ballot was = entry.ballot();
+      return mine.epoch() == 0
+          ? was
+          : new Ballot(was.round() * 1_000 + was.epoch(), was.proposer(), was.incarnation());
+    }
+  }
+
+  /** A change is proposed again although a later leader went past it. */
+  public static final class KeepsOvertakenChanges extends Reranks {
+    @Override
+    Ballot ballot(Entry entry, Ballot mine) {
+      return EntryCodec.endsEpoch(entry.value(), mine.epoch())
+          ? new Ballot(mine.epoch(), mine.round(), mine.proposer(), mine.incarnation() - 1)
+          : entry.ballot();
+    }
+  }
+
+  /** An empty disk votes under the name of the one before. */
+  static final class AnyDiskVotes implements Mutant {
+    @Override
+    public boolean admits(Configuration members, SimNode node) {
+      return members.quorums().acceptors().contains(node.name());
+    }
+  }
+
+  /** An acceptor answers epochs that its node hasn't come to. */
+  static final class AnswersLaterEpochs implements Mutant {
+    private final Map<String, Long> lastWrites = new HashMap<>();
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (role == Role.ACCEPTOR && effect instanceof Effect.Persist write) {
+          lastWrites.put(node.name() + node.acceptor().orElseThrow().number, write.id());
+        }
+      }
+      return effects;
+    }
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      long epoch = role == Role.ACCEPTOR ? epochOf(message, node.epoch()) : node.epoch();
+      AcceptorLife life = node.acceptor().orElse(null);
+      Epochs epochs = node.sim().watch().epochs();
+      if (epoch <= node.epoch()
+          || life.isWriting()
+          || node.disk().acceptorLog().promised().epoch() > epoch
+          || !Mutant.NONE.admits(epochs.of(epoch), node)) {
+        core.accept(from, message);
+        return;
+      }
+      Acceptor other =
+          new Acceptor(
+              node.name(),
+              true,
+              node.sim().swarm().settings(),
+              node.disk().acceptorLog(),
+              node.now());
+      other.enter(epochs.of(epoch), true);
+      long lastWrite = lastWrites.getOrDefault(node.name() + life.number, 0L);
+      List<Effect> effects = new ArrayList<>();
+      for (Effect effect : other.receive(from, message, node.now())) {
+        effects.add(
+            effect instanceof Effect.Persist write
+                ? new Effect.Persist(lastWrite, write.records(), write.release())
+                : effect);
+      }
+      life.execute(effects);
+    }
+
+    /** The acceptor's memory is what is on its disk, whatever another one has written there. */
+    @Override
+    public void written(SimNode node) {
+      node.acceptor().filter(life -> !life.isWriting()).ifPresent(AcceptorLife::recover);
+    }
+
+    private static long epochOf(Message message, long otherwise) {
+      if (message instanceof Message.Prepare prepare) {
+        return prepare.ballot().epoch();
+      } else if (message instanceof Message.Accept accept) {
+        return accept.ballot().epoch();
+      }
+      return otherwise;
+    }
+  }
+
+  /** A node comes to an epoch with a state that a crash may take back. */
+  static final class EntersBeforeTheDisk implements Mutant {
+    @Override
+    public boolean syncsEpochs() {
+      return false;
+    }
+  }
+
+  /** Reports of learners that are in a later epoch count for trimming. */
+  static final class CountsLaterReports implements Mutant {
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(
+          from,
+          message instanceof Message.Durable durable
+              ? new Message.Durable(durable.slot(), Math.min(durable.epoch(), node.epoch()))
+              : message);
+    }
+  }
+
+  /** A proposer goes by the slot of this moment, and by the members of one a little before. */
+  static final class MixesMoments implements Mutant {
+    private static final int REPORTS = 5;
+
+    private final Map<String, Deque<Configuration>> before = new HashMap<>();
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      if (message instanceof Message.Progress here && here.configuration() != null) {
+        Deque<Configuration> last =
+            before.computeIfAbsent(
+                node.name(),
+                any -> new ArrayDeque<>(Collections.nCopies(REPORTS, here.configuration())));
+        last.add(here.configuration());
+        core.accept(
+            from, new Message.Progress(here.firstUnchosenSlot(), here.chosenUpTo(), last.remove()));
+      } else {
+        core.accept(from, message);
+      }
+    }
+  }
+
+  /** A change is applied in whatever epoch it comes to be chosen. */
+  static final class ChangesAnyEpoch implements Mutant {
+    @Override
+    public byte[] toApply(SimNode node, long slot, byte[] value) {
+      if (EntryCodec.isNoOp(value) || value[0] == 1) {
+        return value;
+      }
+      EntryCodec.Contents contents = EntryCodec.decode(value);
+      List<byte[]> batches = new ArrayList<>();
+      for (CommandCodec.Batch batch : contents.batches()) {
+        List<SessionCommand> commands = new ArrayList<>();
+        for (SessionCommand sent : batch.commands()) {
+          commands.add(
+              sent.command() instanceof Command.Configure change
+                  ? new SessionCommand(
+                      sent.tag(),
+                      sent.session(),
+                      sent.sequence(),
+                      sent.acknowledged(),
+                      new Command.Configure(node.epoch(), change.members()))
+                  : sent);
+        }
+        batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), commands));
+      }
+      return EntryCodec.encode(contents.timestampMillis(), batches);
+    }
+  }
+
+  /** Nobody but leaders tells others that there is more to learn. */
+  static final class OnlyLeadersTell implements Mutant {
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      return role == Role.PROPOSER
+          ? effects
+          : effects.stream().filter(effect -> !tells(effect)).toList();
+    }
+
+    private static boolean tells(Effect effect) {
+      return effect instanceof Effect.Send send
+          && send.role() == Role.LEARNER
+          && send.message() instanceof Message.Progress;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package synod.sim.mutant;
+
+import java.util.List;
+import synod.model.Command;
+import synod.model.KeyChange;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.sim.rule.RecipeRules;
+
+/** A deliberate mistake between the recipes and the store, which {@link RecipeRules} must catch. */
+public enum RecipeMistake {
+  NONE,
+  /** A holder measures its lease by a clock that leaves out pauses. */
+  PAUSES_NOT_COUNTED,
+  /** Watches miss deletions. */
+  DELETIONS_MISSED,
+  /** A compare-and-set loses its condition. */
+  CONDITION_DROPPED;
+
+  public Operation sent(Operation operation) {
+    if (this == CONDITION_DROPPED
+        && operation instanceof Operation.Write write
+        && write.command() instanceof Command.Put put) {
+      return new Operation.Write(
+          new Command.Put(put.key(), put.value(), Command.Condition.NONE, false));
+    }
+    return operation;
+  }
+
+  public Outcome received(Outcome outcome) {
+    if (this == DELETIONS_MISSED
+        && outcome instanceof Outcome.Answered answered
+        && answered.answer() instanceof Query.ChangesAnswer page) {
+      List<KeyChange> puts = page.changes().stream().filter(change -> !change.isDelete()).toList();
+      return new Outcome.Answered(
+          new Query.ChangesAnswer(puts, List.of(), page.next(), page.compacted(), page.revision()),
+          answered.appliedSlot());
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,94 @@
+package synod.sim.node;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Acceptor;
+import synod.storage.WatchedReads;
+
+/** One life of an acceptor. */
+public final class AcceptorLife extends RoleLife {
+  private Acceptor acceptor;
+
+  /** Whether the acceptor has said that it may read its log now. */
+  private boolean mayRead;
+
+  AcceptorLife(SimNode node, int number) {
+    super(node, Role.ACCEPTOR, number);
+    recover();
+  }
+
+  /** Begins with what is on disk. */
+  public void recover() {
+    acceptor =
+        new Acceptor(
+            node.name(),
+            node.has(Role.LEARNER),
+            sim.swarm().settings(),
+            new WatchedReads(
+                node.disk().acceptorLog(),
+                () -> Invariant.check(mayRead, "the log was read unannounced")),
+            node.now());
+    acceptor.setLowSpace(node.isSpaceLow());
+    if (node.hasState()) {
+      enter(node.configuration());
+    }
+  }
+
+  /** The node has come to an epoch. */
+  void enter(Configuration configuration) {
+    enter(configuration, sim.mutant().admits(configuration, node));
+  }
+
+  void enter(Configuration configuration, boolean isAdmitted) {
+    acceptor.enter(configuration, isAdmitted).ifPresent(early -> node.here(() -> again(early)));
+  }
+
+  private void again(Message.Prepare early) {
+    node.acceptor().ifPresent(life -> life.deliver(early.ballot().proposer(), early));
+  }
+
+  /** The highest ballot promised, durably or not yet. */
+  public Ballot promised() {
+    return acceptor.promised();
+  }
+
+  void setLowSpace(boolean low) {
+    acceptor.setLowSpace(low);
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    mayRead = acceptor.readsLog(message);
+    return acceptor.receive(from, message, now);
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return acceptor.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    return acceptor.flush(now);
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return List.of();
+  }
+
+  @Override
+  long wakeUpAt() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  void persisted(long id) {
+    acceptor.persisted(id);
+  }
+}

@@ -1,0 +1,224 @@
+package synod.sim.node;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.gateway.Gateway;
+import synod.model.Query;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.paxos.learner.Learner;
+import synod.sim.mutant.Mutant;
+import synod.store.KvStateMachine;
+import synod.store.log.AppliedCommand;
+import synod.store.log.EntryCodec;
+
+/** One life of a learner, with the state machine that it feeds. */
+public final class LearnerLife extends RoleLife {
+  /** Digests read the whole state, so states are compared only at every so many slots. */
+  private static final int SLOTS_PER_DIGEST = 50;
+
+  private final KvStateMachine machine;
+  private final Learner learner;
+
+  /** Reads that ask for more than is applied yet, by the gateway's number. */
+  private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
+
+  /** The slot at which a snapshot was last begun. */
+  private long lastTaken;
+
+  LearnerLife(SimNode node, int number) {
+    super(node, Role.LEARNER, number);
+    machine = new KvStateMachine(node.disk().state());
+    node.logTime(machine.logTime());
+    node.enter(machine.epoch());
+    learner =
+        new Learner(
+            node.name(),
+            node.has(Role.ACCEPTOR),
+            node.has(Role.PROPOSER),
+            node.configuration(),
+            EntryCodec::endsEpoch,
+            sim.swarm().settings(),
+            machine.applied(),
+            machine::log,
+            node.disk().snapshots(),
+            node.now());
+    lastTaken = node.disk().snapshots().newest().map(Snapshot::slot).orElse(0L);
+    if (machine.applied() > lastTaken && machine.log(lastTaken + 1, 1).isEmpty()) {
+      // Others may need what nobody else holds, and there may be no next entry.
+      takeSnapshot();
+    }
+    node.here(() -> node.gateway().ifPresent(GatewayLife::learnerResumed));
+  }
+
+  public KvStateMachine machine() {
+    return machine;
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    return learner.receive(from, message, now);
+  }
+
+  @Override
+  void apply(Effect.Apply run) {
+    List<byte[]> values = run.values();
+    long slot = run.firstSlot();
+    int from = 0;
+    while (from < values.size()) {
+      // However the slots are grouped into steps, the state is the same; some groups end where
+      // states are compared. A mutant that looks at the state sees it as it is before each slot.
+      long untilDigest = SLOTS_PER_DIGEST - (slot + from - 1) % SLOTS_PER_DIGEST;
+      int most = (int) Math.min(values.size() - from, untilDigest);
+      boolean alone = most == 1 || sim.mutant() != Mutant.NONE;
+      int count = alone ? 1 : 1 + sim.random().nextInt(most);
+      applyGroup(slot + from, values.subList(from, from + count));
+      if (machine.wantsWrite()) {
+        machine.write();
+      }
+      from += count;
+    }
+    if (machine.epoch().number() > node.epoch()) {
+      node.enter(machine.epoch());
+      execute(learner.enter(node.configuration(), node.now()));
+    }
+    answerReached();
+    if (machine.applied() - lastTaken >= sim.swarm().snapshots().everySlots()) {
+      takeSnapshot();
+    }
+  }
+
+  private void takeSnapshot() {
+    lastTaken = machine.applied();
+    node.disk()
+        .snapshots()
+        .take(
+            taken -> node.learner().ifPresent(life -> life.taken(taken)),
+            reason -> {
+              throw new IllegalStateException(reason);
+            });
+  }
+
+  private void taken(Snapshot snapshot) {
+    machine.trimLog(node.disk().snapshots().oldestSlot() + 1);
+    execute(learner.checkpointed(snapshot));
+    settle();
+  }
+
+  @Override
+  void keep(Effect.KeepSnapshotPart part) {
+    node.disk()
+        .snapshots()
+        .keep(
+            part.snapshot(),
+            part.offset(),
+            part.bytes(),
+            upTo -> node.learner().ifPresent(life -> life.kept(part.snapshot(), upTo)),
+            reason -> node.learner().ifPresent(life -> life.failed(part.snapshot(), reason)));
+  }
+
+  private void kept(Snapshot snapshot, long upTo) {
+    execute(learner.snapshotKept(snapshot, upTo, node.now()));
+    settle();
+  }
+
+  @Override
+  void install(Snapshot snapshot) {
+    node.disk()
+        .snapshots()
+        .verify(
+            snapshot,
+            () -> node.learner().ifPresent(life -> life.verified(snapshot)),
+            reason -> node.learner().ifPresent(life -> life.failed(snapshot, reason)));
+  }
+
+  private void verified(Snapshot snapshot) {
+    if (snapshot.slot() > machine.applied()) {
+      node.install(snapshot);
+    } else {
+      failed(snapshot, "older than the state");
+    }
+  }
+
+  private void failed(Snapshot snapshot, String reason) {
+    execute(learner.snapshotFailed(snapshot, reason, node.now()));
+    settle();
+  }
+
+  private void applyGroup(long firstSlot, List<byte[]> values) {
+    List<byte[]> mutated = new ArrayList<>(values.size());
+    for (byte[] value : values) {
+      mutated.add(sim.mutant().toApply(node, firstSlot + mutated.size(), value));
+    }
+    List<AppliedCommand> results = new ArrayList<>(machine.apply(firstSlot, mutated));
+    results.removeIf(result -> result.origin().equals(Mutant.ORIGIN));
+    node.logTime(machine.logTime());
+    sim.watch().applied(node, firstSlot, values, results);
+    if (machine.applied() % SLOTS_PER_DIGEST == 0) {
+      sim.watch().compared(node, machine);
+    }
+    if (sim.random().nextInt(20) == 0) {
+      node.disk().state().flush();
+    }
+    List<AppliedCommand> ours =
+        results.stream().filter(result -> result.origin().equals(node.name())).toList();
+    if (!ours.isEmpty()) {
+      node.here(() -> node.gateway().ifPresent(gateway -> gateway.results(ours)));
+    }
+  }
+
+  /** The gateway asks. */
+  void read(Gateway.LocalRead read) {
+    waiting.values().removeIf(old -> old.incarnation() != read.incarnation() || isOverdue(old));
+    if (isOverdue(read)) {
+      return;
+    }
+    if (isReached(read)) {
+      waiting.remove(read.id());
+      answer(read);
+    } else {
+      waiting.put(read.id(), read);
+    }
+  }
+
+  private void answerReached() {
+    waiting.values().removeIf(this::isOverdue);
+    Iterator<Gateway.LocalRead> reads = waiting.values().iterator();
+    while (reads.hasNext()) {
+      Gateway.LocalRead read = reads.next();
+      if (isReached(read)) {
+        reads.remove();
+        answer(read);
+      }
+    }
+  }
+
+  private boolean isOverdue(Gateway.LocalRead read) {
+    return read.deadline() - node.now() <= 0;
+  }
+
+  private boolean isReached(Gateway.LocalRead read) {
+    return machine.applied() >= read.minSlot() && machine.revision() >= read.minRevision();
+  }
+
+  private void answer(Gateway.LocalRead read) {
+    List<Query.Answer> answers = read.queries().stream().map(machine::read).toList();
+    long applied = machine.applied();
+    node.here(() -> node.gateway().ifPresent(gateway -> gateway.answers(read, answers, applied)));
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return learner.tick(now);
+  }
+
+  @Override
+  long wakeUpAt() {
+    return learner.wakeUpAt();
+  }
+}

@@ -1,0 +1,90 @@
+package synod.sim.node;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.proposer.Proposer;
+import synod.store.log.LogClock;
+
+/** One life of a proposer. */
+public final class ProposerLife extends RoleLife {
+  private final Proposer proposer;
+  private Configuration known;
+
+  ProposerLife(SimNode node, int number) {
+    super(node, Role.PROPOSER, number);
+    known = node.configuration();
+    proposer =
+        new Proposer(
+            node.name(),
+            node.incarnation(),
+            sim.mutant().roundFound(node, node.disk().round()),
+            node.configuration(),
+            sim.swarm().settings(),
+            () -> sim.mutant().clock(node, new LogClock(node::logTime, node::now)::entry),
+            sim.mutant().values(node),
+            bound -> sim.random().nextLong(bound),
+            node.now());
+  }
+
+  boolean leads() {
+    return proposer.phase() == Proposer.Phase.LEADING;
+  }
+
+  /** Whether it leads in an earlier epoch than this one. */
+  public boolean leadsBefore(Configuration next) {
+    return leads() && ballot().epoch() < next.epoch();
+  }
+
+  /** The latest that it was told; its node may have come to a later one. */
+  public Configuration configuration() {
+    return known;
+  }
+
+  public Ballot ballot() {
+    return proposer.ballot();
+  }
+
+  void handOver() {
+    execute(proposer.handOver(node.now()));
+    settle();
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Progress progress
+        && progress.configuration() != null
+        && progress.configuration().epoch() > known.epoch()) {
+      known = progress.configuration();
+    }
+    return proposer.receive(from, message, now);
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return proposer.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    return proposer.flush(now);
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return proposer.tick(now);
+  }
+
+  @Override
+  long wakeUpAt() {
+    return proposer.wakeUpAt();
+  }
+
+  @Override
+  void persisted(long id) {
+    proposer.persisted(id);
+  }
+}

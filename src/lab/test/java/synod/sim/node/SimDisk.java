@@ -1,0 +1,300 @@
+package synod.sim.node;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.sim.Schedule;
+import synod.storage.NodeStorage;
+import synod.storage.file.DiskUse;
+import synod.store.backend.CachingStore;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.WriteBuffer;
+
+/**
+ * A node's disk in memory. Writes of the acceptor's log that queued up while the last ones were
+ * under way are made together, and are durable when they complete, at a later time. A crash loses
+ * what is queued; of what is under way it leaves any beginning, each write as a whole; of the state
+ * it loses any end that wasn't flushed. After a failed write nothing completes any more until the
+ * next process starts.
+ */
+public final class SimDisk implements NodeStorage {
+  /** Small enough that some of it is forgotten. */
+  private static final int CACHE_BYTES = 16 << 10;
+
+  private final Schedule sim;
+  private final Computer computer;
+  private final MemoryStore state = new MemoryStore();
+  private final SimSnapshots snapshots;
+  private MemoryAcceptorLog log = new MemoryAcceptorLog();
+  private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
+
+  /** What the present process has of the state; null before it asks. */
+  private WriteBuffer buffer;
+
+  private final Deque<Write> queue = new ArrayDeque<>();
+  private List<Write> underWay = List.of();
+
+  /** Completions planned before the last crash are void. */
+  private int epoch;
+
+  /** How many disks this computer had before. */
+  private int number;
+
+  private boolean setBack;
+  private boolean spaceLow;
+  private boolean failed;
+  private boolean failNext;
+  private Runnable duringNextWrite;
+
+  private record Write(List<DurableRecord> records, Runnable onDurable) {}
+
+  SimDisk(Schedule sim, Computer computer) {
+    this.sim = sim;
+    this.computer = computer;
+    this.snapshots = new SimSnapshots(sim, computer);
+  }
+
+  @Override
+  public Formation.Report standing() {
+    return standing;
+  }
+
+  @Override
+  public void advance(Formation.Report step) {
+    standing = step;
+  }
+
+  // The acceptor's log
+
+  @Override
+  public AcceptorLog acceptorLog() {
+    return log;
+  }
+
+  @Override
+  public long round() {
+    return log.round();
+  }
+
+  @Override
+  public Map<String, DiskHistory> histories() {
+    return log.histories();
+  }
+
+  @Override
+  public void write(List<DurableRecord> records, Runnable onDurable) {
+    if (!failed) {
+      queue.add(new Write(records, onDurable));
+      begin();
+    }
+  }
+
+  @Override
+  public void barrier(Runnable onEnd) {
+    write(List.of(), onEnd);
+  }
+
+  private void begin() {
+    if (underWay.isEmpty() && !queue.isEmpty()) {
+      underWay = new ArrayList<>(queue);
+      queue.clear();
+      int planned = epoch;
+      long latency = sim.diskLatency();
+      if (duringNextWrite != null) {
+        latency += computer.interruption();
+        sim.queue().after(latency / 2, duringNextWrite);
+        duringNextWrite = null;
+      }
+      sim.queue()
+          .after(
+              latency,
+              () -> {
+                if (planned == epoch) {
+                  complete();
+                }
+              });
+    }
+  }
+
+  private void complete() {
+    List<Write> done = underWay;
+    underWay = List.of();
+    sim.trace().add(1, computer.index() * 1000L + done.size());
+    if (failNext) {
+      failNext = false;
+      fail(done);
+      return;
+    }
+    done.forEach(this::makeDurable);
+    done.forEach(write -> computer.here(write.onDurable()));
+    begin();
+  }
+
+  private void fail(List<Write> batch) {
+    sim.trace().say("%s  a write fails", computer);
+    if (sim.mutant().ignoresFailedWrites()) {
+      batch.forEach(write -> computer.here(write.onDurable()));
+      begin();
+      return;
+    }
+    leaveSome(batch);
+    if (sim.mutant().hidesFailedWrites()) {
+      begin();
+      return;
+    }
+    failed = true;
+    queue.clear();
+    computer.here(computer::storageLost);
+  }
+
+  private void makeDurable(Write write) {
+    if (!write.records().isEmpty()) {
+      log.write(write.records());
+      sim.watch().written(computer, write.records());
+    }
+  }
+
+  /** Of writes that were cut short, some are whole, up to any one of them. */
+  private void leaveSome(List<Write> batch) {
+    int left = sim.random().nextInt(batch.size() + 1);
+    batch.subList(0, left).forEach(this::makeDurable);
+  }
+
+  /** Everything in the acceptor's log is gone. */
+  public void wipe() {
+    log = new MemoryAcceptorLog();
+  }
+
+  @Override
+  public String disk() {
+    return id();
+  }
+
+  @Override
+  public void beginEpochs() {}
+
+  /** Which disk it is: the computer may have had others before. */
+  public String id() {
+    return id(computer.name(), number);
+  }
+
+  private static String id(String computer, int number) {
+    return computer + "." + number;
+  }
+
+  /** Whether it is the one that the computer had at first. */
+  public boolean isFirst() {
+    return number == 0;
+  }
+
+  public static String firstOf(String computer) {
+    return id(computer, 0);
+  }
+
+  /** An empty disk takes the place of this one, while no process runs. */
+  public void replace() {
+    number++;
+    wipe();
+    state.become(new MemoryStore());
+    snapshots.wipe();
+  }
+
+  /** The acceptor's log as it is now. */
+  public MemoryAcceptorLog copyOfLog() {
+    return log.copy();
+  }
+
+  /** Replaces the acceptor's log by an earlier copy, while no process runs. */
+  public void setBack(MemoryAcceptorLog copy) {
+    log = copy;
+    setBack = true;
+  }
+
+  public boolean isSetBack() {
+    return setBack;
+  }
+
+  // The learner's state
+
+  /** After a failed commit it is opened anew, and may lack what wasn't flushed. */
+  @Override
+  public OrderedStore state() {
+    if (buffer != null && buffer.hasFailed()) {
+      state.crash(sim.random());
+      buffer = null;
+    }
+    if (buffer == null) {
+      OrderedStore opened = new CachingStore(computer.opened(state), CACHE_BYTES);
+      buffer = new WriteBuffer(opened, sim.swarm().commitBytes());
+    }
+    return buffer;
+  }
+
+  @Override
+  public SimSnapshots snapshots() {
+    return snapshots;
+  }
+
+  /** What a snapshot of this moment holds: all that was committed, which is durable from now on. */
+  MemoryStore freeze() {
+    state.flush();
+    return state.copy();
+  }
+
+  /** The state of a snapshot takes the place of the present one. */
+  void become(MemoryStore other) {
+    sim.mutant().installing(state, other);
+    state.become(other);
+    buffer = null;
+  }
+
+  // The machine
+
+  @Override
+  public DiskUse diskUse() {
+    return new DiskUse(spaceLow, false, 0, Collections.emptySortedMap());
+  }
+
+  @Override
+  public void close() {}
+
+  /** The process is gone. */
+  void crash() {
+    epoch++;
+    leaveSome(underWay);
+    underWay = List.of();
+    queue.clear();
+    failed = false;
+    failNext = false;
+    state.crash(sim.random());
+    snapshots.crash();
+    buffer = null;
+  }
+
+  /** Lets this happen when the next write is half done. */
+  public void duringNextWrite(Runnable action) {
+    duringNextWrite = action;
+  }
+
+  /** Whether the next write to complete fails instead. */
+  public void failNextWrite(boolean fails) {
+    failNext = fails;
+  }
+
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  public void setSpaceLow(boolean low) {
+    spaceLow = low;
+  }
+}

@@ -1,0 +1,324 @@
+package synod.sim.node;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.sim.Lines;
+import synod.sim.Simulation;
+import synod.store.Epoch;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+
+/**
+ * A node that is made of the production cores. Roles can stop alone, the process with all of them;
+ * either comes back with what is durable.
+ */
+public final class SimNode extends Computer {
+  private static final long HERE = 5_000;
+
+  private final Simulation sim;
+  private final Set<Role> roles;
+  private final RoleLife[] lives = new RoleLife[Role.values().length];
+  private final int[] livesBegun = new int[Role.values().length];
+  private boolean up;
+  private long incarnation;
+  private long effectsUntilCrash = -1;
+  private boolean lowSpace;
+  private long logTime;
+
+  /** Null until the present process has read its state. */
+  private Configuration configuration;
+
+  public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
+    super(sim, name, index);
+    this.sim = sim;
+    this.roles = roles;
+  }
+
+  @Override
+  public Simulation sim() {
+    return sim;
+  }
+
+  boolean has(Role role) {
+    return roles.contains(role);
+  }
+
+  /**
+   * The state of a snapshot takes the place of this node's, and the learner begins anew with it.
+   */
+  void install(Snapshot snapshot) {
+    disk().snapshots().install(snapshot);
+    note("installs a snapshot of slot " + snapshot.slot());
+    sim.published(this, new ProtocolEvent.SnapshotInstalled(snapshot.slot()));
+    LearnerLife life = new LearnerLife(this, ++livesBegun[Role.LEARNER.ordinal()]);
+    lives[Role.LEARNER.ordinal()] = life;
+    life.settle();
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  @Override
+  public boolean isUp() {
+    return up;
+  }
+
+  /** The present life of a role, null if it is down. */
+  public RoleLife life(Role role) {
+    return lives[role.ordinal()];
+  }
+
+  public Optional<LearnerLife> learner() {
+    return Optional.ofNullable((LearnerLife) life(Role.LEARNER));
+  }
+
+  Optional<GatewayLife> gateway() {
+    return Optional.ofNullable((GatewayLife) life(Role.GATEWAY));
+  }
+
+  public Optional<ProposerLife> proposer() {
+    return Optional.ofNullable((ProposerLife) life(Role.PROPOSER));
+  }
+
+  public Optional<AcceptorLife> acceptor() {
+    return Optional.ofNullable((AcceptorLife) life(Role.ACCEPTOR));
+  }
+
+  @Override
+  public long proposerIncarnation() {
+    return process() * 1_000_000L + livesBegun[Role.PROPOSER.ordinal()];
+  }
+
+  @Override
+  public boolean isLeading() {
+    return proposer().filter(ProposerLife::leads).isPresent();
+  }
+
+  @Override
+  public void handOver() {
+    proposer().ifPresent(ProposerLife::handOver);
+  }
+
+  @Override
+  public long servesUpTo() {
+    return learner().map(learner -> learner.machine().applied()).orElse(-1L);
+  }
+
+  /** The state is to be compared with that of others. */
+  public void compare() {
+    sim.watch().compared(this, learner().orElseThrow().machine());
+  }
+
+  @Override
+  protected OrderedStore opened(MemoryStore state) {
+    return sim.mutant().store(this, state);
+  }
+
+  // Epochs
+
+  /** The state says which epoch the node has come to. What it rests on is made durable first. */
+  void enter(Epoch epoch) {
+    if (sim.mutant().syncsEpochs()) {
+      disk().state().flush();
+    }
+    configuration = sim.mutant().configuration(this, sim.watch().epochs().reached(epoch));
+    acceptor().ifPresent(life -> life.enter(configuration));
+  }
+
+  boolean hasState() {
+    return configuration != null;
+  }
+
+  /** That of the epoch that the node has come to, or the first one. */
+  public Configuration configuration() {
+    return hasState()
+        ? configuration
+        : sim.mutant().configuration(this, sim.watch().epochs().of(0));
+  }
+
+  @Override
+  public long epoch() {
+    return configuration().epoch();
+  }
+
+  /** The log's time, as far as the replica is. */
+  public long logTime() {
+    return logTime;
+  }
+
+  void logTime(long millis) {
+    logTime = millis;
+  }
+
+  @Override
+  public void here(Runnable action) {
+    later(HERE, action);
+  }
+
+  // Messages
+
+  public void send(Effect.Send send) {
+    sim.watch().sent(this, send);
+    SimNode to = sim.node(send.node());
+    if (to == this) {
+      sim.queue().after(1_000 + sim.random().nextInt(30_000), () -> receive(this, send));
+    } else {
+      sim.network().carry(this, to, send.message(), () -> to.receive(this, send));
+    }
+  }
+
+  void receive(SimNode from, Effect.Send send) {
+    if (!up) {
+      return;
+    }
+    if (isPaused()) {
+      sim.queue().at(pausedUntil(), () -> receive(from, send));
+      return;
+    }
+    RoleLife life = life(send.role());
+    sim.trace().add(from.index() * 100L + index(), send.message().getClass().getName().hashCode());
+    if (sim.trace().isReadable()) {
+      sim.trace()
+          .say(
+              "%s -> %s %s  %s%s",
+              from,
+              this,
+              send.role().label(),
+              Lines.of(send.message()),
+              life == null ? "  (down)" : "");
+    }
+    if (life != null) {
+      sim.watch().received(this, send.role(), from.name(), send.message());
+      life.deliver(from.name(), send.message());
+    }
+  }
+
+  /** A client's request arrives; false if nobody is there to take it. */
+  public boolean request(Request request, Consumer<Outcome> asker) {
+    if (up && isPaused()) {
+      sim.queue().at(pausedUntil(), () -> request(request, asker));
+      return true;
+    }
+    if (!up || gateway().isEmpty()) {
+      return false;
+    }
+    sim.trace().add(2, index() * 1000L + request.id());
+    gateway().get().request(request, asker);
+    return true;
+  }
+
+  /** A write of a role's life is durable. */
+  void written(RoleLife life, long id) {
+    RoleLife present = life(life.role);
+    if (present == life || (present != null && sim.mutant().mixesLives())) {
+      life(life.role).durable(id);
+    }
+  }
+
+  // Life and death
+
+  @Override
+  protected void started() {
+    up = true;
+    configuration = null;
+    logTime = 0;
+    incarnation = sim.random().nextLong();
+    sim.mutant().starting(this);
+    roles.forEach(this::begin);
+  }
+
+  /** A role begins a life as soon as every write of its earlier ones has ended. */
+  private void begin(Role role) {
+    int number = ++livesBegun[role.ordinal()];
+    Runnable resume =
+        () -> {
+          if (number == livesBegun[role.ordinal()]) {
+            note(role.label() + " resumes");
+            RoleLife life = newLife(role, number);
+            lives[role.ordinal()] = life;
+            life.settle();
+          }
+        };
+    if (sim.mutant().mixesLives()) {
+      here(resume);
+    } else {
+      disk().barrier(resume);
+    }
+  }
+
+  private RoleLife newLife(Role role, int number) {
+    return switch (role) {
+      case ACCEPTOR -> new AcceptorLife(this, number);
+      case PROPOSER -> new ProposerLife(this, number);
+      case LEARNER -> new LearnerLife(this, number);
+      case GATEWAY -> new GatewayLife(this, number);
+    };
+  }
+
+  @Override
+  public void stop(Role role, long downtime) {
+    if (up && life(role) != null) {
+      note(role.label() + " stops");
+      lives[role.ordinal()] = null;
+      later(downtime, () -> begin(role));
+    }
+  }
+
+  @Override
+  protected void storageFailed() {
+    lives[Role.ACCEPTOR.ordinal()] = null;
+    lives[Role.PROPOSER.ordinal()] = null;
+    livesBegun[Role.ACCEPTOR.ordinal()]++;
+    livesBegun[Role.PROPOSER.ordinal()]++;
+  }
+
+  @Override
+  protected void ended() {
+    up = false;
+    effectsUntilCrash = -1;
+    Arrays.fill(lives, null);
+  }
+
+  @Override
+  public void crashAfter(long effects) {
+    effectsUntilCrash = effects;
+  }
+
+  /** Counts down to the crash that was ordered. */
+  boolean crashesBeforeNextEffect() {
+    if (!up) {
+      return true;
+    }
+    if (effectsUntilCrash < 0 || effectsUntilCrash-- > 0) {
+      return false;
+    }
+    crash();
+    return true;
+  }
+
+  @Override
+  public void recoverFully() {
+    effectsUntilCrash = -1;
+    super.recoverFully();
+  }
+
+  boolean isSpaceLow() {
+    return lowSpace;
+  }
+
+  @Override
+  public void setLowSpace(boolean low) {
+    lowSpace = low;
+    acceptor().ifPresent(acceptor -> acceptor.setLowSpace(low));
+  }
+}

@@ -1,0 +1,120 @@
+package synod.sim.node;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import synod.paxos.Snapshot;
+import synod.sim.Schedule;
+import synod.sim.Swarm;
+import synod.storage.snapshot.MemorySnapshotStore;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+
+/**
+ * A node's snapshots on its disk. What is done takes a while, and a crash loses it. Old ones go
+ * when a newer one is there, those being read most often not.
+ */
+public final class SimSnapshots extends MemorySnapshotStore {
+  private static final long READ_WITHIN = 300 * Swarm.MILLI;
+
+  /** About what an entry of the log has here. */
+  private static final long BYTES_PER_SLOT = 100;
+
+  private final Schedule sim;
+  private final Computer computer;
+  private final Map<Snapshot, Long> readAt = new HashMap<>();
+
+  /** When the last write that was begun will have ended: they end in order. */
+  private long writtenAt;
+
+  /** Invariant: no crash of this node brings back a state before this slot. */
+  private long held;
+
+  private long bytesSince;
+  private boolean taking;
+
+  SimSnapshots(Schedule sim, Computer computer) {
+    this.sim = sim;
+    this.computer = computer;
+  }
+
+  @Override
+  public boolean isDue(long bytes) {
+    bytesSince += bytes;
+    return bytesSince >= sim.swarm().snapshots().everySlots() * BYTES_PER_SLOT && !taking;
+  }
+
+  @Override
+  public void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed) {
+    computer.disk().state().flush();
+    bytesSince = 0;
+    taking = true;
+    later(
+        () -> {
+          taking = false;
+          MemoryStore copy = computer.disk().freeze();
+          held = new KvStateMachine(copy).applied();
+          disk.removeOwnIf(this::isToGo);
+          onTaken.accept(disk.add(sim.mutant().snapshotTaken(copy)));
+        });
+  }
+
+  @Override
+  protected void later(Runnable action) {
+    long end = Math.max(sim.queue().now() + sim.diskLatency(), writtenAt + 1);
+    writtenAt = end;
+    computer.later(end - sim.queue().now(), action);
+  }
+
+  /** One that is being read stays, as long as there are no faults. */
+  private boolean isToGo(Snapshot old) {
+    boolean read = sim.queue().now() - readAt.getOrDefault(old, -READ_WITHIN) < READ_WITHIN;
+    return sim.random().nextInt(4) > 0 ? !read : !(read && sim.isHealed());
+  }
+
+  /** Up to which slot this node holds its state, whatever happens. */
+  public long held() {
+    return held;
+  }
+
+  @Override
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    readAt.put(snapshot, sim.queue().now());
+    return super.read(snapshot, offset, length);
+  }
+
+  /** Now and then it damages a part. */
+  @Override
+  public void keep(
+      Snapshot snapshot,
+      long offset,
+      byte[] bytes,
+      LongConsumer onKept,
+      Consumer<String> onFailed) {
+    byte[] written = bytes.clone();
+    if (sim.random().nextInt(1000) < sim.swarm().snapshots().damagePerMille() && !sim.isHealed()) {
+      written[0] ^= 1;
+    }
+    super.keep(snapshot, offset, written, onKept, onFailed);
+  }
+
+  @Override
+  public void install(Snapshot snapshot) {
+    held = snapshot.slot();
+    disk.removeOwnIf(old -> true);
+    computer.disk().become(disk.takeIncoming(snapshot));
+  }
+
+  /** All of them are gone. */
+  void wipe() {
+    disk.removeOwnIf(any -> true);
+    held = 0;
+  }
+
+  /** The process is gone. */
+  void crash() {
+    taking = false;
+  }
+}

@@ -1,0 +1,119 @@
+package synod.sim.rule;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Quorums;
+import synod.sim.SimulationFailure;
+import synod.sim.Swarm;
+import synod.sim.client.Watcher;
+import synod.sim.node.SimDisk;
+import synod.store.Epoch;
+import synod.store.log.EntryCodec;
+
+/**
+ * The members of each epoch. Rules: all replicas agree on them; and a slot is decided by the
+ * ballots of one epoch alone, the one that the log before it says.
+ */
+public final class Epochs implements Watcher {
+  private static final String RULE = "each slot has one epoch";
+
+  private final Swarm swarm;
+
+  /** By epoch. */
+  private final List<Configuration> all = new ArrayList<>();
+
+  /** By epoch, the slot of the value that ended it. */
+  private final TreeMap<Long, Long> ends = new TreeMap<>();
+
+  /** The highest slot that was chosen in each epoch. */
+  private final TreeMap<Long, Long> reached = new TreeMap<>();
+
+  public Epochs(Swarm swarm) {
+    this.swarm = swarm;
+    all.add(Configuration.first(swarm.quorums(), swarm.acceptors(), swarm.nodes()));
+  }
+
+  public Configuration of(long epoch) {
+    return all.get((int) epoch);
+  }
+
+  Configuration of(Ballot ballot) {
+    return of(ballot.epoch());
+  }
+
+  public Configuration latest() {
+    return all.get(all.size() - 1);
+  }
+
+  /** The slot of the value that ended an epoch. */
+  long endOf(long epoch) {
+    return ends.getOrDefault(epoch, Long.MAX_VALUE);
+  }
+
+  /** The disks that may vote in an epoch. */
+  List<String> disks(long epoch) {
+    Configuration members = of(epoch);
+    return members.quorums().acceptors().stream()
+        .map(name -> members.disks().getOrDefault(name, SimDisk.firstOf(name)))
+        .toList();
+  }
+
+  /** A replica has come to an epoch. */
+  public Configuration reached(Epoch epoch) {
+    Configuration members =
+        epoch.members().length == 0 ? with(epoch, of(0).quorums(), new TreeMap<>()) : decode(epoch);
+    if (epoch.number() == all.size()) {
+      all.add(members);
+    }
+    Configuration known = of(epoch.number());
+    if (epoch.from() != known.from() || !members.disks().equals(known.disks())) {
+      throw new SimulationFailure(RULE, "replicas disagree on epoch %d", epoch.number());
+    }
+    return known;
+  }
+
+  private Configuration with(Epoch epoch, Quorums quorums, SortedMap<String, String> disks) {
+    return new Configuration(
+        epoch.number(),
+        epoch.from(),
+        quorums,
+        disks,
+        new TreeSet<>(quorums.acceptors()),
+        new TreeSet<>(swarm.nodes()));
+  }
+
+  /** The sizes of the quorums, then the disks. */
+  public static byte[] encode(int phase1, int phase2, List<String> disks) {
+    return (phase1 + " " + phase2 + " " + String.join(" ", disks)).getBytes(StandardCharsets.UTF_8);
+  }
+
+  public Configuration decode(Epoch epoch) {
+    String[] parts = new String(epoch.members(), StandardCharsets.UTF_8).split(" ");
+    SortedMap<String, String> disks = new TreeMap<>();
+    for (String disk : Arrays.asList(parts).subList(2, parts.length)) {
+      disks.put(disk.substring(0, disk.indexOf('.')), disk);
+    }
+    int phase1 = Integer.parseInt(parts[0]);
+    return with(epoch, new Quorums(disks.keySet(), phase1, Integer.parseInt(parts[1])), disks);
+  }
+
+  @Override
+  public void chosen(long slot, Ballot ballot, byte[] value) {
+    long epoch = ballot.epoch();
+    if (EntryCodec.endsEpoch(value, epoch)) {
+      ends.putIfAbsent(epoch, slot);
+    }
+    reached.merge(epoch, slot, Math::max);
+    if (reached.get(epoch) > endOf(epoch) || slot <= ends.getOrDefault(epoch - 1, 0L)) {
+      throw new SimulationFailure(
+          RULE, "slot %d was chosen at %s; epochs end at %s", slot, ballot, ends);
+    }
+  }
+}

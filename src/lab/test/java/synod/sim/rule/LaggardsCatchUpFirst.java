@@ -1,0 +1,80 @@
+package synod.sim.rule;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import synod.paxos.DurableRecord;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.SimNode;
+
+/**
+ * A proposer that was told that its replica is far behind doesn't campaign, unless the replica has
+ * learned nothing since, for the shortest election timeout at least.
+ */
+public final class LaggardsCatchUpFirst implements Watcher {
+  private final long patience;
+  private final Map<String, Replica> replicas = new HashMap<>();
+
+  /** Reports that one incarnation of a proposer has received. */
+  private static final class Replica {
+    private long life;
+    private long firstUnchosen;
+    private long chosenUpTo;
+
+    /** Since when it is known to be far behind and has learned nothing; 0 if it isn't. */
+    private long stuckSince;
+  }
+
+  public LaggardsCatchUpFirst(PaxosSettings settings) {
+    // Clocks are up to a twentieth too fast.
+    patience = settings.electionTimeoutMin().toNanos() / 10 * 9;
+  }
+
+  @Override
+  public void received(SimNode node, Role role, String from, Message message) {
+    if (role == Role.PROPOSER && message instanceof Message.Progress progress) {
+      Replica replica = replica(node);
+      boolean learned =
+          from.equals(node.name()) && progress.firstUnchosenSlot() > replica.firstUnchosen;
+      if (learned) {
+        replica.firstUnchosen = progress.firstUnchosenSlot();
+      }
+      replica.chosenUpTo = Math.max(replica.chosenUpTo, progress.highestChosen());
+      boolean isFar = replica.chosenUpTo - replica.firstUnchosen >= PaxosSettings.CAUGHT_UP_SLOTS;
+      if (!isFar) {
+        replica.stuckSince = 0;
+      } else if (learned || replica.stuckSince == 0) {
+        replica.stuckSince = node.sim().queue().now();
+      }
+    }
+  }
+
+  @Override
+  public void writing(SimNode node, List<DurableRecord> records) {
+    Replica replica = replica(node);
+    if (records.stream().anyMatch(DurableRecord.Round.class::isInstance)
+        && replica.stuckSince > 0
+        && node.sim().queue().now() - replica.stuckSince < patience) {
+      throw new SimulationFailure(
+          "who is far behind catches up first",
+          "%s campaigns from slot %d on, and was told that slot %d is chosen",
+          node,
+          replica.firstUnchosen,
+          replica.chosenUpTo);
+    }
+  }
+
+  private Replica replica(SimNode node) {
+    Replica replica = replicas.get(node.name());
+    if (replica == null || replica.life != node.proposerIncarnation()) {
+      replica = new Replica();
+      replica.life = node.proposerIncarnation();
+      replicas.put(node.name(), replica);
+    }
+    return replica;
+  }
+}

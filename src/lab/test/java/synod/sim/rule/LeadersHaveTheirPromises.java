@@ -1,0 +1,31 @@
+package synod.sim.rule;
+
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+
+/** Nothing is proposed at a ballot before the disks of a phase-1 quorum have held its promise. */
+public final class LeadersHaveTheirPromises implements Watcher {
+  private final Epochs epochs;
+  private final Ledger ledger;
+
+  public LeadersHaveTheirPromises(Epochs epochs, Ledger ledger) {
+    this.epochs = epochs;
+    this.ledger = ledger;
+  }
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    if (send.message() instanceof Message.Accept accept
+        && ledger.promisesOf(accept.ballot()) < epochs.of(accept.ballot()).quorums().phase1()) {
+      throw new SimulationFailure(
+          "leaders have their promises",
+          "%s proposes at %s, which %d acceptors have promised",
+          from,
+          accept.ballot(),
+          ledger.promisesOf(accept.ballot()));
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package synod.sim.rule;
+
+import java.util.List;
+import synod.sim.SimulationFailure;
+import synod.sim.Swarm;
+import synod.sim.client.Watcher;
+import synod.sim.node.SimNode;
+import synod.store.log.AppliedCommand;
+
+/**
+ * The log's time goes no faster than time itself, whatever the clocks of leaders show: no session
+ * expires before its time.
+ */
+public final class LogTimeIsMeasured implements Watcher {
+  /** By how much the monotonic clocks of the simulation are too fast at most, in thousandths. */
+  private static final long FASTEST = 1_050;
+
+  private long first = Long.MAX_VALUE;
+
+  @Override
+  public void applied(
+      SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
+    long logTime = node.logTime();
+    if (logTime < 0) {
+      return; // nothing but no-ops yet
+    }
+    first = Math.min(first, logTime);
+    long passed = node.sim().queue().now() / Swarm.MILLI * FASTEST / 1_000 + 1;
+    if (logTime - first > passed) {
+      throw new SimulationFailure(
+          "the log's time is measured",
+          "%s: %d ms went by in the log up to slot %d, and at most %d on any clock",
+          node,
+          logTime - first,
+          firstSlot + values.size() - 1,
+          passed);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package synod.sim.rule;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+
+/**
+ * No leader proposes a new value behind one of a later leader. If both were chosen, the log's time
+ * could jump, and leases would end early.
+ */
+public final class PrimaryOrder implements Watcher {
+  private record Proposal(long slot, ByteBuffer value) {}
+
+  private final Set<Proposal> known = new HashSet<>();
+
+  /** The slots of each ballot's first and last new value. */
+  private final TreeMap<Ballot, Long> first = new TreeMap<>();
+
+  private final TreeMap<Ballot, Long> last = new TreeMap<>();
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    if (send.message() instanceof Message.Accept accept
+        && accept.value().length > 0
+        && known.add(new Proposal(accept.slot(), ByteBuffer.wrap(accept.value())))) {
+      Ballot ballot = accept.ballot();
+      first.merge(ballot, accept.slot(), Math::min);
+      last.merge(ballot, accept.slot(), Math::max);
+      check(first.lowerKey(ballot), ballot);
+      check(ballot, first.higherKey(ballot));
+    }
+  }
+
+  private void check(Ballot earlier, Ballot later) {
+    if (earlier != null && later != null && last.get(earlier) > first.get(later)) {
+      throw new SimulationFailure(
+          "leaders' values keep their order",
+          "%s has a new value at slot %d, and %s at %d",
+          earlier,
+          last.get(earlier),
+          later,
+          first.get(later));
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package synod.sim.rule;
+
+import java.util.List;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.sim.Chronicle;
+import synod.sim.client.Watcher;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+
+/**
+ * A replica of its own, fed with what the disks say is chosen: it tells which state every slot
+ * leads to, and what becomes of every command.
+ */
+public final class ReferenceReplica implements Watcher {
+  private final ReplicasAgree replicas;
+  private final Chronicle chronicle;
+  private final MemoryStore store = new MemoryStore();
+  private final KvStateMachine machine = new KvStateMachine(store);
+
+  /** Chosen values above a slot that isn't chosen yet. */
+  private final TreeMap<Long, byte[]> waiting = new TreeMap<>();
+
+  public ReferenceReplica(ReplicasAgree replicas, Chronicle chronicle) {
+    this.replicas = replicas;
+    this.chronicle = chronicle;
+  }
+
+  @Override
+  public void chosen(long slot, Ballot ballot, byte[] value) {
+    if (slot > machine.applied()) {
+      waiting.putIfAbsent(slot, value);
+    }
+    while (!waiting.isEmpty() && waiting.firstKey() == machine.applied() + 1) {
+      long next = machine.applied() + 1;
+      List<byte[]> values = List.of(waiting.remove(next));
+      chronicle.learn(next, values, machine.apply(next, values));
+      store.flush();
+      replicas.compare("the log", machine);
+    }
+  }
+}

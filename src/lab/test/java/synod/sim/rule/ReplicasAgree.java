@@ -1,0 +1,65 @@
+package synod.sim.rule;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
+import synod.store.KvStateMachine;
+import synod.store.log.AppliedCommand;
+
+/**
+ * Every replica applies what is chosen, and holds the same state as the others after the same slot.
+ * (That it applies slot by slot, each once, the state machine sees to itself.)
+ */
+public final class ReplicasAgree implements Watcher {
+  private static final String RULE = "replicas agree";
+
+  private final Ledger ledger;
+  private final Map<Long, byte[]> digests = new HashMap<>();
+
+  public ReplicasAgree(Ledger ledger) {
+    this.ledger = ledger;
+  }
+
+  @Override
+  public void applied(
+      SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
+    long slot = firstSlot;
+    for (byte[] value : values) {
+      applied(node, slot++, value);
+    }
+  }
+
+  private void applied(SimNode node, long slot, byte[] value) {
+    byte[] chosen = ledger.chosen(slot);
+    if (chosen == null) {
+      throw new SimulationFailure(RULE, "%s applied slot %d, which isn't chosen", node, slot);
+    }
+    if (chosen != value && !Arrays.equals(chosen, value)) {
+      throw new SimulationFailure(RULE, "%s applied another value at slot %d", node, slot);
+    }
+  }
+
+  @Override
+  public void compared(Computer node, KvStateMachine machine) {
+    compare(node.name(), machine);
+  }
+
+  /** Compares the state of anybody's replica with that of others at the same slot. */
+  void compare(String node, KvStateMachine machine) {
+    if (machine.applied() > 0 && ledger.chosen(machine.applied()) == null) {
+      throw new SimulationFailure(
+          RULE, "%s holds the state of slot %d, which isn't chosen", node, machine.applied());
+    }
+    byte[] digest = machine.digest();
+    byte[] first = digests.putIfAbsent(machine.applied(), digest);
+    if (first != null && !Arrays.equals(first, digest)) {
+      throw new SimulationFailure(
+          RULE, "%s holds another state than others after slot %d", node, machine.applied());
+    }
+  }
+}

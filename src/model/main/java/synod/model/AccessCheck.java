@@ -1,0 +1,147 @@
+package synod.model;
+
+import java.util.List;
+
+/** Finds out which keys a command or a query has to do with, and whether a user may use them. */
+record AccessCheck(AccessControl access, AccessControl.User user)
+    implements Command.Visitor<Boolean> {
+  private boolean mayRead(KeyRange range) {
+    return access.covers(user, range, false);
+  }
+
+  private boolean mayWrite(KeyRange range) {
+    return access.covers(user, range, true);
+  }
+
+  /** Needs the right to read as well, since a condition tells something about its key. */
+  private boolean mayWrite(byte[] key, Command.Condition condition, boolean wantPrevious) {
+    KeyRange range = KeyRange.of(key);
+    boolean reads = wantPrevious || !(condition instanceof Command.Condition.None);
+    return mayWrite(range) && (!reads || mayRead(range));
+  }
+
+  @Override
+  public Boolean put(Command.Put put) {
+    return mayWrite(put.key(), put.condition(), put.wantPrevious());
+  }
+
+  @Override
+  public Boolean delete(Command.Delete delete) {
+    return mayWrite(delete.key(), delete.condition(), delete.wantPrevious());
+  }
+
+  /** Both branches count, as with etcd: which one is taken tells something too. */
+  @Override
+  public Boolean transact(Command.Transact transact) {
+    return mayDo(transact.transaction());
+  }
+
+  private boolean mayDo(Transaction transaction) {
+    return transaction.comparisons().stream().allMatch(each -> mayRead(each.range()))
+        && mayDo(transaction.success())
+        && mayDo(transaction.failure());
+  }
+
+  private boolean mayDo(List<Transaction.Step> steps) {
+    return steps.stream().allMatch(this::mayDo);
+  }
+
+  private boolean mayDo(Transaction.Step step) {
+    if (step instanceof Transaction.Put put) {
+      KeyRange range = KeyRange.of(put.key());
+      return mayWrite(range) && (!put.wantPrevious() || mayRead(range));
+    }
+    if (step instanceof Transaction.Delete delete) {
+      return mayWrite(delete.range()) && (!delete.wantPrevious() || mayRead(delete.range()));
+    }
+    if (step instanceof Transaction.Read read) {
+      return mayRead(read.selection().range());
+    }
+    return mayDo(((Transaction.Nested) step).transaction());
+  }
+
+  // For every user
+
+  @Override
+  public Boolean compact(Command.Compact compact) {
+    return true;
+  }
+
+  @Override
+  public Boolean grantLease(Command.GrantLease grant) {
+    return true;
+  }
+
+  @Override
+  public Boolean renewLeases(Command.RenewLeases renewal) {
+    return true;
+  }
+
+  @Override
+  public Boolean revokeLease(Command.RevokeLease revocation) {
+    return true;
+  }
+
+  @Override
+  public Boolean openSession(Command.OpenSession open) {
+    return true;
+  }
+
+  @Override
+  public Boolean keepAlive() {
+    return true;
+  }
+
+  @Override
+  public Boolean closeSession() {
+    return true;
+  }
+
+  // For nodes alone
+
+  @Override
+  public Boolean setAccess(Command.SetAccess change) {
+    return false;
+  }
+
+  @Override
+  public Boolean authorized(Command.Authorized authorized) {
+    return false;
+  }
+
+  @Override
+  public Boolean configure(Command.Configure change) {
+    return false;
+  }
+
+  @Override
+  public Boolean raiseVersion(Command.RaiseVersion raise) {
+    return false;
+  }
+
+  @Override
+  public Boolean reportState(Command.ReportState report) {
+    return false;
+  }
+
+  @Override
+  public Boolean tick() {
+    return false;
+  }
+
+  boolean mayAsk(Query query) {
+    if (query instanceof Query.Get get) {
+      return mayRead(KeyRange.of(get.key()));
+    }
+    if (query instanceof Query.ListKeys list) {
+      return mayRead(KeyRange.withPrefix(list.prefix())) || mayRead(list.within());
+    }
+    if (query instanceof Query.Range range) {
+      return mayRead(range.selection().range());
+    }
+    if (query instanceof Query.ListChanges list) {
+      return mayRead(KeyRange.withPrefix(list.prefix()));
+    }
+    return query instanceof Query.GetLease || query instanceof Query.ListLeases;
+  }
+}

@@ -1,0 +1,305 @@
+package synod.model;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+
+/**
+ * The users and roles, and what they may do with keys. Part of the replicated state, which is
+ * changed by replacing all of it: see {@link Command.SetAccess}. Immutable.
+ *
+ * <p>Invariant: while it is enabled, a client's command changes keys or leases only if its {@link
+ * Principal} may do so by the users and roles as of that command's place in the log. Gateways check
+ * too, but may be behind: they only spare the log what will be refused.
+ *
+ * @param revision the number of changes so far
+ * @param isEnabled while it isn't, everybody may do everything
+ * @param tokenKey signs the tokens that users get for their passwords; empty before it was enabled
+ */
+public record AccessControl(
+    long revision,
+    boolean isEnabled,
+    byte[] tokenKey,
+    SortedMap<String, User> users,
+    SortedMap<String, Role> roles) {
+  /** The role that may do everything, and the user who must have it while this is enabled. */
+  public static final String ROOT = "root";
+
+  /** That of a store that never had users. */
+  public static final AccessControl NONE =
+      new AccessControl(0, false, new byte[0], new TreeMap<>(), new TreeMap<>());
+
+  /** Limit on all users and roles together, in their binary form. */
+  public static final int MAX_BYTES = 1024 * 1024;
+
+  /** Limit on the length of the name of a user or a role. */
+  public static final int MAX_NAME_LENGTH = 256;
+
+  /** Maximum number of sessions, and of leases, for a user who may not write any key. */
+  public static final int MAX_HELD_BY_READER = 100;
+
+  private static final int VERSION = 1;
+
+  /**
+   * @throws IllegalArgumentException if it is enabled and nobody may change it, or if a user has a
+   *     role that isn't there
+   */
+  public AccessControl {
+    Objects.requireNonNull(tokenKey, "tokenKey");
+    users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
+    roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+    if (isEnabled && (!users.containsKey(ROOT) || !users.get(ROOT).roles().contains(ROOT))) {
+      throw new IllegalArgumentException("there is no user root with the role root");
+    }
+    for (User user : users.values()) {
+      for (String role : user.roles()) {
+        if (!role.equals(ROOT) && !roles.containsKey(role)) {
+          throw new IllegalArgumentException("a user has a role that doesn't exist: " + role);
+        }
+      }
+    }
+  }
+
+  /**
+   * @param passwordHash by bcrypt; empty if the user has no password
+   * @param since the revision that brought the user or the present password. Whoever proved to be
+   *     the user before proves nothing any more
+   */
+  public record User(String passwordHash, long since, SortedSet<String> roles) {
+    public User {
+      Objects.requireNonNull(passwordHash, "passwordHash");
+      roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
+    }
+  }
+
+  /**
+   * A right to the keys of a range.
+   *
+   * @param range not from the empty key on, which no key has, and which with an end of none would
+   *     be taken for all keys
+   */
+  public record Grant(KeyRange range, boolean mayRead, boolean mayWrite) {
+    public Grant {
+      if (range.key().length == 0) {
+        throw new IllegalArgumentException("a range begins with the empty key");
+      }
+    }
+  }
+
+  /**
+   * @param readable all keys that it may read; like the next, it follows from the grants
+   */
+  public record Role(List<Grant> grants, Spans readable, Spans writable) {
+    public Role(List<Grant> grants) {
+      this(
+          List.copyOf(grants), Spans.of(grants, Grant::mayRead), Spans.of(grants, Grant::mayWrite));
+    }
+  }
+
+  /** Whether a principal may do something, and why not. Stored by its place here. */
+  public enum Verdict {
+    ALLOWED,
+    DENIED,
+    /** Only users may do it, and this is none. */
+    NO_USER,
+    /** The user is gone, or has another password. */
+    OUTDATED
+  }
+
+  /** Whether somebody may do what all users may. */
+  public Verdict judge(Principal principal) {
+    return judge(principal, user -> true);
+  }
+
+  /** Whether somebody may do everything. */
+  public boolean isUnrestricted(Principal principal) {
+    return judge(principal, user -> false) == Verdict.ALLOWED;
+  }
+
+  /**
+   * Whether somebody may read or write all keys of a range.
+   *
+   * @param writes false to read
+   */
+  public Verdict judge(Principal principal, KeyRange range, boolean writes) {
+    return judge(principal, user -> covers(user, range, writes));
+  }
+
+  /**
+   * Whether somebody may send a command. To end a lease he must also be allowed to write each key
+   * that it has then.
+   */
+  public Verdict judge(Principal principal, Command command) {
+    return concernsKeys(command)
+        ? judge(principal, user -> command.accept(new AccessCheck(this, user)))
+        : Verdict.ALLOWED;
+  }
+
+  /** Whether a command is neither upkeep nor about sessions: see {@code Session.admits}. */
+  private static boolean concernsKeys(Command command) {
+    return !(command instanceof Command.Upkeep
+        || command instanceof Command.OpenSession
+        || command instanceof Command.KeepAlive
+        || command instanceof Command.CloseSession);
+  }
+
+  /** Whether somebody may send a query. He must also be allowed to read what a lease names. */
+  public Verdict judge(Principal principal, Query query) {
+    return judge(principal, user -> new AccessCheck(this, user).mayAsk(query));
+  }
+
+  private Verdict judge(Principal principal, Predicate<User> isAllowed) {
+    if (!isEnabled || principal.equals(Principal.NODE)) {
+      return Verdict.ALLOWED;
+    }
+    if (principal.equals(Principal.NOBODY)) {
+      return Verdict.NO_USER;
+    }
+    User user = users.get(principal.user());
+    if (user == null || user.since() != principal.since()) {
+      return Verdict.OUTDATED;
+    }
+    return user.roles().contains(ROOT) || isAllowed.test(user) ? Verdict.ALLOWED : Verdict.DENIED;
+  }
+
+  /**
+   * Whether a restricted user may take another entry of a table that all users share. A user never
+   * gets more than half of what the others have left.
+   *
+   * @param held the number of entries that the user has
+   * @param free the number of unused entries
+   */
+  public boolean mayHoldMore(Principal user, int held, int free) {
+    boolean writes =
+        users.get(user.user()).roles().stream()
+            .anyMatch(role -> !roles.get(role).writable().ranges().isEmpty());
+    return held < free && (writes || held < MAX_HELD_BY_READER);
+  }
+
+  /** Whether the roles of a user together have all keys of a range. */
+  boolean covers(User user, KeyRange range, boolean writes) {
+    KeyRange wanted = Spans.withEnd(range);
+    byte[] from = wanted.key();
+    while (true) {
+      byte[] furthest = null;
+      for (String name : user.roles()) {
+        Role role = roles.get(name);
+        byte[] end = (writes ? role.writable() : role.readable()).endFrom(from);
+        if (end != null && (furthest == null || Spans.isBehind(end, furthest))) {
+          furthest = end;
+        }
+      }
+      if (furthest == null) {
+        return false;
+      }
+      if (!Spans.isBehind(wanted.end(), furthest)) {
+        return true;
+      }
+      from = furthest;
+    }
+  }
+
+  /**
+   * The command as it must stand in the log for this principal.
+   *
+   * @param choosesSession see {@link Command.Authorized}
+   */
+  public Command authorized(Principal principal, boolean choosesSession, Command command) {
+    return isEnabled && !(command instanceof Command.Upkeep)
+        ? new Command.Authorized(principal, choosesSession, command)
+        : command;
+  }
+
+  // Binary form
+
+  public void write(ByteWriter to) {
+    to.oneByte(VERSION).varint(revision).bool(isEnabled).bytes(tokenKey);
+    to.list(
+        List.copyOf(users.entrySet()),
+        (writer, user) ->
+            writer
+                .string(user.getKey())
+                .string(user.getValue().passwordHash())
+                .varint(user.getValue().since())
+                .list(List.copyOf(user.getValue().roles()), ByteWriter::string));
+    to.list(
+        List.copyOf(roles.entrySet()),
+        (writer, role) ->
+            writer.string(role.getKey()).list(role.getValue().grants(), AccessControl::write));
+  }
+
+  private static void write(ByteWriter to, Grant grant) {
+    to.bytes(grant.range().key()).bytes(grant.range().end());
+    to.bool(grant.mayRead()).bool(grant.mayWrite());
+  }
+
+  public static AccessControl read(ByteReader from) {
+    from.version(VERSION, "the users and roles");
+    try {
+      return readFields(from);
+    } catch (IllegalArgumentException e) {
+      throw from.malformed(e.getMessage());
+    }
+  }
+
+  private static AccessControl readFields(ByteReader from) {
+    long revision = from.varint();
+    boolean isEnabled = from.bool();
+    byte[] tokenKey = from.bytes();
+    SortedMap<String, User> users = new TreeMap<>();
+    from.list(
+        part ->
+            users.put(
+                part.string(),
+                new User(
+                    part.string(), part.varint(), new TreeSet<>(part.list(ByteReader::string)))));
+    SortedMap<String, Role> roles = new TreeMap<>();
+    from.list(part -> roles.put(part.string(), new Role(part.list(AccessControl::readGrant))));
+    return new AccessControl(revision, isEnabled, tokenKey, users, roles);
+  }
+
+  private static Grant readGrant(ByteReader from) {
+    return new Grant(new KeyRange(from.bytes(), from.bytes()), from.bool(), from.bool());
+  }
+
+  public byte[] encode() {
+    ByteWriter to = new ByteWriter();
+    write(to);
+    return to.toBytes();
+  }
+
+  /** Reads what {@link #encode} wrote. Null means that no user or role was ever stored. */
+  public static AccessControl decode(byte[] stored) {
+    if (stored == null) {
+      return NONE;
+    }
+    ByteReader from = new ByteReader(stored);
+    AccessControl access = read(from);
+    from.end();
+    return access;
+  }
+
+  /** Tells no hash and no key. */
+  @Override
+  public String toString() {
+    return "AccessControl[revision=" + revision + ", isEnabled=" + isEnabled + "]";
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof AccessControl that && Arrays.equals(encode(), that.encode());
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(revision);
+  }
+}

@@ -1,0 +1,48 @@
+package synod.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * A key with its value and metadata, as etcd has them.
+ *
+ * @param createRevision the revision that created the key
+ * @param modRevision the revision of its latest change
+ * @param version the number of changes since its creation, from 1
+ * @param lease the lease that it belongs to; 0 for none
+ */
+public record KeyValue(
+    byte[] key, byte[] value, long createRevision, long modRevision, long version, long lease) {
+  public KeyValue {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
+  }
+
+  /** One without a lease. */
+  public KeyValue(byte[] key, byte[] value, long createRevision, long modRevision, long version) {
+    this(key, value, createRevision, modRevision, version, 0);
+  }
+
+  /** The value as text in UTF-8. */
+  public String text() {
+    return new String(value, StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof KeyValue that
+        && Arrays.equals(key, that.key)
+        && Arrays.equals(value, that.value)
+        && createRevision == that.createRevision
+        && modRevision == that.modRevision
+        && version == that.version
+        && lease == that.lease;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(
+        Arrays.hashCode(key), Arrays.hashCode(value), createRevision, modRevision, version, lease);
+  }
+}

@@ -1,0 +1,247 @@
+package synod.model.request;
+
+import java.util.List;
+import java.util.function.Function;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.Query;
+
+/**
+ * The binary form of the messages between a client and a gateway: a list of requests, and a list of
+ * replies. Strict: bytes that are not exactly such a list are refused with a {@link
+ * synod.bytes.CodecException} and nothing else. The gateway checks whether a request is within the
+ * store's limits.
+ */
+public final class ClientCodec {
+  /** Limit on the requests in a list. */
+  public static final int MAX_REQUESTS = 4_096;
+
+  /** Limit on the requests of a list and their {@linkplain #parts parts} together. */
+  public static final int MAX_PARTS = 32_768;
+
+  /** An upper bound on the size of all numbers in a step or a comparison of a transaction. */
+  public static final int STEP_BYTES = 64;
+
+  private static final int VERSION = 1;
+
+  // The numbers are part of the format: never give one a new meaning.
+  private static final int WRITE = 1;
+  private static final int LINEARIZABLE_READ = 2;
+  private static final int STALE_READ = 3;
+
+  private static final int WRITTEN = 1;
+  private static final int ANSWERED = 2;
+  private static final int REFUSED = 3;
+  private static final int UNKNOWN = 4;
+
+  private static final int INVALID = 1;
+  private static final int OVERLOADED = 2;
+  private static final int UNAVAILABLE = 3;
+  private static final int QUOTA_EXCEEDED = 4;
+
+  /** An upper bound on the size of all numbers in a request or a reply. */
+  private static final int NUMBERS_BYTES = 96;
+
+  private ClientCodec() {}
+
+  public static byte[] encodeRequests(List<Request> requests) {
+    int size = NUMBERS_BYTES;
+    for (Request request : requests) {
+      size += sizeOf(request.operation());
+    }
+    ByteWriter to = new ByteWriter(size);
+    return to.oneByte(VERSION).list(requests, ClientCodec::writeRequest).toBytes();
+  }
+
+  /**
+   * @throws CodecException if the bytes are not those of a list of requests, or the list exceeds
+   *     {@link #MAX_REQUESTS} or {@link #MAX_PARTS}
+   */
+  public static List<Request> decodeRequests(byte[] bytes) {
+    List<Request> requests =
+        decode(new ByteReader(bytes, MAX_PARTS), "a list of requests", ClientCodec::readRequest);
+    if (requests.size() > MAX_REQUESTS) {
+      throw new CodecException(
+          "it has " + requests.size() + " requests; at most " + MAX_REQUESTS + " are allowed");
+    }
+    return requests;
+  }
+
+  public static byte[] encodeReplies(List<Reply> replies) {
+    ByteWriter to = new ByteWriter(NUMBERS_BYTES * (1 + replies.size()));
+    return to.oneByte(VERSION).list(replies, ClientCodec::writeReply).toBytes();
+  }
+
+  /**
+   * @throws synod.bytes.CodecException if the bytes are not those of a list of replies
+   */
+  public static List<Reply> decodeReplies(byte[] bytes) {
+    return decode(new ByteReader(bytes), "a list of replies", ClientCodec::readReply);
+  }
+
+  /**
+   * An upper bound on the bytes that a request for this operation adds to an encoded list, for
+   * senders that fill a message up to a size.
+   */
+  public static int sizeOf(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      int steps = write.command() instanceof Command.Transact ? parts(operation) : 0;
+      return NUMBERS_BYTES + steps * STEP_BYTES + write.command().payloadBytes();
+    }
+    if (operation instanceof Operation.LinearizableRead read) {
+      return NUMBERS_BYTES + sizeOf(read.query());
+    }
+    if (operation instanceof Operation.StaleRead read) {
+      return NUMBERS_BYTES + sizeOf(read.query());
+    }
+    throw unknown(operation);
+  }
+
+  /** The number of steps, comparisons or leases in an operation. */
+  public static int parts(Operation operation) {
+    Command command = operation instanceof Operation.Write write ? write.command() : null;
+    if (command instanceof Command.Transact transact) {
+      return transact.transaction().size();
+    }
+    return command instanceof Command.RenewLeases renewal ? renewal.ids().size() : 0;
+  }
+
+  private static int sizeOf(Query query) {
+    if (query instanceof Query.ListChanges list) {
+      return list.prefix().length;
+    }
+    if (query instanceof Query.ListKeys list) {
+      return list.prefix().length + list.after().length;
+    }
+    if (query instanceof Query.Range range) {
+      KeyRange keys = range.selection().range();
+      return keys.key().length + keys.end().length;
+    }
+    if (query instanceof Query.GetLease get) {
+      return get.after().length;
+    }
+    return query instanceof Query.Get get ? get.key().length : 0;
+  }
+
+  private static <T> List<T> decode(ByteReader from, String what, Function<ByteReader, T> read) {
+    from.version(VERSION, what);
+    List<T> values = from.list(read);
+    from.end();
+    return values;
+  }
+
+  private static void writeRequest(ByteWriter to, Request request) {
+    to.varint(request.id()).varint(request.timeoutMillis());
+    to.optional(request.session(), ClientCodec::writeStamp);
+    writeOperation(to, request.operation());
+  }
+
+  private static Request readRequest(ByteReader from) {
+    long id = from.varint();
+    long timeoutMillis = from.varint();
+    Request.Stamp session = from.optional(ClientCodec::readStamp);
+    return new Request(id, readOperation(from), session, timeoutMillis);
+  }
+
+  private static void writeStamp(ByteWriter to, Request.Stamp stamp) {
+    KvCodec.writeSessionId(to, stamp.session());
+    to.varint(stamp.sequence()).varint(stamp.acknowledged());
+  }
+
+  private static Request.Stamp readStamp(ByteReader from) {
+    return new Request.Stamp(KvCodec.readSessionId(from), from.varint(), from.varint());
+  }
+
+  private static void writeOperation(ByteWriter to, Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      KvCodec.writeCommand(to.oneByte(WRITE), write.command());
+    } else if (operation instanceof Operation.LinearizableRead read) {
+      KvCodec.writeQuery(to.oneByte(LINEARIZABLE_READ), read.query());
+    } else if (operation instanceof Operation.StaleRead read) {
+      KvCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
+    } else {
+      throw unknown(operation);
+    }
+  }
+
+  private static Operation readOperation(ByteReader from) {
+    int kind = from.oneByte();
+    switch (kind) {
+      case WRITE:
+        return new Operation.Write(KvCodec.readCommand(from));
+      case LINEARIZABLE_READ:
+        return new Operation.LinearizableRead(KvCodec.readQuery(from));
+      case STALE_READ:
+        long minRevision = from.varint();
+        return new Operation.StaleRead(KvCodec.readQuery(from), minRevision);
+      default:
+        throw from.malformed("no operation of kind " + kind + " is known");
+    }
+  }
+
+  private static void writeReply(ByteWriter to, Reply reply) {
+    to.varint(reply.id());
+    Outcome outcome = reply.outcome();
+    if (outcome instanceof Outcome.Written written) {
+      KvCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
+    } else if (outcome instanceof Outcome.Answered answered) {
+      to.oneByte(ANSWERED).varint(answered.appliedSlot());
+      KvCodec.writeAnswer(to, answered.answer());
+    } else if (outcome instanceof Outcome.Refused refused) {
+      to.oneByte(REFUSED).oneByte(number(refused.reason())).string(refused.detail());
+    } else if (outcome instanceof Outcome.Unknown unknown) {
+      to.oneByte(UNKNOWN).string(unknown.detail());
+    } else {
+      throw unknown(outcome);
+    }
+  }
+
+  private static Reply readReply(ByteReader from) {
+    return new Reply(from.varint(), readOutcome(from));
+  }
+
+  private static Outcome readOutcome(ByteReader from) {
+    int kind = from.oneByte();
+    switch (kind) {
+      case WRITTEN:
+        long slot = from.varint();
+        return new Outcome.Written(KvCodec.readResult(from), slot);
+      case ANSWERED:
+        long appliedSlot = from.varint();
+        return new Outcome.Answered(KvCodec.readAnswer(from), appliedSlot);
+      case REFUSED:
+        return new Outcome.Refused(readReason(from), from.string());
+      case UNKNOWN:
+        return new Outcome.Unknown(from.string());
+      default:
+        throw from.malformed("no outcome of kind " + kind + " is known");
+    }
+  }
+
+  private static int number(Outcome.Reason reason) {
+    return switch (reason) {
+      case INVALID -> INVALID;
+      case OVERLOADED -> OVERLOADED;
+      case UNAVAILABLE -> UNAVAILABLE;
+      case QUOTA_EXCEEDED -> QUOTA_EXCEEDED;
+    };
+  }
+
+  private static Outcome.Reason readReason(ByteReader from) {
+    int number = from.oneByte();
+    return switch (number) {
+      case INVALID -> Outcome.Reason.INVALID;
+      case OVERLOADED -> Outcome.Reason.OVERLOADED;
+      case UNAVAILABLE -> Outcome.Reason.UNAVAILABLE;
+      case QUOTA_EXCEEDED -> Outcome.Reason.QUOTA_EXCEEDED;
+      default -> throw from.malformed("no reason of number " + number + " is known");
+    };
+  }
+
+  private static IllegalArgumentException unknown(Object value) {
+    return new IllegalArgumentException("no binary form for " + value.getClass().getName());
+  }
+}

@@ -1,0 +1,33 @@
+package synod.model.request;
+
+import java.util.Objects;
+import synod.model.Command;
+import synod.model.Query;
+
+/** An operation that a client requests from a gateway. */
+public sealed interface Operation {
+  /** A command for the log. */
+  record Write(Command command) implements Operation {
+    public Write {
+      Objects.requireNonNull(command, "command");
+    }
+  }
+
+  /** A linearizable read: it sees every write that was acknowledged before it arrived. */
+  record LinearizableRead(Query query) implements Operation {
+    public LinearizableRead {
+      Objects.requireNonNull(query, "query");
+    }
+  }
+
+  /**
+   * A read of this replica's state as it is.
+   *
+   * @param minRevision wait until the replica has reached this revision; 0 not to wait
+   */
+  record StaleRead(Query query, long minRevision) implements Operation {
+    public StaleRead {
+      Objects.requireNonNull(query, "query");
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package synod.model.request;
+
+import java.util.Objects;
+import synod.model.SessionId;
+
+/**
+ * One request to a gateway.
+ *
+ * @param id the sender's id for it, which is returned with the reply
+ * @param session the client's own session, for writes that it may retry at another node; null to
+ *     use the gateway's
+ * @param timeoutMillis the gateway answers within this time, counted from the request's arrival
+ */
+public record Request(long id, Operation operation, Stamp session, long timeoutMillis) {
+  public Request {
+    Objects.requireNonNull(operation, "operation");
+  }
+
+  /** This request with another operation. */
+  public Request with(Operation another) {
+    return new Request(id, another, session, timeoutMillis);
+  }
+
+  /** This request with another timeout. */
+  public Request within(long millis) {
+    return new Request(id, operation, session, millis);
+  }
+
+  /**
+   * A write's place in its client's session.
+   *
+   * @param sequence from 1; a retry of the same command carries the same one
+   * @param acknowledged the client has the result of every command up to this sequence; between
+   *     {@code sequence - KvLimits.SESSION_WINDOW} and {@code sequence - 1}
+   */
+  public record Stamp(SessionId session, long sequence, long acknowledged) {
+    public Stamp {
+      Objects.requireNonNull(session, "session");
+    }
+  }
+}

@@ -1,4 +1,0 @@
-package synod.node;
-
-/** Marks messages between actor systems, serialized by {@code jackson-cbor}. */
-public interface CborSerializable {}

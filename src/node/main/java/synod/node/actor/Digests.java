@@ -1,0 +1,64 @@
+package synod.node.actor;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.List;
+import synod.node.message.RoleMessage;
+import synod.store.KvStateMachine;
+import synod.store.StateDigest;
+
+/**
+ * Computes digests of the state for those who ask, in steps, since each reads the whole state. One
+ * is computed at a time; requests that arrive meanwhile share the next one.
+ */
+final class Digests {
+  /** About a millisecond's work. */
+  private static final long STEP_BYTES = 1L << 20;
+
+  private final List<ActorRef<RoleMessage.StateDigest>> waiting = new ArrayList<>();
+  private final List<ActorRef<RoleMessage.StateDigest>> asked = new ArrayList<>();
+
+  /** The digest being computed; null if there is none. */
+  private StateDigest current;
+
+  private long slot;
+  private long revision;
+
+  void ask(ActorRef<RoleMessage.StateDigest> asker) {
+    waiting.add(asker);
+  }
+
+  /** Whether a {@link #step} has something to do. */
+  boolean isWanted() {
+    return current != null || !waiting.isEmpty();
+  }
+
+  void step(KvStateMachine machine) {
+    if (current == null) {
+      asked.addAll(waiting);
+      waiting.clear();
+      slot = machine.applied();
+      revision = machine.revision();
+      current = machine.beginDigest();
+    }
+    current
+        .step(STEP_BYTES)
+        .ifPresent(
+            sha256 -> {
+              current = null;
+              asked.forEach(
+                  asker -> asker.tell(new RoleMessage.StateDigest(slot, revision, sha256)));
+              asked.clear();
+            });
+  }
+
+  /** The state is about to be replaced or closed: the current digest starts again. */
+  void interrupt() {
+    if (current != null) {
+      current.close();
+      current = null;
+      waiting.addAll(asked);
+      asked.clear();
+    }
+  }
+}

@@ -1,0 +1,353 @@
+package synod.node.actor;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.gateway.Gateway;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.message.GatewayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.node.status.ReplicaView;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+
+/** One incarnation of this node's gateway: maps requests to their senders, and groups replies. */
+public final class GatewayShell implements RoleShell, Gateway.Output {
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayShell.class);
+
+  private static final Outcome.Refused LEAVING =
+      new Outcome.Refused(
+          Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
+
+  private static final Outcome.Refused HELD_TOO_LONG =
+      new Outcome.Refused(
+          Outcome.Reason.UNAVAILABLE,
+          "this node is still starting, or its cluster is; the request was not sent on");
+
+  private static final Outcome.Refused TOO_MANY_HELD =
+      new Outcome.Refused(
+          Outcome.Reason.OVERLOADED, "too many requests wait for this node to start serving");
+
+  private final NodeContext node;
+  private final long incarnation;
+  private final Gateway gateway;
+  private final HeldRequests held = new HeldRequests();
+  private long lastHandle;
+
+  /** The senders of open requests, by the core's handle. */
+  private final Map<Long, Asker> askers = new HashMap<>();
+
+  private List<Effect> effects = new ArrayList<>();
+
+  /**
+   * Those to be told when no request is in flight any more. Unless it is empty, new requests are
+   * refused.
+   */
+  private final List<ActorRef<RoleMessage.Done>> leaving = new ArrayList<>();
+
+  /** Replies that are sent together when the current message is handled. */
+  private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
+
+  /** The number of refusals among those replies. */
+  private final Map<Outcome.Reason, Integer> refused = new EnumMap<>(Outcome.Reason.class);
+
+  /** The number of writes with an unknown outcome among them. */
+  private int unknown;
+
+  private record Asker(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
+
+  public GatewayShell(NodeContext node) {
+    this.node = node;
+    this.incarnation = node.randomPositive();
+    this.gateway =
+        new Gateway(
+            node.name(),
+            incarnation,
+            node.config().limits().maxRequestsInFlight(),
+            node.paxos(),
+            this);
+  }
+
+  @Override
+  public List<Effect> receive(String from, Message message, long now) {
+    gateway.receive(from, message, now);
+    return takeEffects();
+  }
+
+  @Override
+  public List<Effect> receiveHere(RoleMessage message, long now) {
+    if (message instanceof RoleMessage.ResultsHere applied) {
+      gateway.applied(applied.results(), now);
+    } else if (message instanceof GatewayMessage.Requests requests) {
+      request(requests.replyTo(), requests.requests(), now);
+    } else if (message instanceof RoleMessage.ReadAnswers answers) {
+      if (answers.incarnation() == incarnation) {
+        gateway.answered(answers.id(), answers.answers(), answers.appliedSlot());
+      }
+    } else if (message instanceof RoleMessage.ReadRefused refused) {
+      if (refused.incarnation() == incarnation) {
+        gateway.readRefused(refused.id(), refused.reason());
+      }
+    } else if (message instanceof RoleMessage.LearnerResumed) {
+      gateway.learnerRestarted();
+    } else if (message instanceof RoleMessage.ResultsLost) {
+      gateway.resultsLost();
+    } else if (message instanceof RoleMessage.Drain drain) {
+      leaving.add(drain.replyTo());
+      refuse(held.takeAll(), LEAVING);
+    } else {
+      return RoleShell.super.receiveHere(message, now);
+    }
+    return takeEffects();
+  }
+
+  /** Leaves the client's address out until all nodes support a log that holds it. */
+  private Operation known(Operation operation) {
+    return operation instanceof Operation.Write write
+            && write.command() instanceof Command.OpenSession open
+            && node.status().replica().clusterVersion() < FormatVersion.HOLDERS
+        ? new Operation.Write(new Command.OpenSession(open.ttlMillis()))
+        : operation;
+  }
+
+  private void request(ActorRef<GatewayMessage.Replies> asker, List<Request> requests, long now) {
+    gateway.overQuota(node.status().overQuota());
+    Optional<String> stopped = stoppedLearner();
+    boolean holds = holdOrRelease(stopped, now);
+    long longest = node.config().timing().requestTimeoutMax().toMillis();
+    for (Request asked : requests) {
+      Request request = asked.within(Math.min(asked.timeoutMillis(), longest));
+      if (!holds || !dependsOnVersion(request.operation())) {
+        sendOn(asker, request, stopped, now);
+      } else if (held.size() < node.config().limits().maxRequestsInFlight()) {
+        held.add(asker, request, now);
+      } else {
+        reply(asker, new Reply(request.id(), TOO_MANY_HELD));
+      }
+    }
+  }
+
+  /**
+   * Sends the held requests on, unless a new cluster's format version is still awaited. A replica
+   * that is far behind is not that of a new cluster.
+   *
+   * @return whether requests are held
+   */
+  private boolean holdOrRelease(Optional<String> stopped, long now) {
+    NodeStatus.View view = node.status().view();
+    boolean holds =
+        view.progress().awaitsVersion()
+            && view.hasCaughtUp()
+            && stopped.isEmpty()
+            && leaving.isEmpty();
+    if (!holds && held.size() > 0) {
+      held.takeAll().forEach(each -> sendOn(each.asker(), each.at(now), stopped, now));
+    }
+    return holds;
+  }
+
+  /** The version decides which commands there are, and at which revision the store begins. */
+  private static boolean dependsOnVersion(Operation operation) {
+    return operation instanceof Operation.Write write
+        ? !(write.command() instanceof Command.RaiseVersion)
+        : operation instanceof Operation.LinearizableRead;
+  }
+
+  private void refuse(List<HeldRequests.Held> requests, Outcome.Refused refusal) {
+    requests.forEach(each -> reply(each.asker(), new Reply(each.request().id(), refusal)));
+  }
+
+  /**
+   * @param stopped see {@link #stoppedLearner}
+   */
+  private void sendOn(
+      ActorRef<GatewayMessage.Replies> asker, Request request, Optional<String> stopped, long now) {
+    Operation operation = known(request.operation());
+    Optional<Outcome> refusal =
+        stopped
+            .<Outcome>map(why -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why))
+            .or(() -> tooEarly(request.operation()))
+            .or(() -> tooNew(operation));
+    if (refusal.isPresent()) {
+      reply(asker, new Reply(request.id(), refusal.get()));
+    } else if (!leaving.isEmpty()) {
+      reply(asker, new Reply(request.id(), LEAVING));
+    } else {
+      askers.put(++lastHandle, new Asker(asker, request.id()));
+      gateway.request(lastHandle, request.with(operation), now);
+    }
+  }
+
+  /**
+   * The reason if this node's learner is stopped: nothing can be answered then, so that clients
+   * should try another node at once.
+   */
+  private Optional<String> stoppedLearner() {
+    NodeStatus.RoleView learner = node.status().view().roles().get(Role.LEARNER);
+    if (learner == null) {
+      return Optional.empty();
+    } else if (learner.state() == NodeStatus.RoleState.FAILED) {
+      return Optional.of("the learner of this node has stopped for good: " + learner.detail());
+    }
+    return learner.lacksStorage()
+        ? Optional.of("the learner of this node has to wait: " + learner.detail())
+        : Optional.empty();
+  }
+
+  /**
+   * A replica that is catching up can't know whether the log may hold clients' addresses yet. A
+   * session without one would count against the sessions reserved for gateways, and its answer
+   * would come too late for the client.
+   */
+  private Optional<Outcome> tooEarly(Operation operation) {
+    boolean opensForClient =
+        operation instanceof Operation.Write write
+            && write.command() instanceof Command.OpenSession open
+            && !open.client().isEmpty();
+    return opensForClient
+            && node.status().replica().clusterVersion() < FormatVersion.HOLDERS
+            && !node.status().view().hasCaughtUp()
+        ? Optional.of(
+            new Outcome.Refused(
+                Outcome.Reason.UNAVAILABLE,
+                "the replica of this node is catching up: open the session at another node"))
+        : Optional.empty();
+  }
+
+  /**
+   * Refuses commands that the cluster's format version doesn't allow: once in the log, a command
+   * that a node doesn't know stops that node.
+   */
+  private Optional<Outcome> tooNew(Operation operation) {
+    if (!(operation instanceof Operation.Write write)) {
+      return Optional.empty();
+    }
+    int required = write.command().since();
+    ReplicaView replica = node.status().replica();
+    NodeStatus.View view = node.status().view();
+    if (required > replica.clusterVersion() && (view.appliedSlot() == 0 || !view.hasCaughtUp())) {
+      return Optional.of(
+          new Outcome.Refused(
+              Outcome.Reason.UNAVAILABLE,
+              "the replica of this node is catching up, and doesn't know yet what the cluster's"
+                  + " format version allows: send the request to another node"));
+    }
+    return required <= replica.clusterVersion()
+        ? Optional.empty()
+        : Optional.of(
+            new Outcome.Refused(
+                Outcome.Reason.INVALID,
+                "this needs format version "
+                    + required
+                    + ", and the cluster has version "
+                    + replica.clusterVersion()
+                    + ": it is raised when every configured node has announced the higher one"));
+  }
+
+  @Override
+  public boolean wantsFlush() {
+    return gateway.wantsFlush();
+  }
+
+  @Override
+  public List<Effect> flush(long now) {
+    gateway.flush(now);
+    return takeEffects();
+  }
+
+  @Override
+  public List<Effect> tick(long now) {
+    if (held.size() > 0) {
+      refuse(held.takeExpired(now), HELD_TOO_LONG);
+      holdOrRelease(stoppedLearner(), now);
+    }
+    gateway.tick(now);
+    return takeEffects();
+  }
+
+  @Override
+  public long wakeUpAt() {
+    return Math.min(gateway.wakeUpAt(), held.wakeUpAt());
+  }
+
+  @Override
+  public void settle() {
+    if (unknown > 0 || !refused.isEmpty()) {
+      node.events()
+          .publish(new NodeEvent.RequestsUnserved(node.name(), Map.copyOf(refused), unknown));
+      refused.clear();
+      unknown = 0;
+    }
+    replies.forEach((asker, grouped) -> asker.tell(new GatewayMessage.Replies(grouped)));
+    replies.clear();
+    node.status().load().gateway(gateway.inFlight(), gateway.waiting());
+    if (!leaving.isEmpty() && gateway.inFlight() == 0) {
+      leaving.forEach(asker -> asker.tell(new RoleMessage.Done()));
+    }
+  }
+
+  @Override
+  public void close() {
+    node.status().load().gateway(0, 0);
+  }
+
+  private List<Effect> takeEffects() {
+    List<Effect> taken = effects;
+    effects = new ArrayList<>();
+    return taken;
+  }
+
+  // Output of the core
+
+  @Override
+  public void send(String to, Message message) {
+    effects.add(new Effect.Send(to, Role.PROPOSER, message));
+  }
+
+  @Override
+  public void read(Gateway.LocalRead read) {
+    node.tell(Role.LEARNER, new RoleMessage.ReadHere(read));
+  }
+
+  @Override
+  public void reply(long handle, Outcome outcome) {
+    Asker asker = askers.remove(handle);
+    reply(asker.replyTo(), new Reply(asker.id(), outcome));
+  }
+
+  @Override
+  public void batched(boolean writes, int requests) {
+    node.events().publish(new NodeEvent.BatchSent(node.name(), writes, requests));
+  }
+
+  @Override
+  public void repeated(int messages) {
+    effects.add(new Effect.Publish(new ProtocolEvent.MessagesRepeated(messages)));
+  }
+
+  private void reply(ActorRef<GatewayMessage.Replies> replyTo, Reply reply) {
+    if (reply.outcome() instanceof Outcome.Refused refusal) {
+      refused.merge(refusal.reason(), 1, Integer::sum);
+    } else if (reply.outcome() instanceof Outcome.Unknown) {
+      unknown++;
+    }
+    replies.computeIfAbsent(replyTo, unused -> new ArrayList<>()).add(reply);
+  }
+}

@@ -1,0 +1,387 @@
+package synod.node.actor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.model.FormatVersion;
+import synod.node.config.ClusterId;
+import synod.node.config.NodeConfig;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.status.LogTime;
+import synod.node.status.NodeEvent;
+import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.paxos.learner.Learner;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.DamageMark;
+import synod.store.KvStateMachine;
+import synod.store.Renumbering;
+import synod.store.log.AppliedCommand;
+import synod.store.log.EntryCodec;
+
+/**
+ * One incarnation of this node's learner: feeds its state machine with the chosen log. Most entries
+ * and reads need nothing but memory. The others, and all that belongs to snapshots, are left for a
+ * thread that may block, and so is what comes behind them.
+ */
+public final class LearnerShell implements RoleShell {
+  private static final Logger LOG = LoggerFactory.getLogger(LearnerShell.class);
+
+  /**
+   * Limit on the results of one run of entries. It is twice the memory that clients can reserve for
+   * previous values, so that ordinary requests don't reach it.
+   */
+  private static final long RESULT_BYTES = Runtime.getRuntime().maxMemory() / 20;
+
+  /** Approximate disk overhead of an entry. */
+  private static final int ENTRY_OVERHEAD = 64;
+
+  /**
+   * Bytes that one step of the scrub reads, while the node applies and answers nothing: about a
+   * millisecond's work if the records are small.
+   */
+  private static final long SCRUB_BYTES = 128 << 10;
+
+  private final NodeContext node;
+  private final SnapshotStore snapshots;
+
+  // Replaced when a snapshot is installed.
+  private KvStateMachine machine;
+  private Learner learner;
+
+  private final LocalReads reads;
+  private final LearnerSnapshots snapshotting;
+  private final LearnerStatus status;
+  private final Digests digests = new Digests();
+
+  private final BlockingWork work = new BlockingWork(true);
+
+  public LearnerShell(NodeContext node) {
+    this.node = node;
+    this.snapshots = node.storage().snapshots();
+    this.reads = new LocalReads(node);
+    this.snapshotting = new LearnerSnapshots(node);
+    this.status = new LearnerStatus(node);
+    begin();
+    work.begin();
+  }
+
+  @Override
+  public void resumed() {
+    long before = node.status().view().appliedSlot();
+    if (machine.applied() < before) {
+      LOG.info(
+          "{}: the state was opened anew at slot {} and learns again up to {}",
+          node.name(),
+          machine.applied(),
+          before);
+      node.tell(Role.PROPOSER, new RoleMessage.LearnerWentBack());
+    }
+    node.tell(Role.GATEWAY, new RoleMessage.LearnerResumed());
+    work.runOrLeave(BlockingWork.ALWAYS, this::makeStateAvailable);
+  }
+
+  /**
+   * Others may need what nobody else holds, in the worst case to come to an epoch that this node
+   * has come to. The log that led here may be trimmed, and there may be no next entry that makes a
+   * snapshot due.
+   */
+  private void makeStateAvailable() {
+    long newest = snapshots.newest().map(Snapshot::slot).orElse(0L);
+    if (machine.applied() > newest && machine.log(newest + 1, 1).isEmpty()) {
+      snapshotting.take(machine, null);
+    }
+  }
+
+  private void begin() {
+    machine = open();
+    node.logTime(LogTime.of(machine, node.now()));
+    node.status().access(machine.access());
+    if (hasNewEpoch()) {
+      enterEpoch();
+    }
+    NodeConfig config = node.config();
+    learner =
+        new Learner(
+            node.name(),
+            config.has(Role.ACCEPTOR),
+            config.has(Role.PROPOSER),
+            node.members().configuration(),
+            EntryCodec::endsEpoch,
+            node.paxos(),
+            machine.applied(),
+            machine::log,
+            snapshots,
+            node.now());
+  }
+
+  /** Stops the role for good if its state is unreadable or damaged: a restart wouldn't help. */
+  private KvStateMachine open() {
+    DamageMark.read(node.storage().state())
+        .ifPresent(
+            reason -> {
+              throw new InvariantViolation(
+                  "this replica must not serve: " + reason + " (found before the last start)");
+            });
+    try {
+      Renumbering.carryOut(node.storage().state(), ClusterId.formedAtMillis(node.clusterId()));
+      return new KvStateMachine(node.storage().state(), node.formatVersion());
+    } catch (CodecException e) {
+      throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
+      status.leaderHeard(now);
+    }
+    boolean readsDisk =
+        message instanceof Message.FetchChosen
+            || message instanceof Message.FetchSnapshot
+            || message instanceof Message.SnapshotOffer;
+    return work.doOrLeave(() -> readsDisk, () -> carryOut(learner.receive(from, message, now)));
+  }
+
+  @Override
+  public Supplier<List<Effect>> takeBlocking() {
+    return work.take();
+  }
+
+  /**
+   * Carries out the effects on this replica, in their order.
+   *
+   * @return the others
+   */
+  private List<Effect> carryOut(List<Effect> effects) {
+    List<Effect> others = new ArrayList<>(effects.size());
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Apply values) {
+        others.addAll(work.doOrLeave(() -> machine.mayBlock(values.values()), () -> apply(values)));
+      } else if (effect instanceof Effect.KeepSnapshotPart part) {
+        snapshotting.keep(part);
+      } else if (effect instanceof Effect.InstallSnapshot whole) {
+        snapshotting.verify(whole.snapshot());
+      } else if (effect instanceof Effect.Send send
+          && send.message() instanceof Message.Durable
+          && node.isNamesake()) {
+        continue; // acceptors would take it for the other disk's
+      } else {
+        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(understoodByAll(effect))));
+      }
+    }
+    return others;
+  }
+
+  /**
+   * The learner of a program without epochs fails when another one tells it its progress. As long
+   * as the cluster may have such programs, this one asks for its next values instead, which brings
+   * it up to date as well.
+   */
+  private Effect understoodByAll(Effect effect) {
+    if (machine.version() < FormatVersion.EPOCHS
+        && effect instanceof Effect.Send send
+        && send.role() == Role.LEARNER
+        && send.message() instanceof Message.Progress progress) {
+      return new Effect.Send(
+          send.node(), Role.LEARNER, new Message.FetchChosen(progress.firstUnchosenSlot()));
+    }
+    return effect;
+  }
+
+  @Override
+  public List<Effect> receiveHere(RoleMessage message, long now) {
+    if (message instanceof RoleMessage.ReadHere here) {
+      work.runOrLeave(
+          () -> LocalReads.mayBlock(here.read(), machine),
+          () -> reads.answerOrWait(here.read(), machine));
+    } else if (message instanceof RoleMessage.DigestQuery query) {
+      digests.ask(query.replyTo());
+    } else if (message instanceof RoleMessage.ReportQuery query) {
+      query.replyTo().tell(new RoleMessage.Report(machine.report(), machine.revision()));
+    } else if (message instanceof RoleMessage.Scrub scrub) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
+    } else if (message instanceof RoleMessage.TakeSnapshot take) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, take.replyTo()));
+    } else if (message instanceof RoleMessage.ReclaimSpace reclaim) {
+      work.runOrLeave(
+          BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges(), machine));
+    } else if (message instanceof RoleMessage.SnapshotTaken taken) {
+      return work.doOrLeave(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
+    } else if (message instanceof RoleMessage.SnapshotKept kept) {
+      return carryOut(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
+    } else if (message instanceof RoleMessage.SnapshotVerified verified) {
+      return work.doOrLeave(BlockingWork.ALWAYS, () -> put(verified.snapshot(), now));
+    } else if (message instanceof RoleMessage.SnapshotUnusable unusable) {
+      return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), now);
+    } else {
+      return RoleShell.super.receiveHere(message, now);
+    }
+    return List.of();
+  }
+
+  private void scrub(int steps) {
+    Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
+    if (!isSound.orElse(true)) {
+      stopServing("the stored records don't match the log");
+    } else if (isSound.isEmpty() && steps > 1) {
+      node.tell(Role.LEARNER, new RoleMessage.Scrub(steps - 1));
+    }
+  }
+
+  private List<Effect> apply(Effect.Apply values) {
+    int version = machine.version();
+    List<AppliedCommand> ours = applied(values);
+    if (machine.version() > version) {
+      // Else after a crash the gateway would refuse as invalid what it has taken before.
+      work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
+    }
+    node.logTime(LogTime.of(machine, node.now()));
+    node.status().access(machine.access());
+    Optional<String> verdict = machine.agreement().verdict(node.members().nodesWith(Role.LEARNER));
+    if (verdict.isPresent()) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> stopServing(verdict.get()));
+      return List.of();
+    }
+    if (node.events().entriesWanted()) {
+      node.events()
+          .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
+    }
+    // Responses take their revision from the status, which must not be older than any result.
+    work.runOrLeave(BlockingWork.NEVER, this::settle);
+    if (!ours.isEmpty()) {
+      node.tell(Role.GATEWAY, new RoleMessage.ResultsHere(ours));
+    }
+    work.runOrLeave(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
+    long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
+    if (snapshotting.isDue(bytes, machine)) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, null));
+    } else if (machine.wantsWrite()) {
+      work.runOrLeave(BlockingWork.ALWAYS, machine::write);
+    }
+    return hasNewEpoch() ? work.doOrLeave(BlockingWork.ALWAYS, this::goOn) : List.of();
+  }
+
+  // Epochs
+
+  private boolean hasNewEpoch() {
+    return machine.epoch().number() > node.members().epoch();
+  }
+
+  /** What the new members decide on rests on the log before it, even after a power cut of all. */
+  private void enterEpoch() {
+    node.storage().state().flush();
+    node.enter(machine.epoch());
+  }
+
+  private List<Effect> goOn() {
+    List<String> before = node.members().nodesWith(Role.LEARNER);
+    enterEpoch();
+    if (!before.containsAll(node.members().nodesWith(Role.LEARNER))) {
+      prepareForNewNode();
+    }
+    return carryOut(learner.enter(node.members().configuration(), node.now()));
+  }
+
+  /**
+   * Where the log is trimmed, a new node begins with a snapshot. One that is taken while it starts
+   * spares it the entries since the last, which take longer to apply than a snapshot to copy.
+   */
+  private void prepareForNewNode() {
+    if (machine.log(1, 1).isEmpty() && !snapshots.isTaking()) {
+      snapshotting.take(machine, null);
+    }
+  }
+
+  private List<AppliedCommand> applied(Effect.Apply values) {
+    try {
+      return machine.apply(values.firstSlot(), values.values(), node.name()::equals, RESULT_BYTES);
+    } catch (CodecException e) {
+      // All replicas see the same bytes: if this one skipped them, it would diverge from those that
+      // can read them.
+      throw new InvariantViolation(
+          "the log can't be read at slot " + machine.applied() + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * Stops this replica for good: also after a restart of the process, until its state is fetched
+   * from another node.
+   */
+  private void stopServing(String reason) {
+    DamageMark.write(node.storage().state(), reason);
+    throw new InvariantViolation(
+        "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");
+  }
+
+  // Snapshots
+
+  /**
+   * Trims the log up to the oldest snapshot: a node that fetches that one needs the entries after
+   * it.
+   */
+  private List<Effect> taken(Snapshot snapshot) {
+    machine.trimLog(Math.min(snapshots.oldestSlot(), machine.applied()) + 1);
+    return learner.checkpointed(snapshot);
+  }
+
+  private List<Effect> put(Snapshot snapshot, long now) {
+    if (!learner.isFetching(snapshot)) {
+      return List.of(); // it was verified for an earlier incarnation
+    }
+    if (snapshot.slot() <= machine.applied()) {
+      return learner.snapshotFailed(snapshot, "the log caught up first", now);
+    }
+    digests.interrupt();
+    snapshots.install(snapshot);
+    begin();
+    settle();
+    node.tell(Role.GATEWAY, new RoleMessage.ResultsLost());
+    reads.answerReached(machine);
+    makeStateAvailable();
+    return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));
+  }
+
+  // Time
+
+  @Override
+  public boolean wantsFlush() {
+    return digests.isWanted();
+  }
+
+  @Override
+  public List<Effect> flush(long now) {
+    work.runOrLeave(BlockingWork.ALWAYS, () -> digests.step(machine));
+    return List.of();
+  }
+
+  @Override
+  public List<Effect> tick(long now) {
+    return carryOut(learner.tick(now));
+  }
+
+  @Override
+  public long wakeUpAt() {
+    return learner.wakeUpAt();
+  }
+
+  @Override
+  public void settle() {
+    status.show(learner, machine);
+  }
+
+  @Override
+  public void close() {
+    digests.interrupt();
+    status.ended();
+  }
+}

@@ -1,0 +1,106 @@
+package synod.node.actor;
+
+import akka.actor.typed.ActorRef;
+import java.util.function.Consumer;
+import synod.model.FormatVersion;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeEvent;
+import synod.paxos.Effect;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.KvStateMachine;
+
+/**
+ * The learner's work on snapshots that another thread does: taking its own, and storing and
+ * verifying the one that it fetches. The learner's actor is sent a message when that is done.
+ */
+final class LearnerSnapshots {
+  private final NodeContext node;
+  private final SnapshotStore store;
+
+  LearnerSnapshots(NodeContext node) {
+    this.node = node;
+    this.store = node.storage().snapshots();
+  }
+
+  /**
+   * Whether a snapshot is due.
+   *
+   * @param bytes of the log, applied since the last call
+   */
+  boolean isDue(long bytes, KvStateMachine machine) {
+    return store.isDue(bytes) && isSupported(machine);
+  }
+
+  private static boolean isSupported(KvStateMachine machine) {
+    return machine.version() >= FormatVersion.SNAPSHOTS;
+  }
+
+  /**
+   * Takes a snapshot. Blocks until the state is durable.
+   *
+   * @param asker gets the result; null if nobody asked
+   */
+  void take(KvStateMachine machine, ActorRef<RoleMessage.SnapshotReply> asker) {
+    Consumer<RoleMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
+    if (!isSupported(machine)) {
+      answer.accept(
+          new RoleMessage.SnapshotReply(
+              null,
+              "no snapshots before all nodes run a program that supports them: the cluster's format"
+                  + " version is "
+                  + machine.version()
+                  + ", expected "
+                  + FormatVersion.SNAPSHOTS));
+      return;
+    }
+    store.take(
+        snapshot -> {
+          node.tell(Role.LEARNER, new RoleMessage.SnapshotTaken(snapshot));
+          answer.accept(new RoleMessage.SnapshotReply(snapshot, null));
+        },
+        problem -> {
+          node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
+          answer.accept(new RoleMessage.SnapshotReply(null, problem));
+        });
+  }
+
+  /**
+   * Takes a snapshot, so that the log can be trimmed. Blocks until the state is durable.
+   *
+   * @param merges whether the space of deleted data is freed too
+   */
+  void reclaimSpace(boolean merges, KvStateMachine machine) {
+    if (merges) {
+      store.dropDeleted();
+    }
+    if (isSupported(machine) && !store.isTaking()) {
+      take(machine, null);
+    }
+  }
+
+  /** Stores bytes of the snapshot that is being fetched. */
+  void keep(Effect.KeepSnapshotPart part) {
+    Snapshot snapshot = part.snapshot();
+    store.keep(
+        snapshot,
+        part.offset(),
+        part.bytes(),
+        upTo -> node.tell(Role.LEARNER, new RoleMessage.SnapshotKept(snapshot, upTo)),
+        unusable(snapshot));
+  }
+
+  /** Verifies the snapshot that was fetched. */
+  void verify(Snapshot snapshot) {
+    store.verify(
+        snapshot,
+        () -> node.tell(Role.LEARNER, new RoleMessage.SnapshotVerified(snapshot)),
+        unusable(snapshot));
+  }
+
+  private Consumer<String> unusable(Snapshot snapshot) {
+    return reason -> node.tell(Role.LEARNER, new RoleMessage.SnapshotUnusable(snapshot, reason));
+  }
+}

@@ -1,0 +1,123 @@
+package synod.node.actor;
+
+import java.util.Set;
+import synod.model.FormatVersion;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.node.status.ReplicaView;
+import synod.paxos.learner.Learner;
+import synod.store.KvStateMachine;
+
+/**
+ * Shows in the node's status how far the learner is, the state of its replica, and whether it hears
+ * a leader.
+ */
+final class LearnerStatus {
+  /**
+   * A leader that is silent for this many election timeouts has lost its quorum or this node, since
+   * another would have taken over from one that died.
+   */
+  private static final int LEADER_SILENCE = 2;
+
+  private final NodeContext node;
+
+  /** When the leader of the highest known ballot last announced which slots are chosen. */
+  private long leaderHeardAt;
+
+  private boolean leaderHeard;
+
+  LearnerStatus(NodeContext node) {
+    this.node = node;
+  }
+
+  /** The leader of the highest known ballot has announced which slots are chosen. */
+  void leaderHeard(long now) {
+    leaderHeardAt = now;
+    leaderHeard = true;
+    node.leaderHeard(now);
+  }
+
+  void show(Learner learner, KvStateMachine machine) {
+    showReplica(machine);
+    NodeStatus.View seen = node.status().view();
+    leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
+    if (leaderHeard != seen.leadership().isHeard()
+        || machine.applied() != seen.appliedSlot()
+        || learner.chosenUpTo() != seen.progress().chosenSlot()
+        || learner.leader().isAbove(seen.leader())) {
+      node.status()
+          .update(
+              view ->
+                  view.withLearner(
+                      learner.leader(),
+                      leaderHeard,
+                      learner.chosenUpTo(),
+                      machine.applied(),
+                      machine.revision()));
+    }
+    // Last, so that the gateway judges the requests that it has held by all of the above.
+    boolean awaitsVersion = awaitsVersion(machine);
+    if (awaitsVersion != seen.progress().awaitsVersion()) {
+      node.status().update(view -> view.withAwaitedVersion(awaitsVersion));
+    }
+  }
+
+  /**
+   * A node that never starts holds the raise up, but must not keep the others from serving: with a
+   * leader they wait as long as a request does, and then serve with the first version.
+   */
+  private boolean awaitsVersion(KvStateMachine machine) {
+    return machine.version() == FormatVersion.INITIAL
+        && machine.revision() == 0
+        && node.formatVersion() > FormatVersion.INITIAL
+        && node.sinceFirstLeader().compareTo(node.config().timing().requestTimeout()) < 0;
+  }
+
+  private void showReplica(KvStateMachine machine) {
+    ReplicaView seen = node.status().replica();
+    Set<String> differing = machine.agreement().differing();
+    if (machine.version() == seen.clusterVersion()
+        && node.formatVersion() == seen.programVersion()
+        && machine.compacted() == seen.compacted()
+        && machine.historyBytes() == seen.historyBytes()
+        && machine.isSweeping() == seen.sweeping()
+        && differing.equals(seen.differing())) {
+      return;
+    }
+    node.status()
+        .updateReplica(
+            view ->
+                new ReplicaView(
+                    node.formatVersion(),
+                    machine.version(),
+                    machine.compacted(),
+                    machine.historyBytes(),
+                    machine.isSweeping(),
+                    differing,
+                    view.announced()));
+    if (machine.version() > seen.clusterVersion()) {
+      node.events().publish(new NodeEvent.VersionRaised(node.name(), machine.version()));
+    }
+    if (!differing.equals(seen.differing())) {
+      node.events().publish(new NodeEvent.StateDiffers(node.name(), differing));
+    }
+  }
+
+  private long electionTimeoutNanos() {
+    return node.config().timing().electionTimeoutMax().toNanos();
+  }
+
+  /** The learner has ended, and hears no leader any more. */
+  void ended() {
+    node.status()
+        .update(
+            view ->
+                view.withLearner(
+                    view.leader(),
+                    false,
+                    view.progress().chosenSlot(),
+                    view.appliedSlot(),
+                    view.revision()));
+  }
+}

@@ -1,0 +1,94 @@
+package synod.node.actor;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.gateway.Gateway;
+import synod.model.Query;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Role;
+import synod.store.KvStateMachine;
+
+/**
+ * The gateway's reads of this node's replica. Each is answered as soon as the replica has applied
+ * what the read must see.
+ */
+final class LocalReads {
+  private final NodeContext node;
+
+  /** Reads of slots or revisions that aren't applied yet, by the gateway's id. */
+  private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
+
+  LocalReads(NodeContext node) {
+    this.node = node;
+  }
+
+  void answerOrWait(Gateway.LocalRead read, KvStateMachine machine) {
+    // Nobody waits any more for the reads of an earlier incarnation of the gateway.
+    waiting.values().removeIf(old -> old.incarnation() != read.incarnation() || isOverdue(old));
+    if (isOverdue(read)) {
+      return;
+    }
+    if (machine.neverHad(read.minRevision())) {
+      node.tell(
+          Role.GATEWAY,
+          new RoleMessage.ReadRefused(
+              read.incarnation(),
+              read.id(),
+              "revision "
+                  + read.minRevision()
+                  + " is of the time before this store was restored from a backup, and what it"
+                  + " changed isn't here: read without a least revision"));
+      return;
+    }
+    if (isReached(read, machine)) {
+      waiting.remove(read.id());
+      answer(read, machine);
+    } else {
+      waiting.put(read.id(), read);
+    }
+  }
+
+  /** Whether the disk may be needed for one of the reads that the replica has caught up with. */
+  boolean mayBlock(KvStateMachine machine) {
+    return waiting.values().stream()
+        .anyMatch(read -> isReached(read, machine) && mayBlock(read, machine));
+  }
+
+  /** Whether the disk may be needed to answer this read. */
+  static boolean mayBlock(Gateway.LocalRead read, KvStateMachine machine) {
+    return read.queries().stream().anyMatch(machine::mayBlock);
+  }
+
+  /** Answers the waiting reads that the replica has caught up with. */
+  void answerReached(KvStateMachine machine) {
+    waiting.values().removeIf(this::isOverdue);
+    Iterator<Gateway.LocalRead> reads = waiting.values().iterator();
+    while (reads.hasNext()) {
+      Gateway.LocalRead read = reads.next();
+      if (isReached(read, machine)) {
+        reads.remove();
+        answer(read, machine);
+      }
+    }
+  }
+
+  private boolean isOverdue(Gateway.LocalRead read) {
+    return read.deadline() - node.now() <= 0;
+  }
+
+  private static boolean isReached(Gateway.LocalRead read, KvStateMachine machine) {
+    return machine.applied() >= read.minSlot() && machine.revision() >= read.minRevision();
+  }
+
+  private void answer(Gateway.LocalRead read, KvStateMachine machine) {
+    List<Query.Answer> answers = new ArrayList<>(read.queries().size());
+    read.queries().forEach(query -> answers.add(machine.read(query)));
+    node.tell(
+        Role.GATEWAY,
+        new RoleMessage.ReadAnswers(read.incarnation(), read.id(), answers, machine.applied()));
+  }
+}

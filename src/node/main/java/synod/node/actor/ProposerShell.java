@@ -1,0 +1,140 @@
+package synod.node.actor;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.Values;
+import synod.paxos.proposer.Proposer;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.LogClock;
+
+/** One incarnation of this node's proposer. */
+public final class ProposerShell implements RoleShell {
+  private static final Logger LOG = LoggerFactory.getLogger(ProposerShell.class);
+
+  private final NodeContext node;
+  private final Proposer proposer;
+  private boolean led;
+
+  /** Those to be told when leadership was handed over, or nobody took it. */
+  private final List<ActorRef<RoleMessage.Done>> leaving = new ArrayList<>();
+
+  public ProposerShell(NodeContext node) {
+    this.node = node;
+    this.proposer =
+        new Proposer(
+            node.name(),
+            node.incarnation(),
+            node.storage().round(),
+            node.members().configuration(),
+            node.paxos(),
+            () -> new LogClock(() -> node.logTime().millis(), node::now)::entry,
+            Values.inPrimaryOrder(EntryCodec::endsEpoch),
+            bound -> node.random().nextLong(bound),
+            node.now());
+  }
+
+  @Override
+  public List<Effect> receive(String from, Message message, long now) {
+    if (message instanceof Message.Submit submit && proposer.phase() == Proposer.Phase.LEADING) {
+      try {
+        CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
+      } catch (CodecException e) {
+        return refuse(from, submit, e.getMessage());
+      }
+    }
+    return proposer.receive(from, message, now);
+  }
+
+  /** Refuses commands that would stop every replica for good if they were in the log. */
+  private static List<Effect> refuse(String gateway, Message.Submit submit, String problem) {
+    LOG.warn(
+        "commands from the gateway of {} are refused, since no replica could apply them: {}",
+        gateway,
+        problem);
+    return List.of(
+        new Effect.Send(
+            gateway,
+            Role.GATEWAY,
+            new Message.Unusable(submit.incarnation(), submit.id(), problem)));
+  }
+
+  @Override
+  public List<Effect> receiveHere(RoleMessage message, long now) {
+    if (message instanceof RoleMessage.HandOver handOver) {
+      leaving.add(handOver.replyTo());
+      return proposer.handOver(now);
+    } else if (message instanceof RoleMessage.LearnerWentBack) {
+      throw new IntendedRestart("the learner has lost its latest commits");
+    }
+    return RoleShell.super.receiveHere(message, now);
+  }
+
+  @Override
+  public boolean wantsFlush() {
+    return proposer.wantsFlush();
+  }
+
+  @Override
+  public List<Effect> flush(long now) {
+    return proposer.flush(now);
+  }
+
+  @Override
+  public List<Effect> tick(long now) {
+    List<Effect> effects = proposer.tick(now);
+    // Updated here so that it also changes while the leader is idle.
+    node.status().load().contacts(proposer.contacts(now));
+    return effects;
+  }
+
+  @Override
+  public long wakeUpAt() {
+    return proposer.wakeUpAt();
+  }
+
+  @Override
+  public void persisted(long id) {
+    proposer.persisted(id);
+  }
+
+  @Override
+  public void settle() {
+    if (!proposer.isHandingOver()) {
+      answerLeaving();
+    }
+    node.status().load().proposer(proposer.submissionsQueued(), proposer.slotsInFlight());
+    boolean leads = proposer.phase() == Proposer.Phase.LEADING;
+    if (leads != led || proposer.leader().isAbove(node.status().view().leader())) {
+      boolean isElected = leads && !led;
+      led = leads;
+      if (!leads) {
+        node.status().load().contacts(Map.of());
+      }
+      node.status().update(view -> view.withProposer(proposer.leader(), leads, isElected));
+    }
+  }
+
+  private void answerLeaving() {
+    leaving.forEach(asker -> asker.tell(new RoleMessage.Done()));
+    leaving.clear();
+  }
+
+  @Override
+  public void close() {
+    answerLeaving();
+    node.status().load().proposer(0, 0);
+    node.status().load().contacts(Map.of());
+    node.status().update(view -> view.withProposer(view.leader(), false, false));
+  }
+}

@@ -1,0 +1,98 @@
+package synod.node.cluster;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.node.config.NodeConfig;
+import synod.node.security.OwnCertificate;
+
+/**
+ * Reloads certificates, CAs, revocation lists and tokens while the node runs. An invalid file
+ * leaves the previous contents in use, and is logged once for each reason. A certificate that
+ * expires soon is logged once a day.
+ */
+public final class CredentialRenewal {
+  /** A certificate that ends within this time is to be renewed. */
+  public static final Duration SOON = Duration.ofDays(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialRenewal.class);
+  private static final Duration EVERY = Duration.ofSeconds(10);
+  private static final Duration REMIND_EVERY = Duration.ofDays(1);
+
+  /** How files are read again. */
+  private interface Files {
+    boolean renew() throws IOException;
+  }
+
+  private final NodeConfig.Security security;
+
+  /** Why each file couldn't be used when it was last tried. */
+  private final Map<Object, String> problems = new HashMap<>();
+
+  private Instant remindedAt = Instant.MIN;
+
+  public CredentialRenewal(NodeConfig.Security security) {
+    this.security = security;
+  }
+
+  /** Looks at the files for as long as the actor system lives. */
+  public static void begin(ActorSystem<?> system, NodeConfig.Security security) {
+    if (security.firstToExpire().isEmpty() && security.tokens().isEmpty()) {
+      return;
+    }
+    CredentialRenewal renewal = new CredentialRenewal(security);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            Duration.ZERO,
+            EVERY,
+            () -> renewal.look(Instant.now()),
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
+  }
+
+  /** Whether a certificate is to be renewed. */
+  public static boolean isDue(Instant expiry, Instant now) {
+    return now.plus(SOON).isAfter(expiry);
+  }
+
+  public synchronized void look(Instant now) {
+    security.tls().ifPresent(tls -> renew(tls, tls::renew));
+    security.clientTls().ifPresent(tls -> tls.files().forEach(file -> renew(file, file::renew)));
+    security.tokens().ifPresent(tokens -> renew(tokens, tokens::renew));
+    security
+        .firstToExpire()
+        .filter(own -> isDue(own.expires(), now))
+        .ifPresent(own -> remind(own, now));
+  }
+
+  private void renew(Object file, Files files) {
+    try {
+      if (files.renew()) {
+        LOG.info("{} was renewed and is in use from now on", file);
+      }
+      problems.remove(file);
+    } catch (IOException e) {
+      if (!e.getMessage().equals(problems.put(file, e.getMessage()))) {
+        LOG.warn("what was read before stays in use: {}", e.getMessage());
+      }
+    }
+  }
+
+  private void remind(OwnCertificate own, Instant now) {
+    if (now.isAfter(remindedAt.plus(REMIND_EVERY))) {
+      remindedAt = now;
+      LOG.warn(
+          "the certificate in {} {} at {}, and new connections fail from then on: renew it (docs/security.md shows how); a restart isn't"
+              + " needed",
+          own,
+          now.isAfter(own.expires()) ? "expired" : "expires",
+          own.expires());
+    }
+  }
+}

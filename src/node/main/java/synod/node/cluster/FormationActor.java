@@ -1,0 +1,398 @@
+package synod.node.cluster;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import synod.node.config.ClusterId;
+import synod.node.config.Members;
+import synod.node.message.CborSerializable;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.DiskMarks;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.Formation.Standing;
+
+/**
+ * Forms the cluster or finds the one that has formed ({@link Formation}), and decides whether this
+ * node's acceptor may vote: it must know of no later state of its disk ({@link DiskMarks}). Asks
+ * the other acceptors until then, and answers other nodes for as long as this one runs. Writes the
+ * node's identity, which blocks.
+ */
+public final class FormationActor extends AbstractBehavior<FormationActor.Command> {
+  /** The name of this actor below the guardian. */
+  public static final String NAME = "formation";
+
+  private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
+
+  /** The interval once this node votes, while others lack the latest mark on its disk. */
+  private static final Duration TELL_INTERVAL = Duration.ofSeconds(1);
+
+  /** Rounds of questions between two log messages that say what this node waits for. */
+  private static final long ROUNDS_UNTIL_NOTICE = 50;
+
+  interface Command {}
+
+  /**
+   * @param nonce returned with the answer, so that answers to an earlier process don't count
+   * @param clusterId null while the sender knows none, and from a program that keeps no marks
+   * @param disks the marks on acceptors' disks that the sender knows
+   */
+  public record Ask(
+      String fingerprint, String from, long nonce, String clusterId, Map<String, DiskHistory> disks)
+      implements Command, CborSerializable {}
+
+  /**
+   * @param restoredFrom null from a program that can't restore
+   * @param disks as in {@link Ask}; null from a program that keeps none
+   */
+  public record Answer(
+      String fingerprint,
+      String from,
+      long nonce,
+      Standing standing,
+      String clusterId,
+      String restoredFrom,
+      Map<String, DiskHistory> disks)
+      implements Command, CborSerializable {
+    private Formation.Report report() {
+      return new Formation.Report(standing, clusterId, restoredFrom == null ? "" : restoredFrom);
+    }
+  }
+
+  /**
+   * @param question to be answered now; null if there is none
+   */
+  private record Recorded(List<DurableRecord> records, Ask question) implements Command {}
+
+  private enum Internal implements Command {
+    ASK_AGAIN,
+    MARK,
+    /** Other members take part, or with other disks. */
+    MEMBERS_CHANGED
+  }
+
+  private final NodeContext node;
+  private final TimerScheduler<Command> timers;
+  private final Formation formation;
+  private final long nonce;
+  private final Runnable stopListening;
+  private long rounds;
+
+  /** The members whose disks the marks are of. */
+  private Members members;
+
+  private DiskMarks marks;
+
+  /** The acceptor's promise and last slot at this actor's latest mark; null before its first. */
+  private List<Object> marked;
+
+  private FormationActor(
+      ActorContext<Command> context, TimerScheduler<Command> timers, NodeContext node) {
+    super(context);
+    this.node = node;
+    this.timers = timers;
+    ActorRef<Command> self = context.getSelf();
+    this.stopListening =
+        node.events()
+            .listen(
+                event -> {
+                  if (event instanceof NodeEvent.EpochBegan) {
+                    self.tell(Internal.MEMBERS_CHANGED);
+                  }
+                });
+    lookAtMembers();
+    this.formation = new Formation(node.name(), founders(), node.standing());
+    this.nonce = node.randomPositive();
+    node.standing(formation.self());
+    onAskAgain();
+    timers.startTimerWithFixedDelay(Internal.MARK, node.config().upkeep().compareInterval());
+  }
+
+  public static Behavior<Command> create(NodeContext node) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new FormationActor(context, timers, node)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Ask.class, this::onAsk)
+        .onMessage(Answer.class, this::onAnswer)
+        .onMessage(Recorded.class, this::onRecorded)
+        .onMessageEquals(Internal.ASK_AGAIN, this::onAskAgain)
+        .onMessageEquals(Internal.MARK, this::onMark)
+        .onMessageEquals(Internal.MEMBERS_CHANGED, this::onMembersChanged)
+        .onSignal(PostStop.class, stopped -> onEnd())
+        .onSignal(PreRestart.class, failed -> onEnd())
+        .build();
+  }
+
+  private Behavior<Command> onEnd() {
+    stopListening.run();
+    return this;
+  }
+
+  /**
+   * A node that joins a running cluster has lost nothing, even if its file names it as an acceptor.
+   */
+  private SortedSet<String> founders() {
+    SortedSet<String> founders = new TreeSet<>(members.quorums().acceptors());
+    if (node.config().joins().isPresent() && founders.size() > 1) {
+      founders.remove(node.name());
+    }
+    return founders;
+  }
+
+  /** Each disk has marks of its own, also if it takes the place of another under the same name. */
+  private void lookAtMembers() {
+    members = node.members();
+    marks =
+        new DiskMarks(
+            node.isNamesake() ? node.storage().disk() : members.markedAs(node.name()),
+            members.quorumsOfDisks(),
+            node.incarnation(),
+            node.storage().histories(),
+            node.now());
+    marked = null;
+  }
+
+  private Behavior<Command> onMembersChanged() {
+    lookAtMembers();
+    proceed();
+    return this;
+  }
+
+  private Behavior<Command> onAsk(Ask question) {
+    if (question.fingerprint().equals(node.config().fingerprint()) && isKnown(question.from())) {
+      List<DurableRecord> news =
+          isOfThisCluster(question.clusterId()) ? marks.heard(question.disks()) : List.of();
+      if (news.isEmpty()) {
+        answer(question);
+      } else {
+        record(news, question);
+      }
+      proceed();
+    } else {
+      getContext()
+          .getLog()
+          .warn(
+              "{} asks for the cluster, but is configured otherwise (fingerprint {}): it takes no part until it has the same cluster name, acceptors and quorums",
+              question.from(),
+              question.fingerprint());
+    }
+    return this;
+  }
+
+  private void answer(Ask question) {
+    Formation.Report self = formation.self();
+    peer(question.from())
+        .tell(
+            new Answer(
+                question.fingerprint(),
+                node.name(),
+                question.nonce(),
+                marks.isSetBack() ? Standing.FORGOTTEN : self.standing(),
+                self.clusterId(),
+                self.restoredFrom(),
+                marks.histories()));
+  }
+
+  private Behavior<Command> onAnswer(Answer answer) {
+    if (answer.nonce() == nonce && answer.fingerprint().equals(node.config().fingerprint())) {
+      formation.heard(answer.from(), answer.report());
+      if (isOfThisCluster(answer.clusterId())) {
+        boolean votes = answer.standing() != Standing.FORGOTTEN;
+        String disk = members.markedAs(answer.from());
+        record(marks.answered(disk, votes, answer.disks(), node.now()), null);
+      }
+      proceed();
+    }
+    return this;
+  }
+
+  private boolean isOfThisCluster(String clusterId) {
+    return clusterId != null && clusterId.equals(formation.self().clusterId());
+  }
+
+  private Behavior<Command> onAskAgain() {
+    proceed();
+    boolean isDecided = isDecided();
+    if (!isDecided && ++rounds % ROUNDS_UNTIL_NOTICE == 0) {
+      notice();
+    }
+    if (!isDecided || (isVoter() && !marks.isKnownToAll())) {
+      ask();
+    }
+    timers.startSingleTimer(Internal.ASK_AGAIN, isDecided ? TELL_INTERVAL : ASK_INTERVAL);
+    return this;
+  }
+
+  private void notice() {
+    if (isVoter()) {
+      String reason =
+          "waits to hear from more of the other acceptors whether this is the latest state of its disk";
+      node.votingDelayed(reason);
+      getContext().getLog().info("this acceptor {}", reason);
+    } else {
+      getContext().getLog().info("the cluster has not formed: {}", formation.waitingFor());
+    }
+  }
+
+  private boolean isVoter() {
+    return node.isVoter() && !marks.isSetBack();
+  }
+
+  /** Whether it is known what part this node takes. */
+  private boolean isDecided() {
+    return node.isDiskLost()
+        || (formation.self().standing().isSettled() && (node.isDiskConfirmed() || !node.isVoter()));
+  }
+
+  private void ask() {
+    Ask question =
+        new Ask(
+            node.config().fingerprint(),
+            node.name(),
+            nonce,
+            formation.self().clusterId(),
+            marks.histories());
+    members.quorums().acceptors().stream()
+        .filter(acceptor -> !acceptor.equals(node.name()))
+        .forEach(acceptor -> peer(acceptor).tell(question));
+  }
+
+  private void proceed() {
+    if (members != node.members()) {
+      lookAtMembers();
+    }
+    for (var step = next(); step.isPresent() && !node.isDiskLost(); step = next()) {
+      if (step.get().standing() == Standing.FORGOTTEN) {
+        String loss = loss(step.get().clusterId());
+        if (!node.config().learnsAfterDiskLoss()) {
+          refuse(loss);
+          return;
+        }
+        getContext()
+            .getLog()
+            .warn("{}. It goes on as a learner, without a vote until its disk is admitted", loss);
+      }
+      node.storage().advance(step.get());
+      formation.advanced(step.get());
+      node.standing(step.get());
+      if (step.get().standing().isSettled()) {
+        node.tellAll(new RoleMessage.Settled());
+      }
+    }
+    if (marked == null && isVoter() && marks.mayMark(node.now())) {
+      mark();
+    }
+    if (!node.isDiskConfirmed() && marks.mayVote()) {
+      node.diskConfirmed();
+      node.tellAll(new RoleMessage.Settled());
+    }
+  }
+
+  private Optional<Formation.Report> next() {
+    Standing standing = formation.self().standing();
+    if (standing == Standing.MEMBER && marks.isSetBack()) {
+      return Optional.of(as(Standing.FORGOTTEN));
+    } else if (standing != Standing.MEMBER && standing.isSettled() && node.isVoter()) {
+      return Optional.of(as(Standing.MEMBER)); // admitted with the disk that it has
+    }
+    return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
+  }
+
+  private Formation.Report as(Standing standing) {
+    Formation.Report self = formation.self();
+    return new Formation.Report(standing, self.clusterId(), self.restoredFrom());
+  }
+
+  private String loss(String clusterId) {
+    return "the data directory "
+        + node.config().dataDirectory()
+        + (marks.isSetBack()
+            ? " is an older copy of itself: other acceptors have seen a later state, with promises"
+                + " and votes that are missing here"
+            : " is empty, but the cluster has formed (id "
+                + clusterId
+                + "): this acceptor has lost its data");
+  }
+
+  /** Leaves the node's standing as it is. */
+  private void refuse(String loss) {
+    node.diskLost(
+        loss
+            + ". Put "
+            + (marks.isSetBack() ? "the latest directory" : "its directory")
+            + " back, or let it go on as a learner, with synod.storage.after-disk-loss = learn, and"
+            + " have its disk admitted by \"synod member replace "
+            + node.name()
+            + "\"");
+    node.tellAll(new RoleMessage.Settled());
+  }
+
+  // Marks on this acceptor's disk
+
+  /** Marks the disk again if the acceptor has promised or accepted since. */
+  private Behavior<Command> onMark() {
+    if (marked != null && isVoter() && !marked.equals(acceptorState())) {
+      mark();
+    }
+    return this;
+  }
+
+  private void mark() {
+    marked = acceptorState();
+    record(List.of(marks.next()), null);
+  }
+
+  private List<Object> acceptorState() {
+    NodeStatus.View view = node.status().view();
+    return List.of(view.promised(), view.progress().acceptedSlot());
+  }
+
+  private void record(List<DurableRecord> records, Ask question) {
+    if (!records.isEmpty()) {
+      var self = getContext().getSelf();
+      node.storage().write(records, () -> self.tell(new Recorded(records, question)));
+    }
+  }
+
+  private Behavior<Command> onRecorded(Recorded done) {
+    marks.recorded(done.records());
+    if (done.question() != null) {
+      answer(done.question());
+    } else if (!marks.isKnownToAll()) {
+      ask();
+    }
+    proceed();
+    return this;
+  }
+
+  private boolean isKnown(String name) {
+    return node.members().known(name).isPresent();
+  }
+
+  private ActorRef<CborSerializable> peer(String name) {
+    return ActorRefResolver.get(getContext().getSystem())
+        .resolveActorRef(Peers.path(node.config(), node.members().known(name).orElseThrow(), NAME));
+  }
+}

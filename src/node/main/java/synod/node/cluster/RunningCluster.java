@@ -1,0 +1,121 @@
+package synod.node.cluster;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import synod.node.config.Addresses;
+import synod.node.config.ConfigReader;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.config.StartException;
+import synod.node.message.CborSerializable;
+import synod.node.message.MembersMessage;
+
+/**
+ * A cluster as its members describe it to a node that was added to it and starts for the first
+ * time.
+ *
+ * @param joins the value of {@code synod.cluster.joins} for a new node
+ */
+public record RunningCluster(String joins, List<Member> members) implements CborSerializable {
+  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
+
+  /** Every member has heard of the latest change of members after this time. */
+  private static final Duration NEWS_WITHIN = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /**
+   * @param akkaPort its port for other members
+   */
+  public record Member(String name, String host, int akkaPort, boolean hasVote) {}
+
+  static RunningCluster of(NodeConfig config, Members members) {
+    return new RunningCluster(
+        config.fingerprint(),
+        members.nodes().stream()
+            .map(
+                node ->
+                    new Member(
+                        node.name(),
+                        node.host(),
+                        node.akkaPort(),
+                        members.quorums().acceptors().contains(node.name())))
+            .toList());
+  }
+
+  /**
+   * Asks members in turn until one gives an answer that is wanted. Blocks, and uses the new node's
+   * port for other members meanwhile.
+   *
+   * @param config of the new node
+   * @param akka its actor system's whole configuration, as {@link ConfigReader} makes it
+   * @param addresses of members, each as {@code HOST:PORT}
+   * @return the last answer if none was wanted in time; empty if nobody has answered
+   * @throws StartException if the port can't be listened on
+   */
+  public static Optional<RunningCluster> find(
+      NodeConfig config,
+      Config akka,
+      List<String> addresses,
+      Predicate<RunningCluster> isWanted,
+      Duration patience) {
+    Addresses.check(config.listening(), false);
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            config.clusterName(),
+            akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(List.of())));
+    try {
+      long deadline = System.nanoTime() + patience.toNanos();
+      Optional<RunningCluster> last = Optional.empty();
+      while (System.nanoTime() - deadline < 0) {
+        for (String address : addresses) {
+          Optional<RunningCluster> answer = ask(system, config.clusterName(), address);
+          if (answer.filter(isWanted).isPresent()) {
+            return answer;
+          }
+          if (answer.isPresent() && last.isEmpty()) {
+            deadline = Math.min(deadline, System.nanoTime() + NEWS_WITHIN.toNanos());
+          }
+          last = answer.isPresent() ? answer : last;
+        }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+      return last;
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+    }
+  }
+
+  private static Optional<RunningCluster> ask(
+      ActorSystem<?> system, String clusterName, String address) {
+    ActorRefResolver resolver = ActorRefResolver.get(system);
+    ActorRef<CborSerializable> there =
+        resolver.resolveActorRef(
+            "akka://" + clusterName + "@" + address + "/system/" + MembersActor.NAME);
+    try {
+      return Optional.of(
+          AskPattern.<CborSerializable, RunningCluster>ask(
+                  there,
+                  replyTo -> new MembersMessage.Introduce(resolver.toSerializationFormat(replyTo)),
+                  ANSWER_WITHIN,
+                  system.scheduler())
+              .toCompletableFuture()
+              .join());
+    } catch (CompletionException e) {
+      return Optional.empty();
+    }
+  }
+}

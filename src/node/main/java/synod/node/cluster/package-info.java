@@ -1,0 +1,2 @@
+/** The actors that form a cluster, change its members and maintain it. */
+package synod.node.cluster;

@@ -1,0 +1,146 @@
+package synod.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValueFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The sources of a node's configuration, highest priority first: settings given by the caller (the
+ * command line), JVM system properties, the cluster file, the configuration file, the {@code
+ * application.conf} in Synod's jar, the libraries' defaults.
+ *
+ * <p>A cluster file replaces the whole of {@code synod.cluster}; a configuration file needs to hold
+ * only the settings that differ.
+ *
+ * @param configFile null for none
+ * @param clusterFile null for none
+ * @param settings values by their path, written as in a file; a value that can't be parsed is plain
+ *     text
+ */
+public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String> settings) {
+  /** The defaults and the system properties alone. */
+  public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
+
+  private static final String COMMAND_LINE = "command line";
+  private static final String CLUSTER = "synod.cluster";
+
+  public ConfigFiles {
+    settings = Map.copyOf(settings);
+  }
+
+  /**
+   * The effective configuration, resolved, with the libraries' defaults in it. Reads files.
+   *
+   * @throws ConfigurationException if a file is missing or can't be parsed; names file and line
+   */
+  public Config load() {
+    try {
+      return given()
+          .withFallback(systemProperties())
+          .withFallback(cluster())
+          .withFallback(configFile == null ? ConfigFactory.empty() : parse(configFile))
+          .withFallback(defaults())
+          .resolve();
+    } catch (ConfigException e) {
+      throw new ConfigurationException(List.of(Settings.oneLine(e)));
+    }
+  }
+
+  /**
+   * The effective configuration of a replica inside an application, resolved. Only the
+   * application's settings below {@code synod} are used: those for its own Akka are not meant for
+   * Synod's.
+   */
+  public static Config embedded(Config settings) {
+    try {
+      Config own = settings.withOnlyPath("synod");
+      return (own.hasPath(CLUSTER) ? alone(own) : own)
+          .withFallback(ConfigFactory.parseString("akka.jvm-exit-on-fatal-error = off"))
+          .withFallback(defaults())
+          .resolve();
+    } catch (ConfigException e) {
+      throw new ConfigurationException(List.of(Settings.oneLine(e)));
+    }
+  }
+
+  /** Synod's own defaults, in files that no other library reads. */
+  private static Config defaults() {
+    return ConfigFactory.parseResources(ConfigFiles.class, "/synod/application.conf")
+        .withFallback(ConfigFactory.defaultReferenceUnresolved());
+  }
+
+  /** An application's properties for its own Akka are not meant for Synod's. */
+  private static Config systemProperties() {
+    return ConfigFactory.defaultOverrides().withOnlyPath("synod");
+  }
+
+  /**
+   * Only the list of nodes, for programs that start none: this is fast without the settings and the
+   * libraries' defaults.
+   *
+   * @throws ConfigurationException if the file is missing or can't be parsed; names file and line
+   */
+  public Config loadCluster() {
+    try {
+      Config cluster =
+          clusterFile == null
+              ? ConfigFactory.parseResources(ConfigFiles.class, "/synod/cluster.conf")
+              : cluster();
+      return given().withFallback(cluster).resolve();
+    } catch (ConfigException e) {
+      throw new ConfigurationException(List.of(Settings.oneLine(e)));
+    }
+  }
+
+  private Config given() {
+    Config given = ConfigFactory.empty(COMMAND_LINE);
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      given = given(setting.getKey(), setting.getValue()).withFallback(given);
+    }
+    return given;
+  }
+
+  private static Config given(String path, String value) {
+    ConfigParseOptions options =
+        ConfigParseOptions.defaults().setOriginDescription(COMMAND_LINE).setAllowMissing(false);
+    try {
+      Config parsed = ConfigFactory.parseString("value = " + value, options);
+      return ConfigFactory.empty().withValue(path, parsed.root().get("value"));
+    } catch (ConfigException.Parse e) {
+      return ConfigFactory.empty()
+          .withValue(path, ConfigValueFactory.fromAnyRef(value, COMMAND_LINE));
+    }
+  }
+
+  private Config cluster() {
+    if (clusterFile == null) {
+      return ConfigFactory.empty();
+    }
+    Config cluster = parse(clusterFile);
+    if (!cluster.root().containsKey("synod")) {
+      throw new ConfigurationException(List.of(clusterFile + ": has no " + CLUSTER));
+    }
+    return alone(cluster);
+  }
+
+  /**
+   * A value that is no object hides all fallbacks below it, so that no setting of another cluster
+   * is merged in.
+   */
+  private static Config alone(Config cluster) {
+    return cluster.withFallback(ConfigFactory.parseString(CLUSTER + " = replaced"));
+  }
+
+  private static Config parse(Path file) {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw new ConfigurationException(List.of(file + ": no such file, or it can't be read"));
+    }
+    return ConfigFactory.parseFile(file.toFile());
+  }
+}

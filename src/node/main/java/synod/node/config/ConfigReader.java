@@ -1,0 +1,324 @@
+package synod.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.node.security.LocalAccess;
+import synod.paxos.Role;
+
+/**
+ * Validates a configuration and turns it into a {@link NodeConfig}, and into the configuration of
+ * the node's actor system. Reports all problems at once.
+ */
+public final class ConfigReader {
+  /** The fingerprint's path in an actor system's configuration. */
+  static final String FINGERPRINT = "synod.cluster.fingerprint";
+
+  private static final String DATA = "synod.data-directory";
+  private static final String HEARTBEAT = "synod.timing.heartbeat-interval";
+  private static final String ELECTION_MIN = "synod.timing.election-timeout-min";
+  private static final String ELECTION_MAX = "synod.timing.election-timeout-max";
+  private static final String DRAIN = "synod.timing.drain-time";
+  private static final String REQUEST = "synod.timing.request-timeout";
+  private static final String REQUEST_MAX = "synod.timing.request-timeout-max";
+  private static final String PART = "synod.limits.part-bytes";
+  private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
+  private static final String BIND = "akka.remote.artery.bind";
+  private static final String LISTEN_HOST = "synod.listen.host";
+  private static final String LISTEN_AKKA = "synod.listen.akka-port";
+  private static final String LISTEN_HTTP = "synod.listen.http-port";
+  private static final String LISTEN_ETCD = "synod.listen.etcd-port";
+  private static final String LISTEN_CHANNEL = "synod.listen.channel-port";
+  private static final String LIBRARY = "synod.storage.library-directory";
+  private static final String DOWN_MIN = "synod.chaos.downtime-min";
+  private static final String DOWN_MAX = "synod.chaos.downtime-max";
+
+  /** Limit on a message's size beyond the part that it carries. */
+  private static final long FRAME_OVERHEAD = 16 << 10;
+
+  /** A data directory exceeds a smaller quota before anything is stored. */
+  private static final long MIN_QUOTA_BYTES = 128 << 20;
+
+  /** Process supervisors don't wait for a node's end much longer than this. */
+  private static final Duration DRAIN_TIME_MAX = Duration.ofMinutes(1);
+
+  private static final Pattern ANYTHING = Pattern.compile(".+");
+  private static final Pattern ANYTHING_OR_NOTHING = Pattern.compile(".*");
+  private static final Pattern AFTER_DISK_LOSS = Pattern.compile("refuse|learn");
+
+  private final Settings settings;
+
+  private ConfigReader(Config config) {
+    settings = new Settings(config);
+  }
+
+  /**
+   * The configuration of one node.
+   *
+   * @param config resolved, as {@link ConfigFiles#load} returns it
+   * @throws ConfigurationException with everything that is wrong
+   */
+  public static NodeConfig read(Config config, String nodeName) {
+    return new ConfigReader(config).read(nodeName);
+  }
+
+  /**
+   * All nodes of a configuration, for programs that aren't one of them.
+   *
+   * @throws ConfigurationException with everything that is wrong
+   */
+  public static List<NodeConfig.Node> nodes(Config config) {
+    ConfigReader reader = new ConfigReader(config);
+    ClusterReader cluster = new ClusterReader(reader.settings);
+    reader.failIfWrong();
+    return cluster.nodes();
+  }
+
+  /**
+   * The certificate and token files for talking to the nodes over HTTP, for programs that aren't
+   * one of them.
+   *
+   * @throws ConfigurationException with everything that is wrong
+   */
+  public static LocalAccess localAccess(Config config) {
+    ConfigReader reader = new ConfigReader(config);
+    ClusterReader cluster = new ClusterReader(reader.settings);
+    reader.failIfWrong();
+    LocalAccess access = new SecurityReader(reader.settings, cluster.nodes().get(0)).localAccess();
+    reader.failIfWrong();
+    return access;
+  }
+
+  /**
+   * The configuration of the node's actor system: Akka's address, seed nodes, roles and TLS are
+   * derived from the node's own configuration.
+   *
+   * @param config what {@code node} was read from
+   */
+  public static Config akkaConfig(Config config, NodeConfig node) {
+    List<String> seeds =
+        node.seedNodes().stream()
+            .map(seed -> node.node(seed).akkaAddress(node.clusterName()))
+            .toList();
+    Map<String, Object> derived = new HashMap<>();
+    derived.put("akka.remote.artery.canonical.hostname", Hosts.bracketed(node.self().host()));
+    derived.put("akka.remote.artery.canonical.port", node.self().akkaPort());
+    derived.put(BIND + ".hostname", node.listening().host());
+    derived.put(BIND + ".port", node.listening().akkaPort());
+    derived.put("akka.cluster.seed-nodes", seeds);
+    derived.put(
+        "akka.cluster.roles", node.self().roles().stream().map(Role::label).sorted().toList());
+    derived.put(
+        "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
+        node.timing().drainTime().plus(NodeConfig.SHUTDOWN_STEP_TIMEOUT));
+    derived.put(FINGERPRINT, node.fingerprint());
+    node.security().tls().ifPresent(tls -> derived.putAll(tls.akkaSettings()));
+    return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);
+  }
+
+  private NodeConfig read(String nodeName) {
+    ClusterReader cluster = new ClusterReader(settings);
+    String data = settings.text(DATA, ANYTHING, "a path");
+    String library = settings.text(LIBRARY, ANYTHING_OR_NOTHING, "a path");
+    String afterDiskLoss =
+        settings.text("synod.storage.after-disk-loss", AFTER_DISK_LOSS, "refuse or learn");
+    NodeConfig.Timing timing = timing();
+    NodeConfig.Limits limits = limits();
+    NodeConfig.Chaos chaos = chaos();
+    NodeConfig.Node self = self(cluster, nodeName);
+    NodeConfig.Node listening = listening(self);
+    int channelPort = settings.integer(LISTEN_CHANNEL, 0, 65535);
+    NodeConfig.Security security =
+        new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
+    NodeConfig.Upkeep upkeep =
+        new NodeConfig.Upkeep(
+            settings.number("synod.history.max-revisions", 1, Long.MAX_VALUE),
+            settings.bytes("synod.history.max-bytes", 1 << 10, Long.MAX_VALUE),
+            settings.duration("synod.compare-interval"));
+    refuseUnknown();
+    failIfWrong();
+    return new NodeConfig(
+        cluster.name(),
+        self,
+        listening,
+        channelPort,
+        cluster.nodes(),
+        cluster.quorums(),
+        cluster.joins(),
+        cluster.seedNodes(),
+        Path.of(data).toAbsolutePath().normalize().resolve(nodeName),
+        library.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Path.of(library).toAbsolutePath().normalize()),
+        afterDiskLoss.equals("learn"),
+        timing,
+        limits,
+        chaos,
+        security,
+        upkeep);
+  }
+
+  private void failIfWrong() {
+    if (!settings.problems().isEmpty()) {
+      throw new ConfigurationException(settings.problems());
+    }
+  }
+
+  private NodeConfig.Node self(ClusterReader cluster, String nodeName) {
+    List<String> names = cluster.nodes().stream().map(NodeConfig.Node::name).toList();
+    int index = names.indexOf(nodeName);
+    if (index < 0) {
+      settings.problem(
+          "synod.cluster.nodes",
+          "no node is named " + nodeName + ": the nodes are " + Settings.list(names));
+      return null;
+    }
+    return cluster.nodes().get(index);
+  }
+
+  /** Settings that are missing are taken from {@code self}. Null if that is. */
+  private NodeConfig.Node listening(NodeConfig.Node self) {
+    boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
+    String host = elsewhere ? settings.host(LISTEN_HOST) : "";
+    int akkaPort = settings.integer(LISTEN_AKKA, 0, 65535);
+    int httpPort = settings.integer(LISTEN_HTTP, 0, 65535);
+    int etcdPort = settings.integer(LISTEN_ETCD, 0, 65535);
+    for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
+      if (!settings.text(bind, ANYTHING_OR_NOTHING, "text").isEmpty()) {
+        settings.problem(bind, "follows from synod.listen: set it there");
+      }
+    }
+    if (self == null) {
+      return null;
+    }
+    NodeConfig.Node listening =
+        new NodeConfig.Node(
+            self.name(),
+            elsewhere ? host : self.host(),
+            akkaPort == 0 ? self.akkaPort() : akkaPort,
+            httpPort == 0 ? self.httpPort() : httpPort,
+            etcdPort == 0 ? self.etcdPort() : new NodeConfig.EtcdPort(etcdPort, true),
+            self.roles());
+    if (listening.httpPort() == 0) {
+      settings.problem(
+          "synod.cluster.nodes",
+          self.name()
+              + " needs its own http-port; only those of other nodes may be 0, for unknown");
+    }
+    if (listening.akkaPort() == listening.httpPort() && self.akkaPort() != self.httpPort()) {
+      settings.problem(
+          "synod.listen", "port " + listening.httpPort() + " is for both other nodes and clients");
+    }
+    return listening;
+  }
+
+  private NodeConfig.Timing timing() {
+    NodeConfig.Timing timing =
+        new NodeConfig.Timing(
+            settings.duration(HEARTBEAT),
+            settings.duration(ELECTION_MIN),
+            settings.duration(ELECTION_MAX),
+            settings.duration("synod.timing.retransmit-interval"),
+            settings.duration(REQUEST),
+            settings.duration(REQUEST_MAX),
+            drainTime());
+    below(HEARTBEAT, timing.heartbeatInterval(), ELECTION_MIN, timing.electionTimeoutMin());
+    below(ELECTION_MIN, timing.electionTimeoutMin(), ELECTION_MAX, timing.electionTimeoutMax());
+    atMost(REQUEST, timing.requestTimeout(), REQUEST_MAX, timing.requestTimeoutMax());
+    return timing;
+  }
+
+  private Duration drainTime() {
+    Duration time = settings.duration(DRAIN);
+    if (settings.valid(DRAIN) && time.compareTo(DRAIN_TIME_MAX) > 0) {
+      settings.problem(DRAIN, "must be at most " + DRAIN_TIME_MAX.toSeconds() + " s");
+    }
+    return time;
+  }
+
+  private NodeConfig.Limits limits() {
+    NodeConfig.Limits limits =
+        new NodeConfig.Limits(
+            settings.integer("synod.limits.pipeline-depth", 1, 1000),
+            (int) settings.bytes("synod.limits.max-batch-bytes", 1 << 10, 16 << 20),
+            settings.integer("synod.limits.max-requests-in-flight", 1, 1_000_000),
+            (int) settings.bytes(PART, 1 << 10, 16 << 20),
+            settings.bytes("synod.limits.low-space-bytes", 0, Long.MAX_VALUE),
+            settings.bytesOrOff("synod.storage.quota", MIN_QUOTA_BYTES, Long.MAX_VALUE),
+            // A commit shall be small against the state's write buffer, which is rolled by hand.
+            settings.bytes("synod.limits.commit-bytes", 0, 4 << 20),
+            settings.bytes("synod.snapshots.after-bytes", 64 << 10, 1L << 40),
+            settings.bytes("synod.snapshots.fetch-rate", 1 << 20, 1L << 40));
+    long frame = settings.bytes(FRAME, 32 << 10, Integer.MAX_VALUE);
+    if (settings.valid(PART, FRAME) && limits.partBytes() + FRAME_OVERHEAD > frame) {
+      settings.problem(
+          PART, limits.partBytes() + " must be at least 16 KiB below " + FRAME + ", " + frame);
+    }
+    return limits;
+  }
+
+  private NodeConfig.Chaos chaos() {
+    NodeConfig.Chaos chaos =
+        new NodeConfig.Chaos(
+            roles(settings, "synod.chaos.roles"),
+            settings.duration("synod.chaos.mean-time-between-failures"),
+            settings.duration(DOWN_MIN),
+            settings.duration(DOWN_MAX),
+            settings.number("synod.chaos.seed", Long.MIN_VALUE, Long.MAX_VALUE));
+    atMost(DOWN_MIN, chaos.downtimeMin(), DOWN_MAX, chaos.downtimeMax());
+    return chaos;
+  }
+
+  private void refuseUnknown() {
+    // Akka's own settings, and system properties of the log that share our name.
+    settings.acceptElsewhere("synod.storage-dispatcher.");
+    settings.acceptElsewhere("synod.loop-dispatcher.");
+    settings.acceptElsewhere("synod.log.");
+    settings.acceptElsewhere("synod.node");
+    settings.acceptElsewhere(FINGERPRINT);
+    settings.refuseUnknown("synod.");
+  }
+
+  private void below(String path, Duration value, String otherPath, Duration other) {
+    if (settings.valid(path, otherPath) && value.compareTo(other) >= 0) {
+      settings.problem(path, millis(value) + " must be below " + otherPath + ", " + millis(other));
+    }
+  }
+
+  private void atMost(String path, Duration value, String otherPath, Duration other) {
+    if (settings.valid(path, otherPath) && value.compareTo(other) > 0) {
+      settings.problem(
+          path, millis(value) + " must not exceed " + otherPath + ", " + millis(other));
+    }
+  }
+
+  private static String millis(Duration duration) {
+    return duration.toMillis() + " ms";
+  }
+
+  /** A list of roles by their labels. */
+  static Set<Role> roles(Settings settings, String path) {
+    Map<String, Role> known =
+        Stream.of(Role.values()).collect(Collectors.toMap(Role::label, role -> role));
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    for (String label : settings.words(path)) {
+      if (known.containsKey(label)) {
+        roles.add(known.get(label));
+      } else {
+        settings.problem(
+            path, label + " is no role: the roles are acceptor, proposer, learner, gateway");
+      }
+    }
+    return Set.copyOf(roles);
+  }
+}

@@ -1,0 +1,154 @@
+package synod.node.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import synod.node.security.AccessTokens;
+import synod.node.security.ClientTls;
+import synod.node.security.LocalAccess;
+import synod.node.security.Tls;
+
+/**
+ * Reads and validates {@code synod.security}, with the files named there, and whether chaos can be
+ * controlled over HTTP. Reports problems to its {@link Settings} and continues, so its result is
+ * valid only if there are none.
+ */
+final class SecurityReader {
+  private static final String SECURITY = "synod.security";
+  private static final String INSECURE = SECURITY + ".allow-insecure";
+  private static final String TOKENS = SECURITY + ".tokens-file";
+  private static final String OPERATOR_TOKENS = SECURITY + ".operator-tokens-file";
+  static final String TLS = SECURITY + ".tls";
+
+  /** In a path, stands for the node's name. */
+  private static final String NODE = "{node}";
+
+  private static final Pattern ANY_OR_NOTHING = Pattern.compile(".*");
+
+  /**
+   * Addresses that only this machine can reach. Names other than localhost don't count: they may
+   * resolve to anything.
+   */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|::1|(0+:){7}0*1");
+
+  private final Settings settings;
+
+  /** Null if the configuration has no such node. */
+  private final NodeConfig.Node self;
+
+  SecurityReader(Settings settings, NodeConfig.Node self) {
+    this.settings = settings;
+    this.self = self;
+  }
+
+  /**
+   * @param listening the address that the node listens on
+   */
+  NodeConfig.Security read(String listening) {
+    boolean chaosOverHttp = settings.flag("synod.chaos.http");
+    boolean allowInsecure = settings.flag(INSECURE);
+    List<String> tlsFiles = Stream.of("certificate", "key", "ca").map(this::tlsFile).toList();
+    String tokensFile = text(TOKENS);
+    String operatorFile = text(OPERATOR_TOKENS);
+    List<String> hostNames = settings.words(SECURITY + ".host-names");
+    Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
+    Optional<Tls> tls = self == null ? Optional.empty() : tls(tlsFiles);
+    Optional<ClientTls> clientTls =
+        new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null)).read(tls);
+    if (self == null) {
+      return NodeConfig.Security.NONE;
+    }
+    if (!allowInsecure && settings.valid(INSECURE)) {
+      refuseInsecure(listening, tlsFiles.stream().allMatch(String::isEmpty), tokensFile.isEmpty());
+    }
+    Optional<AccessTokens> tokens =
+        tokensFile.isEmpty()
+            ? tokens(OPERATOR_TOKENS, operatorFile).map(AccessTokens::optional)
+            : tokens(TOKENS, tokensFile);
+    return new NodeConfig.Security(
+        tls, clientTls, tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
+  }
+
+  /** The files for HTTP access to the node; they aren't read here. */
+  LocalAccess localAccess() {
+    boolean isSeparate = !text(ClientTlsReader.PATH + ".certificate").isEmpty();
+    Optional<Path> ca = path(isSeparate ? file(ClientTlsReader.PATH + ".ca") : "");
+    return new LocalAccess(
+        ca.or(() -> path(tlsFile("ca"))), path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
+  }
+
+  private static Optional<Path> path(String text) {
+    return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text));
+  }
+
+  private String tlsFile(String name) {
+    return file(TLS + "." + name);
+  }
+
+  private String file(String setting) {
+    return text(setting).replace(NODE, self == null ? NODE : self.name());
+  }
+
+  private String text(String path) {
+    return settings.text(path, ANY_OR_NOTHING, "text");
+  }
+
+  private void refuseInsecure(String listening, boolean lacksTls, boolean lacksTokens) {
+    Optional<String> reachable =
+        Stream.of(self.host(), listening)
+            .filter(host -> !LOOPBACK.matcher(host).matches())
+            .findFirst();
+    if (reachable.isPresent() && (lacksTls || lacksTokens)) {
+      List<String> missing =
+          Stream.of(
+                  lacksTls ? "TLS (" + TLS + ")" : "", lacksTokens ? "tokens (" + TOKENS + ")" : "")
+              .filter(word -> !word.isEmpty())
+              .toList();
+      settings.problem(
+          SECURITY,
+          String.format(
+              Locale.ROOT,
+              "other machines can reach %s at %s, so it needs %s; docs/security.md shows how, or %s = on lets everybody in",
+              self.name(),
+              reachable.get(),
+              String.join(" and ", missing),
+              INSECURE));
+    }
+  }
+
+  private Optional<Tls> tls(List<String> files) {
+    if (files.stream().allMatch(String::isEmpty)) {
+      return Optional.empty();
+    }
+    if (files.stream().anyMatch(String::isEmpty)) {
+      settings.problem(TLS, "needs all of certificate, key and ca");
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          Tls.read(Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2))));
+    } catch (IOException e) {
+      settings.problem(TLS, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Optional<AccessTokens> tokens(String setting, String file) {
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(AccessTokens.read(Path.of(file)));
+    } catch (IOException e) {
+      settings.problem(setting, e.getMessage());
+      return Optional.empty();
+    }
+  }
+}

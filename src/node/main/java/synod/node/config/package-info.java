@@ -1,0 +1,2 @@
+/** Reads and validates a node's configuration. */
+package synod.node.config;

@@ -1,0 +1,2 @@
+/** Protects the Akka port from malformed and unfinished frames. */
+package synod.node.framing;

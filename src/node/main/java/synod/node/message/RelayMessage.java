@@ -1,0 +1,44 @@
+package synod.node.message;
+
+import java.util.concurrent.CompletableFuture;
+import synod.node.config.NodeConfig;
+
+/** A message to the relay, from its own node's HTTP interface or from the relays of other nodes. */
+public sealed interface RelayMessage {
+  /** The source of this node's reports is ready. */
+  record Open(LiveView showing) implements RelayMessage {}
+
+  /** Somebody watches the cluster at this node, or nobody does any more. */
+  record WatchingHere(boolean watching) implements RelayMessage {}
+
+  /**
+   * Send a request to another node.
+   *
+   * @param answer completed by the relay's thread; never if the other node doesn't answer
+   */
+  record Ask(String to, byte[] request, CompletableFuture<byte[]> answer) implements RelayMessage {}
+
+  /** Time to report. */
+  record Tick() implements RelayMessage {}
+
+  /** This node has carried out another one's request. */
+  record Answered(FromNode request, byte[] answer) implements RelayMessage {}
+
+  /** The kind of a message between relays. */
+  enum Kind {
+    /** Subscribes to the receiver's reports for a while, and asks for its current progress. */
+    WATCH,
+    REPORT,
+    REQUEST,
+    ANSWER
+  }
+
+  /**
+   * @param fingerprint of the sender's configuration: see {@link NodeConfig#fingerprint()}
+   * @param from the sender's node
+   * @param id of a request, given back with its answer; of {@link Kind#WATCH} the moment, see
+   *     {@link LiveView#askedForProgress}; 0 otherwise
+   */
+  record FromNode(String fingerprint, String from, Kind kind, long id, byte[] bytes)
+      implements RelayMessage, CborSerializable {}
+}

@@ -1,0 +1,2 @@
+/** The protocols of a node's actors. */
+package synod.node.message;

@@ -1,0 +1,2 @@
+/** Starts and stops a replica. {@link synod.node.Synod} is the entry point. */
+package synod.node;

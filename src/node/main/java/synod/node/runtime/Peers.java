@@ -1,0 +1,171 @@
+package synod.node.runtime;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.node.config.NodeConfig;
+import synod.node.message.CborSerializable;
+import synod.node.message.Envelope;
+import synod.node.message.RoleMessage;
+import synod.node.status.NodeEvent;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.wire.MessageCodec;
+import synod.wire.PeerChannels;
+
+/**
+ * Sends messages from this node's roles to the roles of all nodes. Remote roles are addressed by
+ * their configured address, so that a node is reachable as soon as it has restarted; local ones
+ * directly. May be shared by threads.
+ */
+public final class Peers {
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+
+  private final NodeContext node;
+  private final String fingerprint;
+  private final ActorRefResolver resolver;
+  private final Parts parts;
+  private final Map<Address, ActorRef<CborSerializable>> remote = new ConcurrentHashMap<>();
+
+  /** Nodes whose messages were refused: each is logged once. */
+  private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
+  /** Null while this node has none: Akka carries every message then. */
+  private volatile PeerChannels channels;
+
+  /** Null if messages go straight to the others. */
+  private volatile Disturbance disturbance;
+
+  private record Address(String node, Role role) {}
+
+  public Peers(ActorSystem<?> system, NodeContext node) {
+    this.node = node;
+    this.fingerprint = node.config().fingerprint();
+    this.resolver = ActorRefResolver.get(system);
+    this.parts = new Parts(system, node.config().limits().partBytes());
+  }
+
+  /** From now on messages take a channel to each node to which one is up, and Akka otherwise. */
+  public void use(PeerChannels opened) {
+    channels = opened;
+    membersChanged();
+  }
+
+  public void disturb(Disturbance chosen) {
+    disturbance = chosen;
+  }
+
+  /** Nodes may have other addresses than before, and others may take part. */
+  void membersChanged() {
+    remote.clear();
+    refused.clear();
+    if (channels != null) {
+      channels.connectTo(hosts(node));
+    }
+  }
+
+  /** Of the other nodes, by name. */
+  public static Map<String, String> hosts(NodeContext node) {
+    return node.members().allKnown().stream()
+        .filter(peer -> !peer.name().equals(node.name()))
+        .collect(Collectors.toMap(NodeConfig.Node::name, NodeConfig.Node::host));
+  }
+
+  /**
+   * Sends a message, which may be lost. It is always lost if the other node doesn't run the role.
+   */
+  public void send(String to, Role role, Message message) {
+    if (to.equals(node.name())) {
+      ActorRef<RoleMessage> here = node.role(role);
+      if (here != null) {
+        here.tell(new RoleMessage.FromHere(message));
+      }
+      return;
+    }
+    Disturbance present = disturbance;
+    if (present == null) {
+      transmit(to, role, message);
+    } else {
+      present.carry(to, () -> transmit(to, role, message));
+    }
+  }
+
+  private void transmit(String to, Role role, Message message) {
+    PeerChannels fast = channels;
+    if (fast != null && fast.send(to, role, message)) {
+      return;
+    }
+    Envelope envelope =
+        new Envelope(
+            Envelope.VERSION,
+            fingerprint,
+            node.clusterId(),
+            node.name(),
+            fast == null ? 0 : fast.port(),
+            message);
+    ActorRef<CborSerializable> there = remote.computeIfAbsent(new Address(to, role), this::resolve);
+    if (there != null) {
+      parts.send(there, envelope, MessageCodec.sizeOf(message));
+    }
+  }
+
+  /**
+   * Whether a message comes from a node of this cluster with the same configuration; others are
+   * refused.
+   */
+  public boolean admits(Envelope envelope) {
+    boolean known = node.members().known(envelope.from()).isPresent();
+    boolean alike = envelope.fingerprint().equals(fingerprint);
+    boolean isReadable = envelope.version() <= Envelope.VERSION;
+    if (known && isReadable && alike && envelope.clusterId().equals(node.clusterId())) {
+      if (channels != null) {
+        channels.listens(envelope.from(), envelope.channelPort());
+      }
+      return true;
+    }
+    node.events().publish(new NodeEvent.MessageRefused(node.name(), envelope.from()));
+    if (refused.add(envelope.from())) {
+      LOG.warn(
+          "messages from {} are refused: {}",
+          envelope.from(),
+          !known
+              ? "no node of that name is known here"
+              : !isReadable
+                  ? "they have format version "
+                      + envelope.version()
+                      + ", and this program reads versions up to "
+                      + Envelope.VERSION
+                  : alike
+                      ? "it belongs to the cluster " + envelope.clusterId()
+                      : "it is configured otherwise: " + envelope.fingerprint());
+    }
+    return false;
+  }
+
+  /** Null for a node that isn't known. */
+  private ActorRef<CborSerializable> resolve(Address address) {
+    return node.members()
+        .known(address.node())
+        .map(
+            there ->
+                resolver.<CborSerializable>resolveActorRef(
+                    path(node.config(), there, address.role().label())))
+        .orElse(null);
+  }
+
+  /** The path of an actor that a node's guardian has started. */
+  public static String path(NodeConfig config, NodeConfig.Node to, String actor) {
+    return to.akkaAddress(config.clusterName()) + "/user/" + actor;
+  }
+
+  /** The path of a system actor of a node. */
+  public static String systemPath(NodeConfig config, NodeConfig.Node to, String actor) {
+    return to.akkaAddress(config.clusterName()) + "/system/" + actor;
+  }
+}

@@ -1,0 +1,135 @@
+package synod.node.runtime;
+
+import akka.actor.AbstractScheduler;
+import akka.actor.Cancellable;
+import akka.actor.Scheduler.TaskRunOnClose;
+import akka.event.LoggingAdapter;
+import com.typesafe.config.Config;
+import java.io.Closeable;
+import java.util.concurrent.DelayQueue;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.duration.FiniteDuration;
+
+/**
+ * Akka's timers, on a thread that sleeps until the next one is due. Akka's own scheduler wakes up a
+ * hundred times a second instead, and fires late by up to two of these intervals.
+ *
+ * <p>Akka creates it by its name in the configuration.
+ */
+public final class PreciseScheduler extends AbstractScheduler implements Closeable {
+  private static final double PER_SECOND_MAX = 1_000;
+
+  private final DelayQueue<Timer> timers = new DelayQueue<>();
+  private volatile boolean closed;
+
+  /** The signature that Akka looks for. */
+  public PreciseScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+    threads.newThread(this::run).start();
+  }
+
+  private void run() {
+    while (!closed) {
+      try {
+        timers.take().fire();
+      } catch (InterruptedException e) {
+        // Left behind by a timer's action. Without this thread the node would stand still.
+      }
+    }
+  }
+
+  /**
+   * @throws IllegalStateException if the scheduler is closed
+   */
+  @Override
+  public Cancellable scheduleOnce(
+      FiniteDuration delay, Runnable action, ExecutionContext executor) {
+    Timer timer = new Timer(System.nanoTime() + delay.toNanos(), action, executor);
+    timers.add(timer);
+    if (closed && timer.cancel()) {
+      throw new IllegalStateException("the actor system's timers have ended");
+    }
+    return timer;
+  }
+
+  /** With the interval between the end of one run and the next, like all of Akka's own timers. */
+  @Override
+  @SuppressWarnings("deprecation") // the class wants it
+  public Cancellable schedule(
+      FiniteDuration first, FiniteDuration interval, Runnable action, ExecutionContext executor) {
+    return scheduleWithFixedDelay(first, interval, action, executor);
+  }
+
+  @Override
+  public double maxFrequency() {
+    return PER_SECOND_MAX;
+  }
+
+  /** Drops all timers but those that Akka wants to run at the end, which stop its threads. */
+  @Override
+  public void close() {
+    closed = true;
+    for (Timer timer : timers.toArray(new Timer[0])) {
+      if (timer.action.getAndSet(null) instanceof TaskRunOnClose last) {
+        last.run();
+      }
+    }
+    // Wakes the thread, so that it ends.
+    timers.add(new Timer(System.nanoTime(), null, null));
+  }
+
+  private static final class Timer implements Delayed, Cancellable {
+    private final long dueNanos;
+    private final ExecutionContext executor;
+
+    /** Null once it has been run or cancelled. */
+    private final AtomicReference<Runnable> action;
+
+    private volatile boolean cancelled;
+
+    private Timer(long dueNanos, Runnable action, ExecutionContext executor) {
+      this.dueNanos = dueNanos;
+      this.action = new AtomicReference<>(action);
+      this.executor = executor;
+    }
+
+    private void fire() {
+      Runnable due = action.getAndSet(null);
+      if (due != null) {
+        try {
+          executor.execute(due);
+        } catch (RuntimeException | Error e) {
+          executor.reportFailure(e);
+        }
+      }
+    }
+
+    /** Leaves it in the queue until it is due, without its action. */
+    @Override
+    public boolean cancel() {
+      if (action.getAndSet(null) == null) {
+        return false;
+      }
+      cancelled = true;
+      return true;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return cancelled;
+    }
+
+    @Override
+    public long getDelay(TimeUnit unit) {
+      return unit.convert(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+      return Long.signum(dueNanos - ((Timer) other).dueNanos);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package synod.node.runtime;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import java.time.Duration;
+
+/**
+ * Supervises a node's actors other than its roles: otherwise an exception would end them until the
+ * process restarts. Every actor of a node is spawned through here, except {@link
+ * synod.node.actor.RoleActor}, which supervises itself.
+ */
+public final class Supervision {
+  private static final Duration RESTART_MIN = Duration.ofMillis(100);
+  private static final Duration RESTART_MAX = Duration.ofSeconds(5);
+
+  private Supervision() {}
+
+  /**
+   * For an actor that can be restarted. With backoff, since its start may fail again for a while.
+   */
+  public static <T> Behavior<T> restarting(Behavior<T> actor) {
+    return Behaviors.supervise(actor)
+        .onFailure(
+            Exception.class, SupervisorStrategy.restartWithBackoff(RESTART_MIN, RESTART_MAX, 0.0));
+  }
+
+  /**
+   * For an actor whose state can't be rebuilt by a restart: it keeps its state, and only the
+   * message that failed is lost.
+   */
+  public static <T> Behavior<T> resuming(Behavior<T> actor) {
+    return Behaviors.supervise(actor).onFailure(Exception.class, SupervisorStrategy.resume());
+  }
+}

@@ -1,0 +1,111 @@
+package synod.node.security;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * TLS at the ports for clients, however the node was started. The certificate, the CAs and the
+ * revocation list are renewed separately, so that one invalid file cannot delay a revocation.
+ * Thread-safe.
+ */
+public final class ClientTls implements X509TrustManager {
+  /**
+   * What a handshake must satisfy.
+   *
+   * @param requiresCertificate whether clients without a certificate are refused
+   * @param protocols by their names in Java, such as {@code TLSv1.3}
+   * @param cipherSuites empty for the JVM's defaults
+   */
+  public record Policy(
+      boolean requiresCertificate, Set<String> protocols, List<String> cipherSuites) {}
+
+  private final List<Renewable<?>> files = new ArrayList<>();
+  private final Policy policy;
+  private final Supplier<OwnCertificate> own;
+  private final Supplier<List<X509Certificate>> cas;
+  private final Supplier<List<X509CRL>> revocations;
+
+  /** Paths of the files for clients; null for a file that is not configured. */
+  public record Sources(Path certificate, Path key, Path ca, Path crl) {}
+
+  /**
+   * @param node supplies the certificate and the default CAs if no certificate is configured
+   */
+  public ClientTls(Optional<Tls> node, Sources from, Policy policy) throws IOException {
+    this.policy = policy;
+    Tls shared = from.certificate == null ? node.orElseThrow() : null;
+    own =
+        shared != null
+            ? shared::own
+            : file(from.certificate, () -> PemFiles.own(from.certificate, from.key));
+    Supplier<List<X509Certificate>> defaultCas = shared != null ? shared::cas : List::of;
+    cas = from.ca == null ? defaultCas : file(from.ca, () -> PemFiles.cas(from.ca));
+    revocations =
+        from.crl == null ? List::of : file(from.crl, () -> PemFiles.revocationLists(from.crl));
+  }
+
+  private <T> Supplier<T> file(Path path, Renewable.Loader<T> loader) throws IOException {
+    Renewable<T> file = new Renewable<>(path, loader);
+    files.add(file);
+    return file;
+  }
+
+  /** The files that are not shared with {@link Tls}. */
+  public List<Renewable<?>> files() {
+    return files;
+  }
+
+  public OwnCertificate own() {
+    return own.get();
+  }
+
+  public Policy policy() {
+    return policy;
+  }
+
+  /** Presents the current certificate in each new handshake. */
+  public X509KeyManager keys() {
+    return new RenewedKeys(own);
+  }
+
+  /** Whether there is a CA by which certificates of clients can be checked. */
+  public boolean hasCa() {
+    return !cas.get().isEmpty();
+  }
+
+  /** An opaque value that stays equal for as long as the CAs and revocation lists are unchanged. */
+  public Object trustVersion() {
+    return List.of(cas.get(), revocations.get());
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    Tls.trust(cas.get()).checkClientTrusted(chain, type);
+    for (X509Certificate link : chain) {
+      if (revocations.get().stream().anyMatch(list -> list.isRevoked(link))) {
+        throw new CertificateException(
+            "the certificate of " + link.getSubjectX500Principal() + " is revoked");
+      }
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    throw new CertificateException("only certificates of clients are checked here");
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return cas.get().toArray(X509Certificate[]::new);
+  }
+}

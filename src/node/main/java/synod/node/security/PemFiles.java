@@ -1,0 +1,173 @@
+package synod.node.security;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import akka.pki.pem.DERPrivateKeyLoader;
+import akka.pki.pem.PEMDecoder;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECPrivateKeySpec;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Reads certificates, private keys and revocation lists. An empty or truncated file is invalid, so
+ * that a file is not used while it is being rewritten. Every {@link IOException} names the file and
+ * says what is wrong with it.
+ */
+final class PemFiles {
+  private interface Parser<T> {
+    T parse(CertificateFactory factory, InputStream block) throws GeneralSecurityException;
+  }
+
+  private PemFiles() {}
+
+  /** Reads a certificate that is valid now, any intermediate CAs after it, and its key. */
+  static OwnCertificate own(Path certificate, Path key) throws IOException {
+    List<X509Certificate> chain = certificates(certificate);
+    requireOneValid(certificate, chain.subList(0, 1));
+    PublicKey shown = chain.get(0).getPublicKey();
+    PrivateKey secret = key(key, shown);
+    try {
+      if (!isPair(secret, shown)) {
+        throw new IOException(key + ": is not the key of the certificate in " + certificate);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException(key + ": can't be used: " + e.getMessage(), e);
+    }
+    return new OwnCertificate(certificate, chain, secret);
+  }
+
+  /** Reads the certificates of one or more CAs, at least one of which must be valid now. */
+  static List<X509Certificate> cas(Path file) throws IOException {
+    List<X509Certificate> cas = certificates(file);
+    requireOneValid(file, cas);
+    return cas;
+  }
+
+  /** Reads one or more revocation lists. As with etcd, signatures and dates are not checked. */
+  static List<X509CRL> revocationLists(Path file) throws IOException {
+    return parse(
+        file,
+        "X509 CRL",
+        "revocation list in PEM or DER",
+        (factory, block) -> (X509CRL) factory.generateCRL(block));
+  }
+
+  private static List<X509Certificate> certificates(Path file) throws IOException {
+    return parse(
+        file,
+        "CERTIFICATE",
+        "certificate in PEM",
+        (factory, block) -> (X509Certificate) factory.generateCertificate(block));
+  }
+
+  private static <T> List<T> parse(Path file, String label, String what, Parser<T> parser)
+      throws IOException {
+    SecretFile.requireReadable(file);
+    List<T> parsed = new ArrayList<>();
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      for (String block : blocks(Files.readString(file, ISO_8859_1), label)) {
+        parsed.add(parser.parse(factory, new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException(file + ": is no " + what, e);
+    }
+    return List.copyOf(parsed);
+  }
+
+  /** The PEM blocks with this label, including an unfinished one; the whole text if it has none. */
+  private static List<String> blocks(String text, String label) {
+    Pattern block =
+        Pattern.compile("(?s)-----BEGIN (" + label + ")-----.*?(-----END \\1-----|\\z)");
+    List<String> blocks = block.matcher(text).results().map(MatchResult::group).toList();
+    return blocks.isEmpty() ? List.of(text) : blocks;
+  }
+
+  private static void requireOneValid(Path file, List<X509Certificate> certificates)
+      throws IOException {
+    Instant now = Instant.now();
+    String problem = "";
+    for (X509Certificate certificate : certificates) {
+      if (now.isAfter(certificate.getNotAfter().toInstant())) {
+        problem = "has expired (at " + certificate.getNotAfter().toInstant() + ")";
+      } else if (now.isBefore(certificate.getNotBefore().toInstant())) {
+        problem = "isn't valid yet (before " + certificate.getNotBefore().toInstant() + ")";
+      } else {
+        return;
+      }
+    }
+    throw new IOException(file + ": the certificate " + problem);
+  }
+
+  private static PrivateKey key(Path file, PublicKey shown) throws IOException {
+    String pem = SecretFile.read(file);
+    try {
+      PEMDecoder.DERData key = PEMDecoder.decode(blocks(pem, "[A-Z ]*PRIVATE KEY").get(0));
+      return switch (key.label()) {
+        case "PRIVATE KEY" -> pkcs8(key.bytes());
+        case "EC PRIVATE KEY" -> sec1(key.bytes(), (ECPublicKey) shown);
+        default -> DERPrivateKeyLoader.load(key);
+      };
+    } catch (Exception e) {
+      // Akka's Scala code throws undeclared exceptions, depending on the damage.
+      throw new IOException(
+          file
+              + ": is no private key that can be read here;"
+              + " \"openssl pkcs8 -topk8 -nodes\" makes one of any RSA or EC key",
+          e);
+    }
+  }
+
+  private static PrivateKey pkcs8(byte[] key) throws GeneralSecurityException {
+    PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(key);
+    try {
+      return KeyFactory.getInstance("EC").generatePrivate(encoded);
+    } catch (InvalidKeySpecException e) {
+      return KeyFactory.getInstance("RSA").generatePrivate(encoded);
+    }
+  }
+
+  /**
+   * Decodes the format that cfssl writes (RFC 5915): a DER sequence that starts with a version of
+   * three bytes and the secret number. The curve is taken from the certificate.
+   */
+  private static PrivateKey sec1(byte[] der, ECPublicKey shown) throws GeneralSecurityException {
+    int version = der[1] < 0 ? 2 + (der[1] & 0x7f) : 2;
+    BigInteger secret = new BigInteger(1, der, version + 5, der[version + 4]);
+    return KeyFactory.getInstance("EC")
+        .generatePrivate(new ECPrivateKeySpec(secret, shown.getParams()));
+  }
+
+  private static boolean isPair(PrivateKey secret, PublicKey shown)
+      throws GeneralSecurityException {
+    if (!secret.getAlgorithm().equals(shown.getAlgorithm())) {
+      return false;
+    }
+    boolean isRsa = secret.getAlgorithm().equals("RSA");
+    Signature signature = Signature.getInstance(isRsa ? "SHA256withRSA" : "SHA256withECDSA");
+    signature.initSign(secret);
+    byte[] signed = signature.sign();
+    signature.initVerify(shown);
+    return signature.verify(signed);
+  }
+}

@@ -1,0 +1,229 @@
+package synod.node.security;
+
+import akka.remote.artery.tcp.ssl.PeerSubjectVerifier;
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import scala.Option;
+import synod.wire.Encryption;
+
+/**
+ * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.
+ * The files are accepted only if they match each other and are valid now. Thread-safe.
+ */
+public final class Tls implements Encryption {
+  private static final String AKKA = "akka.remote.artery.ssl.";
+
+  /** Nodes need no older protocol, since all of them run this program. */
+  private static final String BETWEEN_NODES = "TLSv1.3";
+
+  private static final List<String> CIPHERS_BETWEEN_NODES =
+      List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256");
+
+  /** Extended key usages (RFC 5280). */
+  private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
+
+  private static final String FOR_ANYTHING = "2.5.29.37.0";
+
+  private record Contents(OwnCertificate own, List<X509Certificate> cas) {}
+
+  private final Path certificateFile;
+  private final Path keyFile;
+  private final Path caFile;
+  private final Renewable<Contents> contents;
+
+  /** Replaced at each renewal, so that no session from before it can be resumed. */
+  private volatile SSLContext context;
+
+  private Tls(Path certificate, Path key, Path ca) throws IOException {
+    certificateFile = certificate.toAbsolutePath();
+    keyFile = key.toAbsolutePath();
+    caFile = ca.toAbsolutePath();
+    contents = new Renewable<>(certificate, () -> load(certificate, key, ca));
+    context = context(contents.get());
+  }
+
+  /**
+   * Reads and checks the files.
+   *
+   * @param certificate followed by its intermediate CAs, if there are any
+   * @param key RSA or EC, not encrypted; only its user and group may have access to it
+   * @param ca one or more certificates
+   * @throws IOException if one can't be used; the message names the file and says why
+   */
+  public static Tls read(Path certificate, Path key, Path ca) throws IOException {
+    return new Tls(certificate, key, ca);
+  }
+
+  /**
+   * Reads the files again. Changes take effect for new connections.
+   *
+   * @return whether the files have changed
+   * @throws IOException if one can't be used, as {@link #read}; then nothing changes
+   */
+  public synchronized boolean renew() throws IOException {
+    boolean isNew = contents.renew();
+    if (isNew) {
+      context = context(contents.get());
+    }
+    return isNew;
+  }
+
+  private static Contents load(Path certificate, Path key, Path ca) throws IOException {
+    OwnCertificate own = PemFiles.own(certificate, key);
+    List<X509Certificate> cas = PemFiles.cas(ca);
+    if (own.chain().stream().noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
+      throw new IOException(certificate + ": was not issued by a CA in " + ca);
+    }
+    return new Contents(own, cas);
+  }
+
+  private static boolean isIssued(X509Certificate certificate, X509Certificate ca) {
+    try {
+      certificate.verify(ca.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Creates a context for a client that trusts only the CAs in this file and has no certificate.
+   *
+   * @throws IOException if the file can't be used; the message names it and says why
+   */
+  public static SSLContext trusting(Path ca) throws IOException {
+    return context(null, PemFiles.cas(ca));
+  }
+
+  /** A context for a client that trusts only the CAs and presents the certificate on request. */
+  public SSLContext client() {
+    return context;
+  }
+
+  /**
+   * Akka settings that restrict an actor system to peers with a certificate of the CA, as client
+   * and as server: see {@link RenewedSslEngines}.
+   */
+  public Map<String, Object> akkaSettings() {
+    return Map.of(
+        "akka.remote.artery.transport",
+        "tls-tcp",
+        AKKA + "ssl-engine-provider",
+        RenewedSslEngines.class.getName(),
+        AKKA + "rotating-keys-engine.cert-file",
+        certificateFile.toString(),
+        AKKA + "rotating-keys-engine.key-file",
+        keyFile.toString(),
+        AKKA + "rotating-keys-engine.ca-cert-file",
+        caFile.toString());
+  }
+
+  /** What {@link #akkaSettings} were made of. */
+  static Tls ofAkkaSettings(Config settings) throws IOException {
+    Config files = settings.getConfig(AKKA + "rotating-keys-engine");
+    return read(
+        Path.of(files.getString("cert-file")),
+        Path.of(files.getString("key-file")),
+        Path.of(files.getString("ca-cert-file")));
+  }
+
+  /** For one connection between nodes, both of which must show a certificate. */
+  @Override
+  public SSLEngine engine(String host, int port, boolean isClient) {
+    SSLEngine engine = context.createSSLEngine(host, port);
+    engine.setUseClientMode(isClient);
+    engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
+    engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
+    if (!isClient) {
+      engine.setNeedClientAuth(true);
+    }
+    return engine;
+  }
+
+  @Override
+  public void check(SSLSession session) throws SSLException {
+    Option<Throwable> problem = problemWith(session);
+    if (problem.isDefined()) {
+      throw new SSLException(problem.get().getMessage(), problem.get());
+    }
+  }
+
+  /**
+   * Why the other side is no node. The certificates of both must have a name in common, and the
+   * other's must be for a server: that of a user may have any name.
+   */
+  Option<Throwable> problemWith(SSLSession session) {
+    try {
+      X509Certificate other = (X509Certificate) session.getPeerCertificates()[0];
+      List<String> uses = other.getExtendedKeyUsage();
+      if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
+        return Option.apply(
+            new SSLException(
+                "the certificate of " + other.getSubjectX500Principal() + " is for no node"));
+      }
+    } catch (SSLPeerUnverifiedException | CertificateException e) {
+      return Option.apply(e);
+    }
+    return new PeerSubjectVerifier(own().chain().get(0))
+        .verifyClientSession(session.getPeerHost(), session);
+  }
+
+  public OwnCertificate own() {
+    return contents.get().own();
+  }
+
+  List<X509Certificate> cas() {
+    return contents.get().cas();
+  }
+
+  @Override
+  public String toString() {
+    return certificateFile.toString();
+  }
+
+  static X509TrustManager trust(List<X509Certificate> cas) {
+    try {
+      KeyStore trusted = KeyStore.getInstance("PKCS12");
+      trusted.load(null, null);
+      for (X509Certificate ca : cas) {
+        trusted.setCertificateEntry("ca" + trusted.size(), ca);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(trusted);
+      return (X509TrustManager) trust.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this JVM does not support X.509 certificates", e);
+    }
+  }
+
+  private static SSLContext context(Contents contents) {
+    return context(new KeyManager[] {new RenewedKeys(contents::own)}, contents.cas());
+  }
+
+  public static SSLContext context(KeyManager[] keys, List<X509Certificate> cas) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, new TrustManager[] {trust(cas)}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support TLS", e);
+    }
+  }
+}

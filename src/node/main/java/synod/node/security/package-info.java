@@ -1,0 +1,2 @@
+/** Certificates and access tokens. */
+package synod.node.security;

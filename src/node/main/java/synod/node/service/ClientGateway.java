@@ -1,0 +1,125 @@
+package synod.node.service;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.model.AccessControl;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.status.NodeStatus;
+
+/**
+ * The way of clients' requests to the node's gateway, for all interfaces: users and roles decide
+ * what becomes of them. Any thread may call.
+ *
+ * <p>Invariant: a client is told nothing that it may not read by the users and roles as of the
+ * state that was read, or a later one. So a read is checked again when it is answered: by then this
+ * node knows every change of users and roles that the answered state has. Writes are checked again
+ * where they are applied: see {@link AccessControl}.
+ */
+public final class ClientGateway {
+  /** The number of keys of each lease that a user must be allowed to read to list the leases. */
+  private static final int KEYS_CHECKED = 16;
+
+  private final LocalGateway gateway;
+  private final NodeStatus status;
+
+  public ClientGateway(LocalGateway gateway, NodeStatus status) {
+    this.gateway = gateway;
+    this.status = status;
+  }
+
+  /**
+   * @param session null to use the gateway's own
+   * @return fails with a {@link NotPermittedException} if users and roles don't allow it
+   */
+  public CompletionStage<Outcome> submit(
+      Principal client, Operation operation, Request.Stamp session, Duration timeout) {
+    AccessControl access = status.access();
+    if (!(operation instanceof Operation.Write write)) {
+      Query query =
+          operation instanceof Operation.LinearizableRead read
+              ? read.query()
+              : ((Operation.StaleRead) operation).query();
+      AccessControl.Verdict verdict = access.judge(client, query);
+      return verdict == AccessControl.Verdict.ALLOWED
+          ? gateway
+              .submit(operation, session, timeout)
+              .thenCompose(outcome -> checked(client, query, outcome, timeout))
+          : CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    AccessControl.Verdict verdict = access.judge(client, write.command());
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    Operation authorized =
+        new Operation.Write(access.authorized(client, session != null, write.command()));
+    return gateway
+        .submitForClient(authorized, session, timeout)
+        .thenApply(outcome -> checked(client, outcome));
+  }
+
+  private CompletionStage<Outcome> checked(
+      Principal client, Query query, Outcome outcome, Duration timeout) {
+    boolean isKnown = status.knowsAccess() || client.equals(Principal.NODE);
+    AccessControl access = status.access();
+    NotPermittedException.require(access.judge(client, query));
+    if (outcome instanceof Outcome.Answered answered) {
+      if (!isKnown) {
+        return CompletableFuture.completedFuture(
+            new Outcome.Refused(Outcome.Reason.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN));
+      }
+      if (answered.answer() instanceof Query.LeaseAnswer lease) {
+        requireReadable(client, lease.keys());
+      }
+      if (answered.answer() instanceof Query.LeasesAnswer page && !access.isUnrestricted(client)) {
+        return ifAllReadable(client, page.leases(), outcome, timeout);
+      }
+    }
+    return CompletableFuture.completedFuture(outcome);
+  }
+
+  /** As in etcd, a user may list the leases only if none of them has keys of other users. */
+  private CompletionStage<Outcome> ifAllReadable(
+      Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
+    CompletionStage<Outcome> last = CompletableFuture.completedFuture(list);
+    for (Query.OpenLease lease : leases) {
+      Operation read =
+          new Operation.StaleRead(new Query.GetLease(lease.id(), new byte[0], KEYS_CHECKED), 0);
+      last =
+          last.thenCompose(
+              before ->
+                  before instanceof Outcome.Answered
+                      ? submit(client, read, null, timeout)
+                      : CompletableFuture.completedFuture(before));
+    }
+    return last.thenApply(outcome -> outcome instanceof Outcome.Answered ? list : outcome);
+  }
+
+  private Outcome checked(Principal client, Outcome outcome) {
+    if (outcome instanceof Outcome.Written written) {
+      if (written.result() instanceof Result.NotPermitted refusal) {
+        throw new NotPermittedException(refusal.verdict());
+      }
+      if (written.result() instanceof Result.Applied applied && applied.previous() != null) {
+        // The result may be that of somebody else's command in the same session.
+        requireReadable(client, List.of(applied.previous().key()));
+      }
+    }
+    return outcome;
+  }
+
+  private void requireReadable(Principal client, List<byte[]> keys) {
+    AccessControl access = status.access();
+    if (!access.isUnrestricted(client)) {
+      keys.forEach(
+          key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package synod.node.service;
+
+import java.util.concurrent.CompletionStage;
+import synod.node.status.NodeEvent;
+
+/** An interface through which a replica serves clients, in addition to the one for Java clients. */
+public interface Endpoint {
+  /**
+   * Receives every event of the replica from the start, on the thread of the actor that publishes
+   * it.
+   */
+  void on(NodeEvent event);
+
+  /**
+   * Opens its port; it is closed with the replica's actor system.
+   *
+   * @return fails with a message for the operator if the port can't be opened
+   */
+  CompletionStage<?> open(NodeServices services);
+}

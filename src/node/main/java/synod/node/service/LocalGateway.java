@@ -1,0 +1,140 @@
+package synod.node.service;
+
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import synod.model.Principal;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.runtime.NodeDispatchers;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+
+/**
+ * The node's gateway for code that isn't an actor's. Every request gets exactly one outcome, soon
+ * after its timeout at the latest, whatever becomes of the gateway meanwhile. Any thread may call.
+ */
+public final class LocalGateway implements AutoCloseable {
+  /** Actor names are unique in a system. */
+  private static final AtomicInteger COUNTER = new AtomicInteger();
+
+  private final ActorRef<GatewayBridge.Message> bridge;
+  private final Runnable stopListening;
+  private final NodeStatus status;
+  private final Executor soon;
+
+  /** Requests that leave together. */
+  private List<GatewayBridge.Submit> gathered = new ArrayList<>();
+
+  /**
+   * A node without a gateway refuses everything.
+   *
+   * @param answers completes the outcomes
+   * @param soon runs a task when its caller has done what it has at hand, so that requests that
+   *     come together leave together
+   */
+  public LocalGateway(NodeServices services, Executor answers, Executor soon) {
+    this.soon = soon;
+    status = services.status();
+    if (services.gateway() == null) {
+      bridge = null;
+      stopListening = () -> {};
+      return;
+    }
+    bridge =
+        services
+            .system()
+            .systemActorOf(
+                GatewayBridge.create(services.gateway(), services.status(), answers),
+                "local-gateway-" + COUNTER.incrementAndGet(),
+                NodeDispatchers.LOOP);
+    stopListening = services.events().listen(this::watch);
+  }
+
+  /**
+   * Carries out an operation of this node or of the application that it runs in. Users and roles
+   * restrict neither; for clients there is {@link ClientGateway}.
+   *
+   * @param session null to use the gateway's own
+   */
+  public CompletionStage<Outcome> submit(
+      Operation operation, Request.Stamp session, Duration timeout) {
+    return submitForClient(
+        operation instanceof Operation.Write write
+            ? new Operation.Write(
+                status.access().authorized(Principal.NODE, false, write.command()))
+            : operation,
+        session,
+        timeout);
+  }
+
+  /** The same, but leaves it to the caller to say in whose name a command is sent. */
+  CompletionStage<Outcome> submitForClient(
+      Operation operation, Request.Stamp session, Duration timeout) {
+    if (bridge == null) {
+      return refused("this node runs no gateway; send the request to a node that does");
+    }
+    if (status.view().membership() == NodeStatus.Membership.REMOVED) {
+      // Its replica stands still, and so do the users and roles that it knows.
+      return refused("this node is no member any more; send the request to one that is");
+    }
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    gather(new GatewayBridge.Submit(operation, session, timeout.toMillis(), outcome));
+    // A repeated command of a client's session may be answered by a replica that is behind.
+    if (status.knowsAccess() || operation instanceof Operation.StaleRead || session != null) {
+      return outcome;
+    }
+    return outcome.thenApply(
+        done -> {
+          if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
+            status.accessIsCurrent(true);
+          }
+          return done;
+        });
+  }
+
+  private static CompletionStage<Outcome> refused(String why) {
+    return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why));
+  }
+
+  private synchronized void gather(GatewayBridge.Submit request) {
+    gathered.add(request);
+    if (gathered.size() == 1) {
+      soon.execute(this::send);
+    }
+  }
+
+  private synchronized void send() {
+    bridge.tell(new GatewayBridge.SubmitAll(gathered));
+    gathered = new ArrayList<>();
+  }
+
+  /** Requests that are still open get their outcome; later ones are not answered. */
+  @Override
+  public void close() {
+    stopListening.run();
+    if (bridge != null) {
+      bridge.tell(new GatewayBridge.Close());
+    }
+  }
+
+  private void watch(NodeEvent event) {
+    if (event instanceof NodeEvent.RoleStopped stopped && stopped.role() == Role.GATEWAY) {
+      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node was stopped"));
+    } else if (event instanceof NodeEvent.RoleFailed failed && failed.role() == Role.GATEWAY) {
+      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node failed"));
+    } else if (event instanceof NodeEvent.RoleFailedForGood failed
+        && failed.role() == Role.GATEWAY) {
+      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node failed for good"));
+    } else if (event instanceof NodeEvent.RoleResumed resumed && resumed.role() == Role.GATEWAY) {
+      bridge.tell(new GatewayBridge.GatewayResumed());
+    }
+  }
+}

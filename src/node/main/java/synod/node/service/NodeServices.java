@@ -1,0 +1,42 @@
+package synod.node.service;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import java.util.function.Supplier;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LeaderMessage;
+import synod.node.message.MembersMessage;
+import synod.node.message.RelayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.status.NodeEvents;
+import synod.node.status.NodeStatus;
+import synod.storage.snapshot.SnapshotReader;
+
+/**
+ * The services of a running node for the modules above.
+ *
+ * @param members the present ones
+ * @param gateway null on a node without that role
+ * @param learner answers a {@link RoleMessage.DigestQuery} and a {@link RoleMessage.TakeSnapshot};
+ *     null on a node without that role
+ * @param membership changes the members
+ * @param leadership transfers leadership to another node
+ * @param snapshots reads the learner's snapshots
+ * @param relay to the other nodes, for the live view of the cluster
+ */
+public record NodeServices(
+    ActorSystem<?> system,
+    NodeConfig config,
+    Supplier<Members> members,
+    NodeStatus status,
+    NodeEvents events,
+    ActorRef<GatewayMessage> gateway,
+    ActorRef<ChaosMessage> chaos,
+    ActorRef<RoleMessage> learner,
+    ActorRef<MembersMessage> membership,
+    ActorRef<LeaderMessage> leadership,
+    SnapshotReader snapshots,
+    ActorRef<RelayMessage> relay) {}

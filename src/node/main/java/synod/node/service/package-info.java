@@ -1,0 +1,2 @@
+/** The entry points to a node for code outside its actors. */
+package synod.node.service;

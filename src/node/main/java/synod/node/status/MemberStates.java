@@ -1,0 +1,107 @@
+package synod.node.status;
+
+import java.util.Collections;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+
+/**
+ * The states of all members, as one node found them by asking. They are for operators: no quorum is
+ * counted from them.
+ *
+ * @param byName the state of each member
+ * @param quorums those of the members' epoch
+ */
+public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
+  /** The state of one member. */
+  public enum State {
+    VOTING(""),
+    /** Answers, and is no acceptor. */
+    LEARNING(""),
+    SILENT("doesn't answer"),
+    /** An acceptor whose node hasn't applied the change that gives it its vote. */
+    JOINING("hasn't learned of its vote yet"),
+    /** An acceptor that runs with another disk than the one that has its vote. */
+    WITHOUT_DISK("lacks the disk that has its vote"),
+    /** An acceptor on a node whose acceptor or learner has stopped for good. */
+    FAILED("has a role that stopped for good");
+
+    private final String trouble;
+
+    State(String trouble) {
+      this.trouble = trouble;
+    }
+
+    /** The name in metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * The state that a member's report shows.
+     *
+     * @param report null if the member didn't answer
+     */
+    public static State of(NodeConfig.Node member, Members members, MembersMessage.Report report) {
+      if (report == null) {
+        return SILENT;
+      } else if (!member.roles().contains(Role.ACCEPTOR)) {
+        return LEARNING;
+      } else if (!report.hasVote()) {
+        return report.disk().equals(members.disks().get(member.name())) ? JOINING : WITHOUT_DISK;
+      }
+      // An acceptor without a learner never reports itself as sound.
+      return report.isSound() || !member.roles().contains(Role.LEARNER) ? VOTING : FAILED;
+    }
+  }
+
+  public static MemberStates of(MembersMessage.Seen seen) {
+    SortedMap<String, State> byName = new TreeMap<>();
+    for (NodeConfig.Node member : seen.members().nodes()) {
+      String name = member.name();
+      byName.put(name, State.of(member, seen.members(), seen.reports().get(name)));
+    }
+    return new MemberStates(Collections.unmodifiableSortedMap(byName), seen.members().quorums());
+  }
+
+  /** The number of members in a state. */
+  public int count(State state) {
+    return Collections.frequency(byName.values(), state);
+  }
+
+  public boolean lacksVotes() {
+    return count(State.VOTING) < quorums.size();
+  }
+
+  /**
+   * A line for the log: how many more failures the store bears, and which members are in trouble.
+   */
+  public String summary() {
+    return tolerance(
+            count(State.VOTING), quorums.size(), Math.max(quorums.phase1(), quorums.phase2()))
+        + byName.entrySet().stream()
+            .filter(member -> !member.getValue().trouble.isEmpty())
+            .map(member -> "; " + member.getKey() + " " + member.getValue().trouble)
+            .collect(Collectors.joining());
+  }
+
+  /**
+   * Says how many more failures the store bears.
+   *
+   * @param needed size of the larger quorum
+   */
+  public static String tolerance(long voting, long acceptors, long needed) {
+    String votes = voting + " of " + acceptors + " acceptors vote; ";
+    if (voting < needed) {
+      return votes + needed + " are needed for writes to go on";
+    }
+    return votes
+        + (voting == needed ? "one more failure stops writes" : voting - needed + " may fail");
+  }
+}

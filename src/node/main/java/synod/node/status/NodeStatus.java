@@ -1,0 +1,508 @@
+package synod.node.status;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import synod.model.AccessControl;
+import synod.model.FormatVersion;
+import synod.paxos.Ballot;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.storage.file.DiskUse;
+
+/**
+ * A node's status, for status pages, health checks and metrics. Written by the node's actors, read
+ * by any thread; each read is one consistent {@link View}.
+ */
+public final class NodeStatus {
+  /** The reason given to clients while {@link #knowsAccess} is false. */
+  public static final String ACCESS_UNKNOWN =
+      "this node does not know yet who may do this; retry, or use another node";
+
+  /** The state of a role. */
+  public enum RoleState {
+    /** Starting, or reading its state back from disk. */
+    RECOVERING,
+    UP,
+    /** Stopped by chaos or by an unexpected failure; restarts by itself. */
+    DOWN,
+    /** Stopped for good by a violated invariant or failed storage. */
+    FAILED
+  }
+
+  /** Whether this node has joined its cluster, and whether its acceptor may vote. */
+  public enum Membership {
+    /** Not known yet: the cluster has not formed, or no peer has answered. */
+    FORMING,
+    /** A full member of the cluster. */
+    MEMBER,
+    /** An acceptor that has lost its data: its node learns, but neither votes nor campaigns. */
+    FORGOTTEN,
+    /** Others have taken its place: it may be switched off. */
+    REMOVED
+  }
+
+  /**
+   * @param state the role's state
+   * @param downUntilMillis wall time at which a stopped role restarts; 0 if it isn't stopped
+   * @param stops how often chaos stopped the role
+   * @param failures how often it failed unexpectedly
+   * @param detail why it failed, is down or has to wait; empty otherwise
+   */
+  public record RoleView(
+      RoleState state, long downUntilMillis, long stops, long failures, String detail) {
+    /** Whether it is down until its storage can open files, which may take any time. */
+    public boolean lacksStorage() {
+      return state == RoleState.DOWN && downUntilMillis > 0 && !detail.isEmpty();
+    }
+
+    public RoleView in(RoleState now) {
+      return new RoleView(now, 0, stops, failures, now == RoleState.UP ? "" : detail);
+    }
+
+    public RoleView with(String reason) {
+      return state == RoleState.FAILED
+          ? this
+          : new RoleView(state, downUntilMillis, stops, failures, reason);
+    }
+
+    public RoleView stopped(long backAtMillis) {
+      return new RoleView(RoleState.DOWN, backAtMillis, stops + 1, failures, "");
+    }
+
+    public RoleView failed(long backAtMillis, String reason) {
+      return new RoleView(RoleState.DOWN, backAtMillis, stops, failures + 1, reason);
+    }
+
+    public RoleView failedForGood(String reason) {
+      return new RoleView(RoleState.FAILED, 0, stops, failures + 1, reason);
+    }
+  }
+
+  /**
+   * Who leads, as far as this node knows.
+   *
+   * @param leader the highest ballot of a leader that it knows of, {@link Ballot#NONE} if none
+   * @param isOwn whether this node's proposer leads at that ballot
+   * @param isHeard whether the local learner has recently heard from a leader with a quorum
+   * @param elections how often this node became leader
+   */
+  public record Leadership(Ballot leader, boolean isOwn, boolean isHeard, long elections) {
+    static final Leadership NONE = new Leadership(Ballot.NONE, false, false, 0);
+
+    private Ballot highest(Ballot heard) {
+      return heard.isAbove(leader) ? heard : leader;
+    }
+  }
+
+  /**
+   * How far this node is with the log.
+   *
+   * @param acceptedSlot the highest slot that the local acceptor accepted
+   * @param chosenSlot the highest slot known to be chosen
+   * @param appliedSlot the last slot applied by the local learner
+   * @param revision the store's revision at that slot
+   * @param awaitsVersion whether the replica may be that of a new cluster, whose {@link
+   *     FormatVersion} is about to be raised; also until the replica has been opened
+   */
+  public record Progress(
+      long acceptedSlot, long chosenSlot, long appliedSlot, long revision, boolean awaitsVersion) {
+    static final Progress NONE = new Progress(0, 0, 0, 0, true);
+  }
+
+  /**
+   * A consistent view of the node's status at one moment.
+   *
+   * @param clusterId null while the cluster has not formed
+   * @param promised the local acceptor's promise
+   * @param members names of the nodes that are up in the Akka cluster
+   * @param unreachable names of the nodes that the Akka cluster can't reach: only a hint, nothing
+   *     depends on it
+   * @param lowSpace whether accepts are refused because the disk is nearly full
+   * @param stopping whether the node is stopping: it still serves requests, but clients should
+   *     switch to other nodes
+   */
+  public record View(
+      String node,
+      Membership membership,
+      String clusterId,
+      Map<Role, RoleView> roles,
+      Leadership leadership,
+      Ballot promised,
+      Progress progress,
+      Set<String> members,
+      Set<String> unreachable,
+      boolean lowSpace,
+      boolean stopping) {
+
+    /** See {@link Leadership#leader}. */
+    public Ballot leader() {
+      return leadership.leader;
+    }
+
+    /** Whether this node leads. */
+    public boolean leading() {
+      return leadership.isOwn;
+    }
+
+    /** See {@link Progress#appliedSlot}. */
+    public long appliedSlot() {
+      return progress.appliedSlot;
+    }
+
+    /** See {@link Progress#revision}. */
+    public long revision() {
+      return progress.revision;
+    }
+
+    /**
+     * Whether linearizable requests can be served by this node now, as far as it knows without
+     * trying: it may hear a leader that can't hear it. A replica that is far behind is not ready:
+     * its node can't take over leadership yet. Nor is a new cluster before its format version is
+     * raised: it would refuse transactions and leases as invalid.
+     */
+    public boolean ready() {
+      return membership != Membership.FORMING
+          && membership != Membership.REMOVED
+          && leadership.isHeard
+          && hasCaughtUp()
+          && !progress.awaitsVersion
+          && !stopping
+          && isUp(Role.GATEWAY)
+          && isUp(Role.LEARNER);
+    }
+
+    /** Whether this node's replica has applied nearly all slots that it knows to be chosen. */
+    public boolean hasCaughtUp() {
+      return progress.chosenSlot - progress.appliedSlot <= PaxosSettings.CAUGHT_UP_SLOTS;
+    }
+
+    /** Whether no role has stopped for good. */
+    public boolean live() {
+      return roles.values().stream().noneMatch(role -> role.state() == RoleState.FAILED);
+    }
+
+    public boolean isUp(Role role) {
+      RoleView view = roles.get(role);
+      return view != null && view.state() == RoleState.UP;
+    }
+
+    /** Whether two views differ only in the log's progress, which changes constantly under load. */
+    public boolean isLikeButForProgress(View other) {
+      return with(other.progress).equals(other);
+    }
+
+    // Modified copies, for this node's actors
+
+    public View withMembership(Membership now, String id) {
+      return new View(
+          node,
+          now,
+          id,
+          roles,
+          leadership,
+          promised,
+          progress,
+          members,
+          unreachable,
+          lowSpace,
+          stopping);
+    }
+
+    public View withRole(Role role, UnaryOperator<RoleView> change) {
+      Map<Role, RoleView> changed = new EnumMap<>(roles);
+      changed.computeIfPresent(role, (same, view) -> change.apply(view));
+      return new View(
+          node,
+          membership,
+          clusterId,
+          Map.copyOf(changed),
+          leadership,
+          promised,
+          progress,
+          members,
+          unreachable,
+          lowSpace,
+          stopping);
+    }
+
+    public View withProposer(Ballot heard, boolean leads, boolean isElected) {
+      long elections = leadership.elections + (isElected ? 1 : 0);
+      return with(new Leadership(leadership.highest(heard), leads, leadership.isHeard, elections));
+    }
+
+    public View withAcceptor(Ballot promise, long lastSlot) {
+      Progress now =
+          new Progress(
+              lastSlot,
+              progress.chosenSlot,
+              progress.appliedSlot,
+              progress.revision,
+              progress.awaitsVersion);
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          leadership,
+          promise,
+          now,
+          members,
+          unreachable,
+          lowSpace,
+          stopping);
+    }
+
+    public View withLearner(
+        Ballot heard, boolean heardNow, long chosen, long applied, long storeRevision) {
+      return with(new Leadership(
+              leadership.highest(heard), leadership.isOwn, heardNow, leadership.elections))
+          .with(
+              new Progress(
+                  progress.acceptedSlot, chosen, applied, storeRevision, progress.awaitsVersion));
+    }
+
+    public View withAwaitedVersion(boolean isAwaited) {
+      return with(
+          new Progress(
+              progress.acceptedSlot,
+              progress.chosenSlot,
+              progress.appliedSlot,
+              progress.revision,
+              isAwaited));
+    }
+
+    private View with(Leadership now) {
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          now,
+          promised,
+          progress,
+          members,
+          unreachable,
+          lowSpace,
+          stopping);
+    }
+
+    private View with(Progress now) {
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          leadership,
+          promised,
+          now,
+          members,
+          unreachable,
+          lowSpace,
+          stopping);
+    }
+
+    public View withMembers(Set<String> up, Set<String> outOfReach) {
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          leadership,
+          promised,
+          progress,
+          up,
+          outOfReach,
+          lowSpace,
+          stopping);
+    }
+
+    public View withLowSpace(boolean low) {
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          leadership,
+          promised,
+          progress,
+          members,
+          unreachable,
+          low,
+          stopping);
+    }
+
+    public View withStopping() {
+      return new View(
+          node,
+          membership,
+          clusterId,
+          roles,
+          leadership,
+          promised,
+          progress,
+          members,
+          unreachable,
+          lowSpace,
+          true);
+    }
+  }
+
+  private View view;
+
+  /** Waiting callers by revision. Invariant: all of these revisions are above the view's. */
+  private final TreeMap<Long, Set<CompletableFuture<Boolean>>> awaited = new TreeMap<>();
+
+  private ReplicaView replica =
+      new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, false, Set.of(), Map.of());
+
+  private volatile DiskUse diskUse = DiskUse.UNKNOWN;
+  private volatile MemberStates memberStates;
+  private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
+
+  /** Null until the replica has opened its state; so it stays on a node without one. */
+  private volatile AccessControl access;
+
+  private volatile boolean isAccessCurrent;
+
+  private final NodeLoad load = new NodeLoad();
+
+  public NodeStatus(String node, Set<Role> roles) {
+    Map<Role, RoleView> views = new EnumMap<>(Role.class);
+    roles.forEach(role -> views.put(role, new RoleView(RoleState.RECOVERING, 0, 0, 0, "")));
+    view =
+        new View(
+            node,
+            Membership.FORMING,
+            null,
+            Map.copyOf(views),
+            Leadership.NONE,
+            Ballot.NONE,
+            Progress.NONE,
+            Set.of(),
+            Set.of(),
+            false,
+            false);
+  }
+
+  public synchronized View view() {
+    return view;
+  }
+
+  public synchronized ReplicaView replica() {
+    return replica;
+  }
+
+  /**
+   * The disk use of the data directory, at most a second old; {@link DiskUse#UNKNOWN} on a node
+   * that has just started.
+   */
+  public DiskUse diskUse() {
+    return diskUse;
+  }
+
+  public void diskUse(DiskUse measured) {
+    diskUse = measured;
+  }
+
+  /** The members' states, some seconds old; empty until this node has first asked for them. */
+  public Optional<MemberStates> memberStates() {
+    return Optional.ofNullable(memberStates);
+  }
+
+  public void memberStates(MemberStates found) {
+    memberStates = found;
+  }
+
+  /**
+   * Nodes, including this one, whose disk quota is used up: while there are any, puts are refused.
+   */
+  public SortedSet<String> overQuota() {
+    return overQuota;
+  }
+
+  public void overQuota(SortedSet<String> nodes) {
+    overQuota = Collections.unmodifiableSortedSet(nodes);
+  }
+
+  /**
+   * The users and roles, as of this node's replica: never older than any answer or result that the
+   * replica has given.
+   */
+  public AccessControl access() {
+    AccessControl known = access;
+    return known == null ? AccessControl.NONE : known;
+  }
+
+  /**
+   * Whether clients may be judged by {@link #access}. A replica without users may only be behind,
+   * so it counts only after it has been up to date once since this node started.
+   */
+  public boolean knowsAccess() {
+    return isAccessCurrent || access().isEnabled();
+  }
+
+  /** Sets whether {@link #access} has been confirmed by a quorum, or by a node that knows. */
+  public void accessIsCurrent(boolean isCurrent) {
+    isAccessCurrent = isCurrent;
+  }
+
+  public void access(AccessControl present) {
+    access = present;
+  }
+
+  public NodeLoad load() {
+    return load;
+  }
+
+  public synchronized void updateReplica(UnaryOperator<ReplicaView> change) {
+    replica = change.apply(replica);
+  }
+
+  /**
+   * Completes with true when this node's replica has reached a revision. A caller that stops
+   * waiting completes it itself.
+   */
+  public CompletableFuture<Boolean> reached(long revision) {
+    CompletableFuture<Boolean> reached = new CompletableFuture<>();
+    synchronized (this) {
+      if (view.revision() < revision) {
+        awaited.computeIfAbsent(revision, unused -> new HashSet<>()).add(reached);
+        reached.whenComplete((result, failure) -> forget(revision, reached));
+        return reached;
+      }
+    }
+    reached.complete(true);
+    return reached;
+  }
+
+  private synchronized void forget(long revision, CompletableFuture<Boolean> waiting) {
+    awaited.computeIfPresent(
+        revision,
+        (same, others) -> {
+          others.remove(waiting);
+          return others.isEmpty() ? null : others;
+        });
+  }
+
+  public void update(UnaryOperator<View> change) {
+    List<CompletableFuture<Boolean>> reached = new ArrayList<>();
+    synchronized (this) {
+      view = change.apply(view);
+      while (!awaited.isEmpty() && awaited.firstKey() <= view.revision()) {
+        reached.addAll(awaited.pollFirstEntry().getValue());
+      }
+    }
+    // Not under the lock, since it runs the callers' code.
+    reached.forEach(waiting -> waiting.complete(true));
+  }
+}

@@ -1,0 +1,228 @@
+package synod.storage;
+
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.paxos.Snapshot;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
+import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.snapshot.Checkpoints;
+import synod.storage.snapshot.IncomingSnapshot;
+import synod.storage.snapshot.SnapshotException;
+import synod.storage.snapshot.SnapshotStore;
+
+/** The snapshots in a node's data directory. */
+final class DiskSnapshots implements SnapshotStore, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskSnapshots.class);
+
+  /** Access to the learner's state, which is replaced when a snapshot is installed. */
+  interface State {
+    /** Makes the whole state durable and pins the files that hold it. */
+    PinnedFiles pin();
+
+    /** Frees the disk space of deleted data, in the background. */
+    void dropDeleted();
+
+    /** The last slot applied. */
+    long applied();
+
+    /** Closes the state, runs a task, and opens the state that is there then. */
+    void replace(Runnable meanwhile);
+  }
+
+  private final State state;
+  private final Checkpoints checkpoints;
+  private final long afterBytes;
+
+  /** Used by the worker thread only. */
+  private final RateLimiter rate;
+
+  /** Guarded by itself: its calls belong to one thread at a time. */
+  private final IncomingSnapshot incoming;
+
+  private final ExecutorService worker;
+
+  private long sinceTaken;
+  private volatile boolean taking;
+
+  /**
+   * @param afterBytes of the log, applied since the last snapshot, make the next one due
+   * @param rate limit on the rate at which parts of a fetched snapshot are written; the learner
+   *     requests no more until they are
+   */
+  DiskSnapshots(
+      String node,
+      State state,
+      Checkpoints checkpoints,
+      IncomingSnapshot incoming,
+      long afterBytes,
+      RateLimiter rate) {
+    this.state = state;
+    this.checkpoints = checkpoints;
+    this.incoming = incoming;
+    this.afterBytes = afterBytes;
+    this.rate = rate;
+    // The number of bytes applied since the newest snapshot is unknown after a restart. Starting
+    // from 0 each time could postpone the next snapshot forever.
+    this.sinceTaken = state.applied() > newestSlot() ? afterBytes : 0;
+    this.worker =
+        Executors.newSingleThreadExecutor(
+            task -> {
+              Thread thread = new Thread(task, "snapshots-" + node);
+              thread.setDaemon(true);
+              return thread;
+            });
+  }
+
+  private long newestSlot() {
+    return checkpoints.newest().map(Snapshot::slot).orElse(0L);
+  }
+
+  @Override
+  public boolean isDue(long bytes) {
+    sinceTaken += bytes;
+    return sinceTaken >= afterBytes && !taking;
+  }
+
+  @Override
+  public void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed) {
+    sinceTaken = 0;
+    PinnedFiles pinned = state.pin();
+    taking = true;
+    worker.execute(
+        () ->
+            attempt(
+                () -> {
+                  try {
+                    onTaken.accept(checkpoints.create(pinned));
+                  } finally {
+                    taking = false;
+                  }
+                },
+                onFailed));
+  }
+
+  @Override
+  public boolean isTaking() {
+    return taking;
+  }
+
+  @Override
+  public void dropDeleted() {
+    state.dropDeleted();
+  }
+
+  @Override
+  public long oldestSlot() {
+    return checkpoints.oldest().map(Snapshot::slot).orElse(0L);
+  }
+
+  @Override
+  public Optional<Snapshot> newest() {
+    return checkpoints.newest();
+  }
+
+  @Override
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    try {
+      return checkpoints.read(snapshot, offset, length);
+    } catch (SnapshotException e) {
+      LOG.warn(
+          "{}; the node or backup that fetches this snapshot needs another one", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public long kept(Snapshot snapshot) {
+    synchronized (incoming) {
+      try {
+        return incoming.kept(snapshot);
+      } catch (SnapshotException e) {
+        LOG.warn("{}; it is fetched from its beginning", e.getMessage());
+        return 0;
+      }
+    }
+  }
+
+  @Override
+  public void keep(
+      Snapshot snapshot,
+      long offset,
+      byte[] bytes,
+      LongConsumer onKept,
+      Consumer<String> onFailed) {
+    worker.execute(
+        () ->
+            attempt(
+                () -> {
+                  long kept;
+                  synchronized (incoming) {
+                    if (offset > incoming.kept(snapshot)) {
+                      // The earlier parts were discarded after this one was requested.
+                      throw new SnapshotException(snapshot + " has to be fetched anew");
+                    }
+                    kept = incoming.keep(snapshot, offset, bytes);
+                  }
+                  LockSupport.parkNanos(rate.pause(bytes.length, System.nanoTime()));
+                  onKept.accept(kept);
+                },
+                onFailed));
+  }
+
+  @Override
+  public void verify(Snapshot snapshot, Runnable onVerified, Consumer<String> onFailed) {
+    worker.execute(
+        () ->
+            attempt(
+                () -> {
+                  synchronized (incoming) {
+                    incoming.verify(snapshot);
+                  }
+                  onVerified.run();
+                },
+                onFailed));
+  }
+
+  private static void attempt(Runnable work, Consumer<String> onFailed) {
+    try {
+      work.run();
+    } catch (SnapshotException | StorageFailure | TransientStorageFailure e) {
+      onFailed.accept(e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("a snapshot failed, and isn't used", e);
+      onFailed.accept(String.valueOf(e));
+    }
+  }
+
+  @Override
+  public void install(Snapshot snapshot) {
+    synchronized (incoming) {
+      state.replace(() -> incoming.install(snapshot));
+    }
+    sinceTaken = afterBytes;
+  }
+
+  /** Waits for the current task to end. Blocks. */
+  @Override
+  public void close() {
+    worker.shutdown();
+    try {
+      if (!worker.awaitTermination(1, TimeUnit.MINUTES)) {
+        LOG.warn("a snapshot is still being written; its unfinished files are left behind");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    synchronized (incoming) {
+      incoming.close();
+    }
+  }
+}

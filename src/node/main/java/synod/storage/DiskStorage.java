@@ -1,0 +1,250 @@
+package synod.storage;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import synod.node.config.NodeConfig;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.Formation;
+import synod.storage.file.DiskSpace;
+import synod.storage.file.DiskUse;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
+import synod.storage.log.AcceptorLogWriter;
+import synod.storage.log.AcceptorStorage;
+import synod.storage.rocksdb.NativeLibrary;
+import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.StoredPosition;
+import synod.store.backend.OrderedStore;
+
+/** A node's data directory, opened for this process. */
+public final class DiskStorage implements NodeStorage {
+  /** How long a snapshot that a peer is fetching is kept after each of its requests. */
+  private static final Duration HOLD = Duration.ofSeconds(30);
+
+  private final DataDirectory directory;
+  private final AcceptorStorage acceptor;
+  private final DiskSnapshots snapshots;
+  private final long commitBytes;
+
+  /**
+   * Replaced with each installed snapshot, and after a write that failed for want of a resource.
+   * Used by the learner only. Null while its files can't be opened.
+   */
+  private OpenState state;
+
+  private final AcceptorLogWriter writer;
+  private final DiskSpace space;
+  private volatile Consumer<Throwable> onFailure = cause -> {};
+  private volatile AcceptorLogWriter.Listener onWrite = (writes, records, nanos) -> {};
+
+  /**
+   * Blocks.
+   *
+   * @throws synod.storage.file.StorageRefusedException if the directory belongs to another node or
+   *     cluster, is in use, or can't be read
+   */
+  public DiskStorage(NodeConfig config) {
+    directory =
+        DataDirectory.open(
+            config.dataDirectory(),
+            config.clusterName(),
+            config.self().name(),
+            config.fingerprint());
+    AcceptorStorage opened = null;
+    try {
+      config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+      opened = directory.openAcceptor();
+      acceptor = opened;
+      commitBytes = config.limits().commitBytes();
+      state = openState();
+      snapshots =
+          new DiskSnapshots(
+              config.self().name(),
+              new LearnerState(),
+              directory.openCheckpoints(HOLD),
+              directory.openIncoming(),
+              config.limits().snapshotAfterBytes(),
+              new RateLimiter(config.limits().snapshotFetchRate()));
+      writer =
+          new AcceptorLogWriter(
+              "acceptor-log-" + config.self().name(),
+              acceptor,
+              cause -> onFailure.accept(cause),
+              new AcceptorLogWriter.Listener() {
+                @Override
+                public void written(int writes, int records, long nanos) {
+                  onWrite.written(writes, records, nanos);
+                }
+
+                @Override
+                public void delayed(String reason) {
+                  onWrite.delayed(reason);
+                }
+              });
+      space =
+          DiskSpace.of(
+              config.dataDirectory(),
+              config.limits().lowSpaceBytes(),
+              config.limits().quotaBytes());
+    } catch (RuntimeException e) {
+      if (state != null) {
+        state.close();
+      }
+      if (opened != null) {
+        opened.close();
+      }
+      directory.close();
+      throw e;
+    }
+  }
+
+  private OpenState openState() {
+    return new OpenState(directory.openState(), commitBytes);
+  }
+
+  /**
+   * @param listener called once, on another thread, when a write has failed: no later one will be
+   *     made
+   */
+  public void onFailure(Consumer<Throwable> listener) {
+    onFailure = listener;
+    writer.failure().ifPresent(listener);
+  }
+
+  /**
+   * @param listener called on the writing thread each time that the log was synced; must not block
+   */
+  public void onWrite(AcceptorLogWriter.Listener listener) {
+    onWrite = listener;
+  }
+
+  @Override
+  public Formation.Report standing() {
+    Identity identity = directory.identity();
+    return new Formation.Report(
+        identity.standing(), identity.clusterId().orElse(null), identity.restoredFrom());
+  }
+
+  @Override
+  public void advance(Formation.Report standing) {
+    directory.identity().advance(standing.standing(), standing.clusterId());
+  }
+
+  @Override
+  public String disk() {
+    return directory.identity().disk();
+  }
+
+  @Override
+  public void beginEpochs() {
+    directory.identity().beginEpochs();
+  }
+
+  @Override
+  public AcceptorLog acceptorLog() {
+    return acceptor;
+  }
+
+  @Override
+  public long round() {
+    return acceptor.round();
+  }
+
+  @Override
+  public Map<String, DiskHistory> histories() {
+    return acceptor.histories();
+  }
+
+  @Override
+  public void write(List<DurableRecord> records, Runnable onDurable) {
+    writer.write(records, onDurable);
+  }
+
+  @Override
+  public void barrier(Runnable onEnd) {
+    writer.barrier(onEnd);
+  }
+
+  @Override
+  public OrderedStore state() {
+    if (state != null && state.hasFailed()) {
+      state.discard();
+      state = null;
+    }
+    if (state == null) {
+      openStateAgain();
+    }
+    return state.store();
+  }
+
+  private void openStateAgain() {
+    try {
+      state = openState();
+    } catch (StorageRefusedException e) {
+      throw TransientStorageFailure.or(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return snapshots;
+  }
+
+  private final class LearnerState implements DiskSnapshots.State {
+    @Override
+    public PinnedFiles pin() {
+      return state.pin();
+    }
+
+    @Override
+    public void dropDeleted() {
+      state.dropDeleted();
+    }
+
+    @Override
+    public long applied() {
+      return StoredPosition.read(state.store()).applied();
+    }
+
+    @Override
+    public void replace(Runnable meanwhile) {
+      state.close();
+      state = null;
+      try {
+        meanwhile.run();
+      } finally {
+        openStateAgain();
+      }
+    }
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    return space.measure();
+  }
+
+  /** Writes that wait for the disk. Any thread may ask. */
+  public int writesQueued() {
+    return writer.depth();
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+    acceptor.close();
+    snapshots.close();
+    try {
+      if (state != null) {
+        state.close();
+      }
+    } finally {
+      directory.close();
+    }
+  }
+}

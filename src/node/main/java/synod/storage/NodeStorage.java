@@ -1,0 +1,73 @@
+package synod.storage;
+
+import java.util.List;
+import java.util.Map;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.Formation;
+import synod.storage.file.DiskUse;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.backend.OrderedStore;
+
+/** A node's disk, as its actors see it. Opened once per process; outlives the restarts of roles. */
+public interface NodeStorage {
+  /** Whether this node has joined its cluster, and whether its acceptor may vote. */
+  Formation.Report standing();
+
+  /** Durable on return. Blocks. */
+  void advance(Formation.Report standing);
+
+  /**
+   * The id of the acceptor's disk. An acceptor that has lost its data gets a new one, with which it
+   * can be admitted again.
+   */
+  String disk();
+
+  /**
+   * The node comes to an epoch behind the first: see {@link
+   * synod.storage.file.Identity#beginEpochs}.
+   */
+  void beginEpochs();
+
+  /** The acceptor's log. To be read by that role only, after a {@link #barrier}. */
+  AcceptorLog acceptorLog();
+
+  /** The highest round that this node's proposer has used. */
+  long round();
+
+  /** The latest {@link DurableRecord.Marked} by acceptor. */
+  Map<String, DiskHistory> histories();
+
+  /**
+   * Writes records as one atomic batch, after all earlier ones. Doesn't block.
+   *
+   * @param onDurable called on another thread when they are on disk; never, if this or an earlier
+   *     write failed
+   */
+  void write(List<DurableRecord> records, Runnable onDurable);
+
+  /**
+   * @param onEnd called on another thread when every earlier write has ended
+   */
+  void barrier(Runnable onEnd);
+
+  /**
+   * The learner's state. To be used by its actor only, which calls this again after a {@link
+   * synod.storage.file.TransientStorageFailure} and after {@link SnapshotStore#install}, which
+   * replaces the state. After a failure the state may lack the latest commits, as after a crash of
+   * the process: nothing that was read from it before may be used with it. May block.
+   *
+   * @throws synod.storage.file.TransientStorageFailure if its files can't be opened now
+   */
+  OrderedStore state();
+
+  /** The snapshots of {@link #state}. To be used by the learner's actor only. */
+  SnapshotStore snapshots();
+
+  /** The free space on the disk, and the node's own use of it. Blocks. */
+  DiskUse diskUse();
+
+  /** Writes all buffered data and releases the data directory. Blocks. */
+  void close();
+}

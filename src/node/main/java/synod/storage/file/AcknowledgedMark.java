@@ -1,0 +1,153 @@
+package synod.storage.file;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * A small file beside a database or a log that tells what must be there at least: the last write
+ * that was acknowledged, and the number and length of a file. A log that lost its end, or all of
+ * it, looks like one that never had it; this mark tells them apart.
+ *
+ * <p>The file is a RocksDB database's manifest, with its length at that time, or the first one of
+ * an {@linkplain synod.storage.log.AcceptorStorage acceptor's log}.
+ *
+ * <p>The mark is raised only after the write is durable, and is not synced itself: it survives the
+ * death of the process, may fall behind in a power cut, and never runs ahead.
+ */
+public final class AcknowledgedMark implements AutoCloseable {
+  public static final String FILE = "ACKNOWLEDGED";
+  private static final int SIZE = 3 * Long.BYTES + Integer.BYTES;
+
+  private final Path database;
+  private final RandomAccessFile file;
+  private final ByteBuffer buffer = ByteBuffer.allocate(SIZE);
+
+  private AcknowledgedMark(Path database, RandomAccessFile file) {
+    this.database = database;
+    this.file = file;
+  }
+
+  static boolean exists(Path database) {
+    return Files.exists(database.resolve(FILE));
+  }
+
+  /**
+   * Opens the mark; if there is none, makes one that asks for nothing, durably.
+   *
+   * @param database made if it isn't there, but not the directories above it
+   * @throws StorageRefusedException if the mark is damaged, or missing where there is something
+   */
+  public static AcknowledgedMark openOrCreate(Path database) throws IOException {
+    if (!exists(database)) {
+      makeDirectory(database);
+      create(database, 0, 0, 0);
+    }
+    return open(database);
+  }
+
+  private static void makeDirectory(Path database) throws IOException {
+    if (!Files.exists(database)) {
+      Files.createDirectory(database);
+      DurableFiles.syncDirectory(database.getParent());
+    }
+    try (Stream<Path> files = Files.list(database)) {
+      if (files.anyMatch(file -> !file.getFileName().toString().endsWith(".tmp"))) {
+        throw new StorageRefusedException(
+            "database " + database + " is not empty but has no file " + FILE);
+      }
+    }
+  }
+
+  /** Creates the mark of a database that must hold at least this much, durably. */
+  public static void create(Path database, long sequence, long fileNumber, long fileLength)
+      throws IOException {
+    byte[] content = encode(ByteBuffer.allocate(SIZE), sequence, fileNumber, fileLength);
+    DurableFiles.replace(database.resolve(FILE), content);
+  }
+
+  /**
+   * @throws StorageRefusedException if the mark is damaged
+   */
+  static AcknowledgedMark open(Path database) throws IOException {
+    RandomAccessFile file = new RandomAccessFile(database.resolve(FILE).toFile(), "rw");
+    AcknowledgedMark mark = new AcknowledgedMark(database, file);
+    if (!mark.read()) {
+      file.close();
+      throw new StorageRefusedException(
+          "database " + database + ": the file " + FILE + " is damaged; expected it as written");
+    }
+    return mark;
+  }
+
+  private boolean read() throws IOException {
+    byte[] content = new byte[SIZE];
+    if (file.length() != SIZE) {
+      return false;
+    }
+    file.readFully(content);
+    buffer.put(content).flip();
+    return buffer.getInt(SIZE - Integer.BYTES) == checksum(content);
+  }
+
+  private static byte[] encode(ByteBuffer buffer, long sequence, long fileNumber, long length) {
+    buffer.clear();
+    buffer.putLong(sequence).putLong(fileNumber).putLong(length);
+    buffer.putInt(checksum(buffer.array()));
+    return buffer.array();
+  }
+
+  private static int checksum(byte[] content) {
+    CRC32C crc = new CRC32C();
+    crc.update(content, 0, SIZE - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+
+  /** The number of the last write that was acknowledged. */
+  public long sequence() {
+    return buffer.getLong(0);
+  }
+
+  /** The number of the file that must be there, 0 if there was none. */
+  public long fileNumber() {
+    return buffer.getLong(Long.BYTES);
+  }
+
+  /** Its length at that time. */
+  public long fileLength() {
+    return buffer.getLong(2 * Long.BYTES);
+  }
+
+  /** Says that writes up to this one are durable. It survives the process, not yet a power cut. */
+  public void raise(long sequence, long fileNumber, long fileLength) {
+    try {
+      encode(buffer, sequence, fileNumber, fileLength);
+      file.seek(0);
+      file.write(buffer.array());
+    } catch (IOException e) {
+      throw new StorageFailure("can't write " + database.resolve(FILE), e);
+    }
+  }
+
+  /** On return the mark is durable. */
+  public void sync() {
+    try {
+      file.getFD().sync();
+    } catch (IOException e) {
+      throw new StorageFailure("can't sync " + database.resolve(FILE), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      file.close();
+    } catch (IOException e) {
+      throw new StorageFailure("can't close " + database.resolve(FILE), e);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package synod.storage.file;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Measures the size of a data directory while others write to it. */
+public final class DirectorySize {
+  /** The part for files in the directory itself. */
+  static final String OTHER = "other";
+
+  private DirectorySize() {}
+
+  /**
+   * The total size of files in bytes, by part, that is, by subdirectory. A file with several hard
+   * links is counted once, in the part whose name sorts last: so files that checkpoints share with
+   * the state count as the state's. Blocks.
+   *
+   * @throws StorageFailure if the directory can't be read
+   */
+  public static SortedMap<String, Long> byPart(Path directory) {
+    SortedMap<String, Long> bytes = new TreeMap<>(Map.of(OTHER, 0L));
+    Set<Object> counted = new HashSet<>();
+    try (Stream<Path> parts = Files.list(directory)) {
+      for (Path part : parts.sorted(Comparator.reverseOrder()).toList()) {
+        String name = Files.isDirectory(part) ? part.getFileName().toString() : OTHER;
+        Files.walkFileTree(
+            part,
+            new SimpleFileVisitor<>() {
+              @Override
+              public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.fileKey() == null || counted.add(attributes.fileKey())) {
+                  bytes.merge(name, attributes.size(), Long::sum);
+                }
+                return FileVisitResult.CONTINUE;
+              }
+
+              @Override
+              public FileVisitResult visitFileFailed(Path file, IOException failure)
+                  throws IOException {
+                return ignoreIfGone(failure);
+              }
+
+              @Override
+              public FileVisitResult postVisitDirectory(Path visited, IOException failure)
+                  throws IOException {
+                return ignoreIfGone(failure);
+              }
+            });
+      }
+    } catch (IOException e) {
+      throw new StorageFailure("can't find out how much " + directory + " holds", e);
+    }
+    return bytes;
+  }
+
+  /** Databases may delete files at any time, and a deleted file takes no space. */
+  private static FileVisitResult ignoreIfGone(IOException failure) throws IOException {
+    if (failure != null && !(failure instanceof NoSuchFileException)) {
+      throw failure;
+    }
+    return FileVisitResult.CONTINUE;
+  }
+}

@@ -1,0 +1,114 @@
+package synod.storage.file;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Creates files and directories that only their owner can access, atomically and durably. All
+ * methods block.
+ */
+public final class DurableFiles {
+  private static final Set<PosixFilePermission> OWNER =
+      PosixFilePermissions.fromString("rwx------");
+
+  private DurableFiles() {}
+
+  /**
+   * On return the file has this content, durably; a crash before leaves the old content or none.
+   */
+  public static void replace(Path file, byte[] content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+    try (OutputStream out = create(temporary)) {
+      out.write(content);
+    }
+    commit(temporary, file);
+  }
+
+  /** Like {@link #replace(Path, byte[])}, for text in UTF-8. */
+  public static void replace(Path file, String text) throws IOException {
+    replace(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Opens a new file for {@link #commit}. An existing file is deleted first, because it may be a
+   * link or be accessible to others.
+   */
+  public static OutputStream create(Path temporary) throws IOException {
+    Files.deleteIfExists(temporary);
+    return Channels.newOutputStream(
+        Files.newByteChannel(
+            temporary,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+  }
+
+  /** Gives a completely written file its final name, atomically and durably. */
+  public static void commit(Path temporary, Path file) throws IOException {
+    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      written.force(true);
+    }
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectory(file.toAbsolutePath().getParent());
+  }
+
+  /** Creates a directory durably. Its parent must exist. */
+  public static void createDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER));
+    syncDirectory(directory.toAbsolutePath().getParent());
+  }
+
+  /** Creates a directory and its parents durably, where they are missing. */
+  public static void createDirectories(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      createDirectories(directory.toAbsolutePath().getParent());
+      createDirectory(directory);
+    }
+  }
+
+  /** Removes all permissions of the group and of other users. */
+  public static void restrictToOwner(Path path) throws IOException {
+    Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(path));
+    if (permissions.retainAll(OWNER)) {
+      Files.setPosixFilePermissions(path, permissions);
+    }
+  }
+
+  /** Deletes a file, or a directory with all that is in it, if it is there. */
+  public static void deleteTree(Path path) throws IOException {
+    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    List<Path> files;
+    try (Stream<Path> walk = Files.walk(path)) {
+      files = walk.sorted(Comparator.reverseOrder()).toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    for (Path file : files) {
+      Files.delete(file);
+    }
+  }
+
+  /** On return the files that were created, renamed or deleted in a directory are so durably. */
+  public static void syncDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

@@ -1,0 +1,369 @@
+package synod.storage.file;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import synod.paxos.Invariant;
+import synod.paxos.acceptor.Formation.Standing;
+
+/**
+ * The record in a data directory of the node and cluster that it belongs to, and of the node's
+ * {@link Standing} in the cluster. Every change is atomic, and durable on return.
+ *
+ * <p>May be used by any thread.
+ */
+public final class Identity {
+  /**
+   * The layout of the data directory and of everything stored in it. Version 2 added the history of
+   * changes and a sum of all records, version 3 the {@linkplain synod.storage.log.AcceptorStorage
+   * acceptor's own log}.
+   */
+  public static final int FORMAT = 3;
+
+  /**
+   * From the first change of members on: the acceptor's log holds ballots that older programs can't
+   * read.
+   */
+  static final int FORMAT_WITH_EPOCHS = 4;
+
+  /** The oldest format that this program takes over. */
+  private static final int OLDEST = 2;
+
+  public static final String FILE = "identity";
+  private static final String HEADER = "synod-format";
+
+  private final Path file;
+  private final String cluster;
+  private final String node;
+  private final String fingerprint;
+  private Standing standing;
+
+  /** Empty until the node knows it. Invariant: once set it never changes. */
+  private String clusterId;
+
+  /** The name of the snapshot that the node was restored from; empty if it started without data. */
+  private final String restoredFrom;
+
+  private String disk;
+  private boolean hasEpochs;
+
+  private Identity(
+      Path file,
+      String cluster,
+      String node,
+      String fingerprint,
+      Standing standing,
+      String clusterId,
+      String restoredFrom,
+      String disk,
+      boolean hasEpochs) {
+    this.file = file;
+    this.cluster = cluster;
+    this.node = node;
+    this.fingerprint = fingerprint;
+    this.standing = standing;
+    this.clusterId = clusterId;
+    this.restoredFrom = restoredFrom;
+    this.disk = disk;
+    this.hasEpochs = hasEpochs;
+  }
+
+  private static String newDisk() {
+    return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+  }
+
+  /** Writes the record of a new directory. */
+  public static Identity create(Path directory, String cluster, String node, String fingerprint) {
+    return create(directory, cluster, node, fingerprint, "");
+  }
+
+  /**
+   * Writes the record of a directory that isn't part of a cluster yet.
+   *
+   * @param restoredFrom the name of the snapshot that it was restored from; empty if it has no data
+   */
+  public static Identity create(
+      Path directory, String cluster, String node, String fingerprint, String restoredFrom) {
+    for (String value : new String[] {cluster, node, fingerprint}) {
+      requireOneLine(value);
+    }
+    Identity identity =
+        new Identity(
+            directory.resolve(FILE),
+            cluster,
+            node,
+            fingerprint,
+            Standing.UNFORMED,
+            "",
+            restoredFrom,
+            newDisk(),
+            false);
+    try {
+      identity.save();
+    } catch (IOException e) {
+      throw new StorageRefusedException(
+          "data directory " + directory + " can't be written to: " + e, e);
+    }
+    return identity;
+  }
+
+  /**
+   * Reads a directory's record and checks that it belongs to this node. On return the directory has
+   * the present format, so that no older program uses what this one writes.
+   *
+   * @throws StorageRefusedException if it is damaged, in another format, or another's
+   */
+  public static Identity read(Path directory, String cluster, String node, String fingerprint) {
+    Path file = directory.resolve(FILE);
+    Map<String, String> fields = fields(directory, file);
+    expect(directory, "cluster", fields.get("cluster"), cluster);
+    expect(directory, "node", fields.get("node"), node);
+    String formed = fields.get("fingerprint");
+    if (!fingerprint.equals(formed)) {
+      throw new StorageRefusedException(
+          "data directory "
+              + directory
+              + " belongs to a cluster that was formed with other acceptors or quorums. If members were"
+              + " replaced since, put joins = \""
+              + formed
+              + "\" into synod.cluster");
+    }
+    try {
+      Standing standing = Standing.valueOf(fields.getOrDefault("standing", "(none)"));
+      int format = Integer.parseInt(fields.get(HEADER));
+      boolean hasDisk = fields.containsKey("disk");
+      Identity identity =
+          new Identity(
+              file,
+              cluster,
+              node,
+              fingerprint,
+              standing,
+              fields.getOrDefault("cluster-id", ""),
+              fields.getOrDefault("restored-from", ""),
+              hasDisk ? fields.get("disk") : newDisk(),
+              format == FORMAT_WITH_EPOCHS);
+      if (!hasDisk || format < FORMAT) {
+        identity.save();
+      }
+      return identity;
+    } catch (IllegalArgumentException e) {
+      throw damaged(directory, "its standing is unknown: " + fields.get("standing"));
+    } catch (IOException e) {
+      throw new StorageRefusedException(
+          "data directory " + directory + " can't be written to: " + e, e);
+    }
+  }
+
+  private static Map<String, String> fields(Path directory, Path file) {
+    String text;
+    try {
+      text = Files.readString(file);
+    } catch (CharacterCodingException e) {
+      throw damaged(directory, "it is not text");
+    } catch (IOException e) {
+      throw new StorageRefusedException(
+          "data directory " + directory + ": its identity file can't be read: " + e, e);
+    }
+    int end = text.lastIndexOf("crc32c=");
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : text.split("\n")) {
+      int equals = line.indexOf('=');
+      if (equals > 0) {
+        fields.put(line.substring(0, equals), line.substring(equals + 1));
+      }
+    }
+    // Checked before the checksum, which a newer format may compute differently.
+    if (text.startsWith(HEADER + "=") && isOther(fields.get(HEADER))) {
+      throw new StorageRefusedException(
+          "data directory "
+              + directory
+              + " has format "
+              + fields.get(HEADER)
+              + ", written by another version of this program; expected at most "
+              + FORMAT_WITH_EPOCHS);
+    }
+    if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
+      throw damaged(directory, "its checksum is wrong or missing");
+    }
+    return fields;
+  }
+
+  private static boolean isOther(String format) {
+    return format.matches("[0-9]{1,9}")
+        && (Integer.parseInt(format) < OLDEST || Integer.parseInt(format) > FORMAT_WITH_EPOCHS);
+  }
+
+  private static void expect(Path directory, String what, String found, String expected) {
+    if (!expected.equals(found)) {
+      throw new StorageRefusedException(
+          "data directory "
+              + directory
+              + " belongs to another "
+              + what
+              + ": found "
+              + found
+              + ", expected "
+              + expected);
+    }
+  }
+
+  private static StorageRefusedException damaged(Path directory, String how) {
+    return new StorageRefusedException(
+        "data directory "
+            + directory
+            + ": the identity file is damaged ("
+            + how
+            + "); expected it as this program wrote it");
+  }
+
+  private static String checksumLine(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return String.format(Locale.ROOT, "crc32c=%08x%n", crc.getValue()).replace("\r", "");
+  }
+
+  private static void requireOneLine(String value) {
+    if (value.isEmpty() || value.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("not one line of text: '" + value + "'");
+    }
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
+  public String node() {
+    return node;
+  }
+
+  public synchronized Standing standing() {
+    return standing;
+  }
+
+  /** The id shared by all nodes of a cluster that has formed; empty until this node knows it. */
+  public synchronized Optional<String> clusterId() {
+    return clusterId.isEmpty() ? Optional.empty() : Optional.of(clusterId);
+  }
+
+  /**
+   * The name of the snapshot that this node was restored from; empty if it started without data.
+   */
+  public String restoredFrom() {
+    return restoredFrom;
+  }
+
+  /**
+   * The id of the acceptor's disk: random, and a new one whenever the disk has lost something that
+   * others count on.
+   */
+  public synchronized String disk() {
+    return disk;
+  }
+
+  private boolean mayFollow(Standing next) {
+    return switch (standing) {
+      case UNFORMED -> true;
+      case FORMING, JOINED, FORGOTTEN, LEARNER -> next == Standing.MEMBER;
+      case MEMBER -> next == Standing.FORGOTTEN;
+    };
+  }
+
+  /**
+   * Changes the standing, or adds the cluster's id to the current one. Durable on return.
+   *
+   * @param id the cluster's id, one line of text; null to leave it as it is
+   * @throws synod.paxos.InvariantViolation if the standing may not follow the current one, the id
+   *     would change, or a member would have none
+   * @throws StorageFailure if it can't be written; nothing has changed then in memory
+   * @throws TransientStorageFailure likewise, if it may be tried again
+   */
+  public synchronized void advance(Standing next, String id) {
+    if (id != null) {
+      requireOneLine(id);
+    }
+    String nextId = id == null ? clusterId : id;
+    Invariant.check(
+        next == standing || mayFollow(next),
+        "%s: a node that is %s can't become %s",
+        file,
+        standing,
+        next);
+    Invariant.check(
+        clusterId.isEmpty() || clusterId.equals(nextId),
+        "%s: the cluster's id is %s and can't become %s",
+        file,
+        clusterId,
+        nextId);
+    Invariant.check(
+        next != Standing.MEMBER || !nextId.isEmpty(), "%s: a member without a cluster id", file);
+    if (next == standing && nextId.equals(clusterId)) {
+      return;
+    }
+    String nextDisk = next == Standing.FORGOTTEN ? newDisk() : disk;
+    replace(next, nextId, nextDisk, hasEpochs);
+  }
+
+  /**
+   * From now on no program reads this directory that doesn't know of epochs. Durable on return.
+   *
+   * @throws StorageFailure if it can't be written; nothing has changed then in memory
+   * @throws TransientStorageFailure likewise, if it may be tried again
+   */
+  public synchronized void beginEpochs() {
+    if (!hasEpochs) {
+      replace(standing, clusterId, disk, true);
+    }
+  }
+
+  private void replace(Standing nextStanding, String nextId, String nextDisk, boolean epochs) {
+    Identity changed =
+        new Identity(
+            file, cluster, node, fingerprint, nextStanding, nextId, restoredFrom, nextDisk, epochs);
+    try {
+      changed.save();
+    } catch (IOException e) {
+      throw TransientStorageFailure.or("can't write " + file, e);
+    }
+    standing = nextStanding;
+    clusterId = nextId;
+    disk = nextDisk;
+    hasEpochs = epochs;
+  }
+
+  private void save() throws IOException {
+    String text =
+        HEADER
+            + "="
+            + (hasEpochs ? FORMAT_WITH_EPOCHS : FORMAT)
+            + "\ncluster="
+            + cluster
+            + "\nnode="
+            + node
+            + "\nfingerprint="
+            + fingerprint
+            + "\nstanding="
+            + standing
+            + "\n"
+            + (clusterId.isEmpty() ? "" : "cluster-id=" + clusterId + "\n")
+            + (restoredFrom.isEmpty() ? "" : "restored-from=" + restoredFrom + "\n")
+            + "disk="
+            + disk
+            + "\n";
+    DurableFiles.replace(file, text + checksumLine(text));
+  }
+
+  @Override
+  public String toString() {
+    return node + " of " + cluster + ", " + standing;
+  }
+}

@@ -1,0 +1,199 @@
+package synod.storage.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import synod.paxos.DurableRecord;
+import synod.storage.file.TransientStorageFailure;
+
+/**
+ * Group commit: one thread takes the writes that were queued while the disk was busy, writes them
+ * in one atomic, synced batch, then runs their completions in the order of the writes.
+ *
+ * <p>A completion runs only after its records, and those of all earlier writes, are durable. A
+ * failure is final: it is reported once, to the callback, and from then on no completion runs and
+ * nothing is written. After a {@linkplain TransientStorageFailure transient} one the same batch is
+ * retried until it is durable, which looks like a stalled disk to callers. Any thread may write.
+ * The queue has no bound of its own, since a role can't wait: while the disk is stalled, the
+ * acceptor limits the bytes that it queues ({@link synod.paxos.acceptor.Acceptor}), and the
+ * proposer queues one round at a time.
+ */
+public final class AcceptorLogWriter implements AutoCloseable {
+  private static final Write STOP = new Write(List.of(), () -> {});
+
+  /** Bytes of values after which a batch takes no more writes. */
+  private static final int BATCH_BYTES = 4 << 20;
+
+  /** Between two tries to write a batch. */
+  private static final long RETRY_MILLIS = 500;
+
+  /** Called by the writing thread for every batch. Must not block. */
+  public interface Listener {
+    /**
+     * @param writes the number of writes in the batch
+     * @param records in them
+     * @param nanos the time that the write and its fsync took
+     */
+    void written(int writes, int records, long nanos);
+
+    /**
+     * Writes are delayed by a transient failure and are being retried, or the delay is over.
+     *
+     * @param reason empty when the delay is over
+     */
+    default void delayed(String reason) {}
+  }
+
+  private record Write(List<DurableRecord> records, Runnable onDurable) {
+    long bytes() {
+      long bytes = 0;
+      for (DurableRecord record : records) {
+        if (record instanceof DurableRecord.Accepted accepted) {
+          bytes += accepted.entry().value().length;
+        }
+      }
+      return bytes;
+    }
+  }
+
+  private final DurableLog log;
+  private final Consumer<Throwable> onFailure;
+  private final Listener listener;
+  private final BlockingQueue<Write> queue = new LinkedBlockingQueue<>();
+  private final Thread thread;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile Throwable failure;
+
+  /**
+   * Starts the thread.
+   *
+   * @param name the thread's
+   * @param onFailure called once, by the writing thread, with the failure that ended all writing;
+   *     must not throw
+   */
+  public AcceptorLogWriter(
+      String name, DurableLog log, Consumer<Throwable> onFailure, Listener listener) {
+    this.log = log;
+    this.onFailure = onFailure;
+    this.listener = listener;
+    thread = new Thread(this::run, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /**
+   * Queues records to be written in one atomic step, and what to do once they are durable. After a
+   * failure or {@link #close()} both are dropped, as in a crash.
+   *
+   * @param records none to wait for the earlier writes alone
+   * @param onDurable run by the writing thread; must neither block nor throw
+   */
+  public void write(List<DurableRecord> records, Runnable onDurable) {
+    if (failure == null && closed.getCount() > 0) {
+      queue.add(new Write(List.copyOf(records), onDurable));
+    }
+  }
+
+  /**
+   * Runs a callback when all writes queued so far have ended; never, if one of them fails. A
+   * restarted role waits in this way for the writes of its earlier incarnations, before it reads
+   * its durable state.
+   */
+  public void barrier(Runnable onEnded) {
+    write(List.of(), onEnded);
+  }
+
+  /** Writes that wait for the disk, those being written not counted. */
+  public int depth() {
+    return queue.size();
+  }
+
+  /** The failure that ended all writing; empty if there was none. */
+  public Optional<Throwable> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  /**
+   * Finishes the queued writes, unless they can't be written now, then stops the thread; the log
+   * stays open.
+   */
+  @Override
+  public void close() {
+    closed.countDown();
+    if (failure == null) {
+      queue.add(STOP);
+    }
+    boolean interrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        // The log is closed after this, so nothing may still be writing.
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try {
+      List<Write> batch = new ArrayList<>();
+      while (!batch.contains(STOP)) {
+        batch.clear();
+        long bytes = 0;
+        for (Write next = queue.take();
+            next != null;
+            next = bytes < BATCH_BYTES ? queue.poll() : null) {
+          batch.add(next);
+          bytes += next.bytes();
+        }
+        commit(batch);
+      }
+    } catch (Throwable e) {
+      // Any Throwable, including Errors: after a write that may have failed, the log's contents are
+      // unknown.
+      failure = e;
+      queue.clear();
+      onFailure.accept(e);
+    }
+  }
+
+  private void commit(List<Write> batch) throws InterruptedException {
+    List<DurableRecord> records = new ArrayList<>();
+    batch.forEach(write -> records.addAll(write.records()));
+    if (!records.isEmpty()) {
+      long start = System.nanoTime();
+      write(records);
+      listener.written(batch.size(), records.size(), System.nanoTime() - start);
+    }
+    for (Write write : batch) {
+      write.onDurable().run();
+    }
+  }
+
+  private void write(List<DurableRecord> records) throws InterruptedException {
+    for (boolean delayed = false; ; delayed = true) {
+      try {
+        log.write(records);
+        if (delayed) {
+          listener.delayed("");
+        }
+        return;
+      } catch (TransientStorageFailure e) {
+        if (!delayed) {
+          listener.delayed(e.getMessage());
+        }
+        if (closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+          throw e;
+        }
+      }
+    }
+  }
+}

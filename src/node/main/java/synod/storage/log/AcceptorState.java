@@ -1,0 +1,92 @@
+package synod.storage.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+import synod.paxos.Invariant;
+
+/**
+ * An acceptor's durable state without its entries: the result of its records.
+ *
+ * @param lastSlot the highest slot ever accepted, 0 if there is none
+ * @param histories the latest {@link DurableRecord.Marked} by acceptor
+ */
+record AcceptorState(
+    Ballot promised,
+    long round,
+    long lastSlot,
+    long trimmedBelow,
+    Map<String, DiskHistory> histories) {
+
+  /** Before the first record. */
+  static final AcceptorState NONE = new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of());
+
+  /**
+   * The state after these records, which are written in one step.
+   *
+   * @throws synod.paxos.InvariantViolation if the promise, the round or the trim point would go
+   *     back, or an entry be accepted below the promise, above it, or below the trim point
+   */
+  AcceptorState after(List<DurableRecord> records) {
+    Ballot nextPromised = promised;
+    long nextRound = round;
+    long nextLast = lastSlot;
+    long nextTrimmed = trimmedBelow;
+    Map<String, DiskHistory> nextHistories = histories;
+    Ballot highestAccepted = Ballot.NONE;
+    for (DurableRecord record : records) {
+      if (record instanceof DurableRecord.Promised promise) {
+        requireNotBelow(promise.ballot(), nextPromised, "promised");
+        nextPromised = promise.ballot();
+      } else if (record instanceof DurableRecord.Accepted accepted) {
+        Entry entry = accepted.entry();
+        requireNotBelow(entry.ballot(), nextPromised, "accepted");
+        highestAccepted =
+            entry.ballot().isAbove(highestAccepted) ? entry.ballot() : highestAccepted;
+        nextLast = Math.max(nextLast, entry.slot());
+        Invariant.check(
+            entry.slot() >= nextTrimmed,
+            "slot %d accepted, below the trim point %d",
+            entry.slot(),
+            nextTrimmed);
+      } else if (record instanceof DurableRecord.Trimmed trim) {
+        Invariant.check(
+            trim.below() >= nextTrimmed, "trimmed at %d after %d", trim.below(), nextTrimmed);
+        nextTrimmed = trim.below();
+      } else if (record instanceof DurableRecord.Round used) {
+        Invariant.check(
+            used.round() >= nextRound, "round %d written after %d", used.round(), nextRound);
+        nextRound = used.round();
+      } else if (record instanceof DurableRecord.Marked marked) {
+        nextHistories = new TreeMap<>(nextHistories);
+        nextHistories.put(marked.acceptor(), marked.history());
+      }
+    }
+    Invariant.check(
+        !highestAccepted.isAbove(nextPromised),
+        "accepted at %s, above the promise of %s",
+        highestAccepted,
+        nextPromised);
+    return new AcceptorState(nextPromised, nextRound, nextLast, nextTrimmed, nextHistories);
+  }
+
+  private static void requireNotBelow(Ballot ballot, Ballot promised, String what) {
+    Invariant.check(
+        !ballot.isBelow(promised), "%s %s, below the promise of %s", what, ballot, promised);
+  }
+
+  /** Records that lead to this state from {@link #NONE}, the last slot excepted. */
+  List<DurableRecord> records() {
+    List<DurableRecord> records = new ArrayList<>();
+    records.add(new DurableRecord.Promised(promised));
+    records.add(new DurableRecord.Round(round));
+    records.add(new DurableRecord.Trimmed(trimmedBelow));
+    histories.forEach((name, history) -> records.add(new DurableRecord.Marked(name, history)));
+    return records;
+  }
+}

@@ -1,0 +1,335 @@
+package synod.storage.log;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.paxos.Ballot;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+import synod.paxos.InvariantViolation;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
+
+/**
+ * An acceptor's promise and accepted entries, the round of the proposer beside it, and the known
+ * marks on all acceptors' disks, in a log of its own. Invariants, checked at every write: the
+ * promise, the round and the trim point never go back, nothing is accepted below the promise, and
+ * none of what is accepted is above it.
+ *
+ * <p>The log is a row of {@link LogSegment files}. Each begins with the {@link AcceptorState}, so
+ * that a trim can delete the files before it. Beside them lies a {@link AcknowledgedMark mark} of
+ * the last acknowledged write and of the first file that is needed.
+ *
+ * <p>{@link #write} and {@link #close} belong to one thread at a time; reads may come from any, and
+ * reflect every write that has returned.
+ */
+public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AcceptorStorage.class);
+
+  /** Bytes of a file: what a trim leaves is at most that, and it is read again in milliseconds. */
+  private static final int SEGMENT = 8 << 20;
+
+  private final Path directory;
+  private final int segmentBytes;
+  private final AcknowledgedMark mark;
+  private SegmentWriter writer;
+
+  // Read by any thread: each is set after the write that it comes from is durable.
+  private volatile AcceptorState state = AcceptorState.NONE;
+  private volatile List<LogSegment> segments = List.of(); // in their order
+
+  private volatile boolean closed;
+
+  /** Why the last write failed; null if it didn't. */
+  private Exception failure;
+
+  private AcceptorStorage(Path directory, int segmentBytes) throws IOException {
+    this.directory = directory;
+    this.segmentBytes = segmentBytes;
+    mark = AcknowledgedMark.openOrCreate(directory);
+    try {
+      segments = findSegments();
+      if (segments.isEmpty()) {
+        begin(1, 1, List.of());
+      } else {
+        recover();
+      }
+      acknowledge();
+      mark.sync();
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a log, or creates it if the directory has none. On return all that it holds is durable.
+   *
+   * @throws StorageRefusedException if it is damaged or has lost acknowledged writes
+   */
+  public static AcceptorStorage open(Path directory) {
+    return open(directory, SEGMENT);
+  }
+
+  static AcceptorStorage open(Path directory, int segmentBytes) {
+    try {
+      return new AcceptorStorage(directory, segmentBytes);
+    } catch (IOException | CodecException | InvariantViolation | StorageFailure e) {
+      throw new StorageRefusedException(
+          "the acceptor's log " + directory + " can't be opened: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the log's files, without those that an interrupted trim left, which are deleted. */
+  private List<LogSegment> findSegments() throws IOException {
+    List<LogSegment> found = new ArrayList<>();
+    long next = mark.fileNumber();
+    for (Path file : sortedFiles()) {
+      LogSegment segment = LogSegment.open(file);
+      if (segment.number() < next && found.isEmpty()) {
+        Files.delete(file);
+      } else {
+        requireFile(next == 0 || segment.number() == next, next);
+        found.add(segment);
+        next = segment.number() + 1;
+      }
+    }
+    requireFile(!found.isEmpty() || mark.sequence() == 0, next);
+    return found;
+  }
+
+  private List<Path> sortedFiles() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(LogSegment::isSegment).sorted().toList();
+    }
+  }
+
+  private void requireFile(boolean isThere, long number) {
+    if (!isThere) {
+      throw new StorageRefusedException(
+          "the acceptor's log has lost the file " + LogSegment.file(directory, number));
+    }
+  }
+
+  private void recover() throws IOException {
+    LogSegment last = segments.get(0);
+    LogSegment.Contents found = last.read(this::apply);
+    for (LogSegment segment : segments.subList(1, segments.size())) {
+      requireIntact(found.nextFrame() == segment.firstFrame(), last, found);
+      last = segment;
+      found = segment.read(this::apply);
+    }
+    requireIntact(found.rest() != LogSegment.Rest.LATER_FRAME, last, found);
+    if (found.nextFrame() <= mark.sequence()) {
+      throw new StorageRefusedException(
+          "the acceptor's log "
+              + directory
+              + " has lost acknowledged writes: it ends behind write "
+              + (found.nextFrame() - 1)
+              + ", expected at least "
+              + mark.sequence());
+    }
+    if (found.rest() == LogSegment.Rest.UNFINISHED) {
+      LOG.info("{}: cutting off the unfinished end at byte {}", last.file(), found.end());
+    }
+    writer = SegmentWriter.resume(last, found);
+  }
+
+  private void apply(List<DurableRecord> records) {
+    state = state.after(records);
+  }
+
+  private static void requireIntact(
+      boolean isIntact, LogSegment segment, LogSegment.Contents found) {
+    if (!isIntact) {
+      throw new StorageRefusedException(
+          "the acceptor's log "
+              + segment.file()
+              + " is damaged at byte "
+              + found.end()
+              + " and goes on behind it; expected it intact, for these writes were acknowledged");
+    }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws synod.paxos.InvariantViolation if a record breaks an invariant; nothing is written then
+   */
+  @Override
+  public void write(List<DurableRecord> records) {
+    if (closed || failure != null) {
+      String why = closed ? ": it is closed" : ": a write failed before";
+      throw new StorageFailure("can't write " + directory + why, failure);
+    }
+    if (records.isEmpty()) {
+      return;
+    }
+    AcceptorState next = state.after(records);
+    try {
+      if (!writer.append(records)) {
+        begin(writer.segment().number() + 1, writer.nextFrame(), records);
+      }
+      boolean hasTrimmed = next.trimmedBelow() > state.trimmedBelow();
+      state = next;
+      if (hasTrimmed) {
+        deleteTrimmed();
+      } else {
+        acknowledge();
+      }
+    } catch (IOException | StorageFailure e) {
+      failure = e;
+      throw new StorageFailure("can't write " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Makes the file that is written from now on.
+   *
+   * @throws TransientStorageFailure if it can't be made: nothing has changed then
+   */
+  private void begin(long number, long firstFrame, List<DurableRecord> records) throws IOException {
+    SegmentWriter previous = writer;
+    List<List<DurableRecord>> frames =
+        records.isEmpty() ? List.of(state.records()) : List.of(state.records(), records);
+    try {
+      writer = SegmentWriter.create(directory, number, firstFrame, frames, segmentBytes);
+    } catch (IOException e) {
+      throw new TransientStorageFailure(
+          "can't make another file for the log " + directory + ": " + e.getMessage(), e);
+    }
+    List<LogSegment> more = new ArrayList<>(segments);
+    more.add(writer.segment());
+    segments = List.copyOf(more);
+    if (previous != null) {
+      previous.close();
+    }
+  }
+
+  private void acknowledge() {
+    mark.raise(writer.nextFrame() - 1, segments.get(0).number(), 0);
+  }
+
+  /** Deletes the files of which every entry is trimmed, except the last file. */
+  private void deleteTrimmed() {
+    List<LogSegment> held = segments;
+    int needed = 0;
+    while (needed < held.size() - 1 && held.get(needed).highestSlot() < state.trimmedBelow()) {
+      needed++;
+    }
+    segments = List.copyOf(held.subList(needed, held.size()));
+    acknowledge();
+    if (needed > 0) {
+      // Otherwise a power cut could leave a mark that says that they are needed.
+      mark.sync();
+    }
+    for (LogSegment trimmed : held.subList(0, needed)) {
+      try {
+        Files.delete(trimmed.file());
+      } catch (IOException e) {
+        LOG.warn(
+            "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
+            trimmed.file(),
+            e.toString());
+      }
+    }
+  }
+
+  @Override
+  public Ballot promised() {
+    return state.promised();
+  }
+
+  /** The highest round that this node's proposer has used, 0 if none. */
+  public long round() {
+    return state.round();
+  }
+
+  /** The latest {@link DurableRecord.Marked} by acceptor. */
+  public Map<String, DiskHistory> histories() {
+    return state.histories();
+  }
+
+  @Override
+  public long trimmedBelow() {
+    return state.trimmedBelow();
+  }
+
+  @Override
+  public long lastSlot() {
+    return state.lastSlot();
+  }
+
+  @Override
+  public Optional<Entry> entry(long slot) {
+    return read(
+        reader ->
+            slot < state.trimmedBelow()
+                ? Optional.empty()
+                : Optional.ofNullable(reader.entry(slot)));
+  }
+
+  @Override
+  public List<Entry> entries(long from, int maxBytes) {
+    return read(
+        reader -> {
+          List<Entry> entries = new ArrayList<>();
+          long bytes = 0;
+          long slot = reader.next(Math.max(from, state.trimmedBelow()));
+          while (slot < Long.MAX_VALUE && (entries.isEmpty() || bytes < maxBytes)) {
+            Entry entry = reader.entry(slot);
+            entries.add(entry);
+            bytes += entry.value().length;
+            slot = reader.next(slot + 1);
+          }
+          return entries;
+        });
+  }
+
+  private interface Reading<T> {
+    T from(EntryReader reader) throws IOException;
+  }
+
+  private <T> T read(Reading<T> reading) {
+    while (true) {
+      if (closed) {
+        throw new StorageFailure("can't read " + directory + ": it is closed", null);
+      }
+      List<LogSegment> held = segments;
+      try (EntryReader reader = new EntryReader(held)) {
+        return reading.from(reader);
+      } catch (IOException e) {
+        // Unless a trim has deleted a file meanwhile.
+        if (held == segments) {
+          throw TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      if (writer != null) {
+        writer.close();
+      }
+    } catch (IOException e) {
+      throw new StorageFailure("can't close " + directory, e);
+    } finally {
+      mark.close();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package synod.storage.log;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.util.List;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+
+/**
+ * Finds entries in the files of an acceptor's log. Keeps the file and the frame that it read last,
+ * which often hold the next entry too. For one thread.
+ */
+final class EntryReader implements Closeable {
+  private final List<LogSegment> segments;
+
+  private LogSegment segment;
+  private RandomAccessFile file;
+  private int place;
+  private List<DurableRecord> frame;
+
+  /**
+   * @param segments in their order
+   */
+  EntryReader(List<LogSegment> segments) {
+    this.segments = segments;
+  }
+
+  /** The first slot with an entry from this one on, {@link Long#MAX_VALUE} if there is none. */
+  long next(long slot) throws IOException {
+    long next = Long.MAX_VALUE;
+    for (LogSegment each : segments) {
+      next = Math.min(next, each.next(slot));
+    }
+    return next;
+  }
+
+  /** The latest entry of a slot, null if there is none. */
+  Entry entry(long slot) throws IOException {
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      int found = segments.get(i).place(slot);
+      if (found >= 0) {
+        read(segments.get(i), found);
+        return latest(slot);
+      }
+    }
+    return null;
+  }
+
+  private void read(LogSegment from, int at) throws IOException {
+    if (from != segment) {
+      close();
+      file = from.open();
+      segment = from;
+      frame = null;
+    }
+    if (frame == null || at != place) {
+      frame = from.read(file, at);
+      place = at;
+    }
+  }
+
+  private Entry latest(long slot) {
+    Entry latest = null;
+    for (DurableRecord record : frame) {
+      if (record instanceof DurableRecord.Accepted accepted && accepted.entry().slot() == slot) {
+        latest = accepted.entry();
+      }
+    }
+    return latest;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (file != null) {
+      file.close();
+    }
+  }
+}

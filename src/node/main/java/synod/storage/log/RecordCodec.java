@@ -1,0 +1,122 @@
+package synod.storage.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Ballot;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+
+/** The binary form of the records in an acceptor's log. */
+final class RecordCodec {
+  /** The length of encoded records is a multiple of this: they are filled up with zeros. */
+  private static final int ALIGNMENT = 8;
+
+  // Part of the format: never give a number a new meaning.
+  private static final int END = 0;
+  private static final int PROMISED = 1;
+  private static final int ACCEPTED = 2;
+  private static final int TRIMMED = 3;
+  private static final int ROUND = 4;
+  private static final int MARKED = 5;
+
+  private RecordCodec() {}
+
+  /**
+   * @return the bytes in pieces, so that values needn't be copied
+   */
+  static List<byte[]> encode(List<DurableRecord> records) {
+    List<byte[]> pieces = new ArrayList<>(2 * records.size());
+    for (DurableRecord record : records) {
+      ByteWriter to = new ByteWriter(64);
+      if (record instanceof DurableRecord.Promised promised) {
+        ballot(to.oneByte(PROMISED), promised.ballot());
+      } else if (record instanceof DurableRecord.Accepted accepted) {
+        Entry entry = accepted.entry();
+        ballot(to.oneByte(ACCEPTED).varint(entry.slot()), entry.ballot());
+        pieces.add(to.varint(entry.value().length).toBytes());
+        pieces.add(entry.value());
+        continue;
+      } else if (record instanceof DurableRecord.Trimmed trimmed) {
+        to.oneByte(TRIMMED).varint(trimmed.below());
+      } else if (record instanceof DurableRecord.Round round) {
+        to.oneByte(ROUND).varint(round.round());
+      } else if (record instanceof DurableRecord.Marked marked) {
+        to.oneByte(MARKED)
+            .string(marked.acceptor())
+            .list(
+                marked.history().marks(),
+                (list, mark) -> list.varint(mark.number()).varint(mark.process()));
+      } else {
+        throw new IllegalArgumentException("no form for " + record);
+      }
+      pieces.add(to.toBytes());
+    }
+    pieces.add(new byte[-size(pieces) & ALIGNMENT - 1]);
+    return pieces;
+  }
+
+  static int size(List<byte[]> pieces) {
+    int size = 0;
+    for (byte[] piece : pieces) {
+      size = Math.addExact(size, piece.length);
+    }
+    return size;
+  }
+
+  /**
+   * @throws synod.bytes.CodecException if the bytes hold something that this program doesn't know
+   */
+  static List<DurableRecord> decode(byte[] bytes) {
+    ByteReader from = new ByteReader(bytes);
+    List<DurableRecord> records = new ArrayList<>();
+    while (from.remaining() > 0) {
+      int kind = from.oneByte();
+      if (kind == END) {
+        break;
+      }
+      records.add(decode(kind, from));
+    }
+    return records;
+  }
+
+  private static DurableRecord decode(int kind, ByteReader from) {
+    return switch (kind) {
+      case PROMISED -> new DurableRecord.Promised(ballot(from));
+      case ACCEPTED ->
+          new DurableRecord.Accepted(new Entry(from.varint(), ballot(from), from.bytes()));
+      case TRIMMED -> new DurableRecord.Trimmed(from.varint());
+      case ROUND -> new DurableRecord.Round(from.varint());
+      case MARKED ->
+          new DurableRecord.Marked(
+              from.string(),
+              new DiskHistory(
+                  from.list(mark -> new DiskHistory.Mark(mark.varint(), mark.varint()))));
+      default -> throw from.malformed("a record of unknown kind " + kind);
+    };
+  }
+
+  /**
+   * A ballot of epoch 0 keeps the form that it always had. In front of another one stands a 0,
+   * which is nobody's round, and the epoch, which can't be {@link Ballot#NONE}'s empty name.
+   */
+  private static ByteWriter ballot(ByteWriter to, Ballot ballot) {
+    if (ballot.epoch() > 0) {
+      to.varint(0).varint(ballot.epoch());
+    }
+    return to.varint(ballot.round()).string(ballot.proposer()).varint(ballot.incarnation());
+  }
+
+  private static Ballot ballot(ByteReader from) {
+    long round = from.varint();
+    if (round != 0) {
+      return new Ballot(round, from.string(), from.varint());
+    }
+    long epoch = from.varint();
+    return epoch == 0
+        ? new Ballot(0, "", from.varint())
+        : new Ballot(epoch, from.varint(), from.string(), from.varint());
+  }
+}

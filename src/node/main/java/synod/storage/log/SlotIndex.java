@@ -1,0 +1,50 @@
+package synod.storage.log;
+
+import java.util.Arrays;
+
+/**
+ * Where the latest entry of each slot stands in one file of the log. Any thread may use it. Slots
+ * come nearly in order; one that doesn't moves those behind it.
+ */
+final class SlotIndex {
+  private long[] slots = new long[64];
+  private int[] places = new int[64];
+  private int size;
+
+  /** Replaces the slot's earlier place. */
+  synchronized void put(long slot, int place) {
+    int at = find(slot);
+    if (at == size || slots[at] != slot) {
+      if (size == slots.length) {
+        slots = Arrays.copyOf(slots, 2 * size);
+        places = Arrays.copyOf(places, 2 * size);
+      }
+      System.arraycopy(slots, at, slots, at + 1, size - at);
+      System.arraycopy(places, at, places, at + 1, size - at);
+      slots[at] = slot;
+      size++;
+    }
+    places[at] = place;
+  }
+
+  /** The place of the slot's entry, -1 if there is none. */
+  synchronized int place(long slot) {
+    int at = find(slot);
+    return at < size && slots[at] == slot ? places[at] : -1;
+  }
+
+  /** The first slot with an entry from this one on, {@link Long#MAX_VALUE} if there is none. */
+  synchronized long next(long slot) {
+    int at = find(slot);
+    return at < size ? slots[at] : Long.MAX_VALUE;
+  }
+
+  /** Where this slot or the next higher one is. */
+  private int find(long slot) {
+    if (size == 0 || slot > slots[size - 1]) {
+      return size;
+    }
+    int at = Arrays.binarySearch(slots, 0, size, slot);
+    return at >= 0 ? at : -at - 1;
+  }
+}

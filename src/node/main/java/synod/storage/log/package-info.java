@@ -1,0 +1,2 @@
+/** The acceptor's write-ahead log. */
+package synod.storage.log;

@@ -1,0 +1,2 @@
+/** The learner's state in RocksDB. */
+package synod.storage.rocksdb;

@@ -1,0 +1,370 @@
+package synod.storage.snapshot;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.paxos.Snapshot;
+import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.Sha256;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.DamageMark;
+import synod.store.StoredPosition;
+
+/**
+ * The checkpoints of a node's state: complete copies that share unchanged tables with the state, so
+ * that one costs little time, and only the space of what has changed since.
+ *
+ * <pre>
+ * checkpoints/1234/CONTENTS   the snapshot's description: {@link SnapshotContents}
+ * checkpoints/1234/state/     a state database that was closed
+ * checkpoints/next.tmp/       one being made; deleted after a crash
+ * </pre>
+ *
+ * <p>Each can be read as one stream of bytes, its contents and then its files, whose offsets never
+ * change. The newest {@link #KEPT} are kept, and those that were read recently.
+ *
+ * <p>One thread at a time may create checkpoints; any thread may read.
+ */
+public final class Checkpoints {
+  /** One that is complete while the next is made, and one that readers may have begun. */
+  static final int KEPT = 2;
+
+  static final String CONTENTS = "CONTENTS";
+  static final String STATE = "state";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+  private static final String UNFINISHED = "next.tmp";
+  private static final Pattern SLOT = Pattern.compile("[0-9]{1,18}");
+
+  /** The files of a closed database; the rest is RocksDB's info log. */
+  private static final Pattern PARTS =
+      Pattern.compile("CURRENT|IDENTITY|ACKNOWLEDGED|(MANIFEST|OPTIONS)-[0-9]+|[0-9]+\\.(sst|log)");
+
+  private final Path directory;
+  private final Identity identity;
+  private final Duration hold;
+  private final LongSupplier nanoTime;
+
+  /** By slot. Guarded by this. */
+  private final TreeMap<Long, Checkpoint> checkpoints = new TreeMap<>();
+
+  /** A checkpoint, with the time of its last read. */
+  private static final class Checkpoint {
+    final Path path;
+    final SnapshotContents contents;
+    final Snapshot snapshot;
+    final byte[] beginning;
+    boolean wasRead;
+    long lastRead;
+
+    Checkpoint(Path path, SnapshotContents contents) {
+      this.path = path;
+      this.contents = contents;
+      this.snapshot = contents.snapshot();
+      this.beginning = contents.encode();
+    }
+  }
+
+  /**
+   * Finds the existing checkpoints, and deletes incomplete ones.
+   *
+   * @param hold how long a checkpoint is kept after its last read
+   */
+  public Checkpoints(Path directory, Identity identity, Duration hold, LongSupplier nanoTime) {
+    this.directory = directory;
+    this.identity = identity;
+    this.hold = hold;
+    this.nanoTime = nanoTime;
+    try {
+      if (Files.exists(directory)) {
+        find();
+      }
+    } catch (IOException e) {
+      throw new StorageRefusedException("checkpoints " + directory + " can't be read: " + e, e);
+    }
+  }
+
+  private void find() throws IOException {
+    List<Path> found;
+    try (Stream<Path> entries = Files.list(directory)) {
+      found = entries.toList();
+    }
+    for (Path path : found) {
+      Optional<SnapshotContents> contents = contents(path);
+      if (contents.isPresent()) {
+        checkpoints.put(contents.get().slot(), new Checkpoint(path, contents.get()));
+      } else {
+        DurableFiles.deleteTree(path);
+      }
+    }
+  }
+
+  /** The contents of a checkpoint; empty if it is incomplete. */
+  private static Optional<SnapshotContents> contents(Path path) throws IOException {
+    if (!SLOT.matcher(path.getFileName().toString()).matches()) {
+      return Optional.empty();
+    }
+    try {
+      SnapshotContents contents =
+          SnapshotContents.decode(Files.readAllBytes(path.resolve(CONTENTS)));
+      for (SnapshotContents.Part part : contents.files()) {
+        if (Files.size(path.resolve(STATE).resolve(part.name())) != part.bytes()) {
+          throw new SnapshotException(part.name() + " isn't of the size that it had");
+        }
+      }
+      return Optional.of(contents);
+    } catch (SnapshotException | NoSuchFileException e) {
+      LOG.info("deleting the checkpoint {}, which isn't whole: {}", path, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes a checkpoint of a pinned state, durable on return, and deletes checkpoints that aren't
+   * needed any more. Reads every table that no earlier checkpoint had. Blocks; not to be called on
+   * the thread that writes the state.
+   *
+   * @param pinned closed by this, whatever happens
+   * @return the checkpoint; an earlier one if nothing was applied since
+   * @throws SnapshotException if it can't be made, for example for lack of space; nothing of it is
+   *     left
+   */
+  public Snapshot create(PinnedFiles pinned) {
+    Path unfinished = directory.resolve(UNFINISHED);
+    try (pinned) {
+      if (!Files.exists(directory)) {
+        Files.createDirectory(directory);
+        DurableFiles.syncDirectory(directory.getParent());
+      }
+      DurableFiles.deleteTree(unfinished);
+      Files.createDirectories(unfinished.resolve(STATE));
+      pinned.copyTo(unfinished.resolve(STATE));
+      return keep(unfinished);
+    } catch (IOException | RuntimeException e) {
+      discard(unfinished, e);
+      throw new SnapshotException(
+          "can't make a checkpoint of " + pinned + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void discard(Path unfinished, Exception cause) {
+    try {
+      DurableFiles.deleteTree(unfinished);
+    } catch (IOException e) {
+      // The next one, or the next start, deletes it.
+      cause.addSuppressed(e);
+    }
+  }
+
+  private Snapshot keep(Path unfinished) throws IOException {
+    Path state = unfinished.resolve(STATE);
+    StoredPosition position = settle(state);
+    synchronized (this) {
+      Checkpoint same = checkpoints.get(position.applied());
+      if (same != null) {
+        DurableFiles.deleteTree(unfinished);
+        return same.snapshot;
+      }
+    }
+    SnapshotContents contents =
+        new SnapshotContents(
+            identity.cluster(),
+            identity.clusterId().orElseThrow(() -> new IOException("no cluster has formed yet")),
+            Identity.FORMAT,
+            position.version(),
+            position.applied(),
+            position.revision(),
+            parts(state));
+    DurableFiles.replace(unfinished.resolve(CONTENTS), contents.encode());
+    DurableFiles.syncDirectory(state);
+    Path path = directory.resolve(String.valueOf(contents.slot()));
+    Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncDirectory(directory);
+    Checkpoint made = new Checkpoint(path, contents);
+    for (Checkpoint unneeded : replaceBy(made)) {
+      DurableFiles.deleteTree(unneeded.path);
+    }
+    return made.snapshot;
+  }
+
+  /**
+   * Opens the copy once, which recovers it as after a crash, so that its files don't change any
+   * more.
+   */
+  private static StoredPosition settle(Path state) throws IOException {
+    try (StateStorage copy = StateStorage.openBriefly(state)) {
+      Optional<String> damage = DamageMark.read(copy);
+      if (damage.isPresent()) {
+        throw new IOException("the state must not be used: " + damage.get());
+      }
+      return StoredPosition.read(copy);
+    } catch (CodecException e) {
+      throw new IOException("the state can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Tables come first: they are the largest files, and never change. */
+  private List<SnapshotContents.Part> parts(Path state) throws IOException {
+    List<Path> files = new ArrayList<>();
+    try (Stream<Path> entries = Files.list(state)) {
+      for (Path file : entries.sorted().toList()) {
+        // An empty log holds nothing.
+        if (PARTS.matcher(file.getFileName().toString()).matches() && Files.size(file) > 0) {
+          files.add(file);
+        } else {
+          DurableFiles.deleteTree(file);
+        }
+      }
+    }
+    files.sort((a, b) -> Boolean.compare(isTable(b), isTable(a)));
+    Map<Object, String> known = knownDigests();
+    List<SnapshotContents.Part> parts = new ArrayList<>();
+    for (Path file : files) {
+      String digest = known.get(key(file));
+      parts.add(
+          new SnapshotContents.Part(
+              file.getFileName().toString(),
+              Files.size(file),
+              digest == null ? Sha256.of(file) : digest));
+    }
+    return parts;
+  }
+
+  /** The digests of tables in earlier checkpoints, by {@link #key}. */
+  private Map<Object, String> knownDigests() throws IOException {
+    List<Checkpoint> earlier;
+    synchronized (this) {
+      earlier = List.copyOf(checkpoints.values());
+    }
+    Map<Object, String> digests = new HashMap<>();
+    for (Checkpoint checkpoint : earlier) {
+      for (SnapshotContents.Part part : checkpoint.contents.files()) {
+        Path file = checkpoint.path.resolve(STATE).resolve(part.name());
+        if (isTable(file) && Files.exists(file)) {
+          digests.put(key(file), part.digest());
+        }
+      }
+    }
+    return digests;
+  }
+
+  /** Identifies a file: equal for all hard links to it, and unique while one of them exists. */
+  private static Object key(Path file) throws IOException {
+    Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    return key == null ? file : key;
+  }
+
+  private static boolean isTable(Path file) {
+    return file.getFileName().toString().endsWith(".sst");
+  }
+
+  /** Adds a new checkpoint; returns those that it makes unnecessary. */
+  private synchronized List<Checkpoint> replaceBy(Checkpoint made) {
+    checkpoints.put(made.contents.slot(), made);
+    long now = nanoTime.getAsLong();
+    List<Checkpoint> unneeded =
+        checkpoints.descendingMap().values().stream()
+            .skip(KEPT)
+            .filter(old -> !old.wasRead || now - old.lastRead > hold.toNanos())
+            .toList();
+    unneeded.forEach(old -> checkpoints.remove(old.contents.slot()));
+    return unneeded;
+  }
+
+  /** The newest checkpoint. */
+  public synchronized Optional<Snapshot> newest() {
+    return checkpoints.isEmpty()
+        ? Optional.empty()
+        : Optional.of(checkpoints.lastEntry().getValue().snapshot);
+  }
+
+  /** The oldest checkpoint. */
+  public synchronized Optional<Snapshot> oldest() {
+    return checkpoints.isEmpty()
+        ? Optional.empty()
+        : Optional.of(checkpoints.firstEntry().getValue().snapshot);
+  }
+
+  /**
+   * Reads from a snapshot's stream. Blocks on the disk; opens the files for each call, so a reader
+   * that disappears leaves none open.
+   *
+   * @param offset from 0 to the snapshot's length
+   * @param length the number of bytes to read, at least 1
+   * @return the bytes, fewer only at the end; empty if the snapshot has been deleted
+   * @throws SnapshotException if its files can't be read
+   */
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    Checkpoint checkpoint;
+    synchronized (this) {
+      checkpoint = checkpoints.get(snapshot.slot());
+      if (checkpoint == null || !checkpoint.snapshot.equals(snapshot)) {
+        return Optional.empty();
+      }
+      checkpoint.wasRead = true;
+      checkpoint.lastRead = nanoTime.getAsLong();
+    }
+    if (offset < 0 || offset > snapshot.bytes() || length < 1) {
+      throw new IllegalArgumentException(length + " bytes at " + offset + " of " + snapshot);
+    }
+    ByteBuffer into = ByteBuffer.allocate((int) Math.min(length, snapshot.bytes() - offset));
+    try {
+      read(checkpoint, offset, into);
+      return Optional.of(into.array());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new SnapshotException("can't read " + snapshot + ": " + e, e);
+    }
+  }
+
+  private static void read(Checkpoint checkpoint, long offset, ByteBuffer into) throws IOException {
+    long begin = checkpoint.beginning.length;
+    if (offset < begin) {
+      int length = (int) Math.min(into.remaining(), begin - offset);
+      into.put(checkpoint.beginning, (int) offset, length);
+    }
+    for (SnapshotContents.Part part : checkpoint.contents.files()) {
+      long at = offset + into.position() - begin;
+      if (into.hasRemaining() && at < part.bytes()) {
+        Path file = checkpoint.path.resolve(STATE).resolve(part.name());
+        read(file, at, (int) Math.min(into.remaining(), part.bytes() - at), into);
+      }
+      begin += part.bytes();
+    }
+  }
+
+  private static void read(Path file, long at, int length, ByteBuffer into) throws IOException {
+    ByteBuffer part = into.slice(into.position(), length);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      while (part.hasRemaining()) {
+        if (channel.read(part, at + part.position()) < 0) {
+          throw new IOException(file + " has lost its end behind byte " + (at + part.position()));
+        }
+      }
+    }
+    into.position(into.position() + length);
+  }
+}

@@ -1,0 +1,379 @@
+package synod.storage.snapshot;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.bytes.CodecException;
+import synod.paxos.Snapshot;
+import synod.storage.file.DirectorySwap;
+import synod.storage.file.DurableFiles;
+import synod.storage.file.Sha256;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.DamageMark;
+import synod.store.StoredPosition;
+
+/**
+ * Stores a snapshot's stream part by part, also across restarts, and installs it as the node's
+ * state once it is complete and verified.
+ *
+ * <pre>
+ * incoming/NAME/CONTENTS   the list of its files, written before any of them
+ * incoming/NAME/state/     the files received so far, in the stream's order
+ * </pre>
+ *
+ * <p>There is one at a time: starting another deletes it. Parts need not be durable before {@link
+ * #verify}, which detects damage by a power cut by its digests.
+ *
+ * <p>For one thread at a time; all calls block on the disk.
+ */
+public final class IncomingSnapshot implements AutoCloseable {
+  /** Limit on the bytes that are written without an fsync. */
+  private static final long SYNC_BYTES = 16L << 20;
+
+  private final Path directory;
+  private final Supplier<Optional<String>> clusterId;
+  private final DirectorySwap swap;
+
+  /** The snapshot being received, null before the first. */
+  private Snapshot snapshot;
+
+  /** The number of bytes of its stream that are stored, from the beginning without a gap. */
+  private long kept;
+
+  /** The beginning of its stream, until the contents are complete. */
+  private byte[] beginning = {};
+
+  /** Null until they are complete. */
+  private SnapshotContents contents;
+
+  private int contentsBytes;
+  private boolean verified;
+
+  private FileChannel open;
+  private String openName = "";
+  private long sinceSync;
+
+  /**
+   * @param data the data directory
+   * @param clusterId the cluster that a snapshot must come from, read when one begins; empty to
+   *     accept any
+   * @param step see {@link DirectorySwap}
+   */
+  public IncomingSnapshot(Path data, Supplier<Optional<String>> clusterId, Consumer<String> step) {
+    this.directory = data.resolve("incoming");
+    this.clusterId = clusterId;
+    this.swap = new DirectorySwap(data.resolve(StateStorage.DIRECTORY), step);
+  }
+
+  /**
+   * The number of bytes of a snapshot's stream that are stored, from its beginning: the offset to
+   * continue from. Deletes any other snapshot.
+   *
+   * @throws SnapshotException if the stored part can't be read
+   */
+  public long kept(Snapshot wanted) {
+    if (!wanted.equals(snapshot)) {
+      attempt("take in " + wanted, () -> begin(wanted));
+    }
+    return kept;
+  }
+
+  private void begin(Snapshot wanted) throws IOException {
+    if (!Sha256.isHex(wanted.name())) {
+      throw new SnapshotException("not a snapshot's name: '" + wanted.name() + "'");
+    }
+    forget();
+    Path wantedPath = directory.resolve(wanted.name());
+    if (Files.exists(directory)) {
+      try (Stream<Path> entries = Files.list(directory)) {
+        for (Path other : entries.filter(entry -> !entry.equals(wantedPath)).toList()) {
+          DurableFiles.deleteTree(other);
+        }
+      }
+    }
+    snapshot = wanted;
+    Path file = path().resolve(Checkpoints.CONTENTS);
+    if (Files.exists(file)) {
+      byte[] text = Files.readAllBytes(file);
+      contents = accepted(SnapshotContents.decode(text));
+      contentsBytes = text.length;
+      Files.createDirectories(path().resolve(Checkpoints.STATE));
+      kept = contentsBytes + bytesOfFiles();
+    }
+  }
+
+  /** The bytes stored up to the end of the first incomplete file. */
+  private long bytesOfFiles() throws IOException {
+    long bytes = 0;
+    for (SnapshotContents.Part part : contents.files()) {
+      Path file = file(part);
+      long here = Files.exists(file) ? Math.min(Files.size(file), part.bytes()) : 0;
+      bytes += here;
+      if (here < part.bytes()) {
+        return bytes;
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Stores a part of the stream. Bytes that are stored already aren't changed.
+   *
+   * @param offset at most {@link #kept}
+   * @return the number of bytes stored now
+   * @throws SnapshotException if the stream doesn't match the snapshot, is from another cluster or
+   *     in another format, or there is no space; the stored part is deleted
+   */
+  public long keep(Snapshot of, long offset, byte[] bytes) {
+    kept(of);
+    if (offset < 0 || offset > kept || offset + bytes.length > of.bytes()) {
+      throw new IllegalArgumentException(
+          bytes.length + " bytes at " + offset + " of " + of + ", of which " + kept + " are here");
+    }
+    int known = (int) Math.min(bytes.length, kept - offset);
+    if (known < bytes.length) {
+      attempt("take in " + of, () -> append(Arrays.copyOfRange(bytes, known, bytes.length)));
+    }
+    return kept;
+  }
+
+  private void append(byte[] bytes) throws IOException {
+    byte[] rest = contents == null ? appendToContents(bytes) : bytes;
+    if (rest.length > 0) {
+      appendToFiles(ByteBuffer.wrap(rest));
+    }
+  }
+
+  /** Returns the bytes after the contents. */
+  private byte[] appendToContents(byte[] bytes) throws IOException {
+    int before = beginning.length;
+    beginning = Arrays.copyOf(beginning, before + bytes.length);
+    System.arraycopy(bytes, 0, beginning, before, bytes.length);
+    Optional<Integer> length = SnapshotContents.length(beginning, beginning.length);
+    if (length.isEmpty()) {
+      kept = beginning.length;
+      return new byte[0];
+    }
+    byte[] text = Arrays.copyOf(beginning, length.get());
+    byte[] rest = Arrays.copyOfRange(beginning, text.length, beginning.length);
+    contents = accepted(SnapshotContents.decode(text));
+    contentsBytes = text.length;
+    beginning = new byte[0];
+    Files.createDirectories(path().resolve(Checkpoints.STATE));
+    DurableFiles.replace(path().resolve(Checkpoints.CONTENTS), text);
+    kept = text.length;
+    return rest;
+  }
+
+  private SnapshotContents accepted(SnapshotContents found) {
+    if (!found.snapshot().equals(snapshot)) {
+      throw new SnapshotException("its contents are those of another, " + found.snapshot().name());
+    }
+    Optional<String> expected = clusterId.get();
+    if (expected.isPresent() && !expected.get().equals(found.clusterId())) {
+      throw new SnapshotException(
+          "it is of another cluster: found id "
+              + found.clusterId()
+              + ", expected "
+              + expected.get());
+    }
+    return found;
+  }
+
+  private void appendToFiles(ByteBuffer bytes) throws IOException {
+    long begin = contentsBytes;
+    for (SnapshotContents.Part part : contents.files()) {
+      long at = kept - begin;
+      if (bytes.hasRemaining() && at < part.bytes()) {
+        int length = (int) Math.min(bytes.remaining(), part.bytes() - at);
+        write(part, bytes.slice(bytes.position(), length), at);
+        bytes.position(bytes.position() + length);
+        kept += length;
+      }
+      begin += part.bytes();
+    }
+  }
+
+  private void write(SnapshotContents.Part part, ByteBuffer bytes, long at) throws IOException {
+    if (!openName.equals(part.name())) {
+      closeFile();
+      open = FileChannel.open(file(part), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      openName = part.name();
+    }
+    sinceSync += bytes.remaining();
+    while (bytes.hasRemaining()) {
+      open.write(bytes, at + bytes.position());
+    }
+    if (sinceSync >= SYNC_BYTES) {
+      open.force(false);
+      sinceSync = 0;
+    }
+  }
+
+  private void closeFile() throws IOException {
+    if (open != null) {
+      open.force(true);
+      open.close();
+      open = null;
+    }
+    openName = "";
+    sinceSync = 0;
+  }
+
+  /**
+   * Verifies all digests and opens the files once as a state. On return the snapshot is durable and
+   * may be installed. Reads the whole snapshot; the current state may be in use meanwhile.
+   *
+   * @throws SnapshotException naming the file that is wrong; the snapshot is deleted then
+   * @throws IllegalStateException if it isn't complete
+   */
+  public void verify(Snapshot whole) {
+    if (kept(whole) < whole.bytes()) {
+      throw new IllegalStateException(whole + " isn't whole: " + kept + " of " + whole.bytes());
+    }
+    if (!verified) {
+      attempt("use " + whole, this::verify);
+    }
+  }
+
+  private void verify() throws IOException {
+    closeFile();
+    deleteUnknownFiles();
+    for (SnapshotContents.Part part : contents.files()) {
+      String digest = Sha256.of(file(part));
+      if (Files.size(file(part)) != part.bytes() || !digest.equals(part.digest())) {
+        throw new SnapshotException(
+            "its file "
+                + part.name()
+                + " is damaged: found "
+                + Files.size(file(part))
+                + " bytes with SHA-256 "
+                + digest
+                + ", expected "
+                + part.bytes()
+                + " with "
+                + part.digest());
+      }
+    }
+    Path state = path().resolve(Checkpoints.STATE);
+    DurableFiles.syncDirectory(state);
+    try (StateStorage opened = StateStorage.openReadOnly(state, null)) {
+      StoredPosition position = StoredPosition.read(opened);
+      if (position.applied() != contents.slot() || DamageMark.read(opened).isPresent()) {
+        throw new SnapshotException(
+            "its state is not what it says: " + position + DamageMark.read(opened).orElse(""));
+      }
+    } catch (StorageRefusedException
+        | StorageFailure
+        | TransientStorageFailure
+        | CodecException e) {
+      throw new SnapshotException("its state can't be opened: " + e.getMessage(), e);
+    }
+    verified = true;
+  }
+
+  /** Deletes the info logs that RocksDB wrote in an earlier {@link #verify}. */
+  private void deleteUnknownFiles() throws IOException {
+    Set<String> names =
+        contents.files().stream().map(SnapshotContents.Part::name).collect(Collectors.toSet());
+    try (Stream<Path> files = Files.list(path().resolve(Checkpoints.STATE))) {
+      for (Path file : files.toList()) {
+        if (!names.contains(file.getFileName().toString())) {
+          DurableFiles.deleteTree(file);
+        }
+      }
+    }
+  }
+
+  /**
+   * Installs a verified snapshot as the node's state. The state must be closed before, and reopened
+   * afterwards, also if this fails: {@link synod.storage.DataDirectory#openState} finishes an
+   * interrupted installation. Atomic: a crash leaves the old state or the new one.
+   *
+   * @throws StorageFailure if the disk fails
+   * @throws TransientStorageFailure if a file can't be opened; the same holds then
+   * @throws IllegalStateException if the snapshot wasn't verified
+   */
+  public void install(Snapshot whole) {
+    if (!whole.equals(snapshot) || !verified) {
+      throw new IllegalStateException(whole + " wasn't verified");
+    }
+    try {
+      swap.replace(path().resolve(Checkpoints.STATE));
+      discard();
+    } catch (IOException e) {
+      throw TransientStorageFailure.or("can't install " + whole, e);
+    }
+  }
+
+  /** Deletes the stored part of a snapshot. */
+  public void discard() {
+    try {
+      Path path = snapshot == null ? directory : path();
+      forget();
+      DurableFiles.deleteTree(path);
+    } catch (IOException e) {
+      throw TransientStorageFailure.or("can't delete the incoming snapshot in " + directory, e);
+    }
+  }
+
+  private void forget() throws IOException {
+    closeFile();
+    snapshot = null;
+    kept = 0;
+    beginning = new byte[0];
+    contents = null;
+    contentsBytes = 0;
+    verified = false;
+  }
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  /** Discards the snapshot if the work fails. */
+  private void attempt(String what, Work work) {
+    try {
+      work.run();
+    } catch (IOException | SnapshotException e) {
+      SnapshotException failure = new SnapshotException("can't " + what + ": " + e.getMessage(), e);
+      try {
+        discard();
+      } catch (StorageFailure | TransientStorageFailure second) {
+        failure.addSuppressed(second);
+      }
+      throw failure;
+    }
+  }
+
+  private Path path() {
+    return directory.resolve(snapshot.name());
+  }
+
+  private Path file(SnapshotContents.Part part) {
+    return path().resolve(Checkpoints.STATE).resolve(part.name());
+  }
+
+  /** Keeps the stored part for the next start. */
+  @Override
+  public void close() {
+    try {
+      closeFile();
+    } catch (IOException e) {
+      throw new StorageFailure("can't close the incoming snapshot in " + directory, e);
+    }
+  }
+}

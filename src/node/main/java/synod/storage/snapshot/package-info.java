@@ -1,0 +1,2 @@
+/** Takes, receives and installs snapshots. */
+package synod.storage.snapshot;

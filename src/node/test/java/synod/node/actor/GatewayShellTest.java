@@ -1,0 +1,185 @@
+package synod.node.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.gateway.Gateway;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.message.GatewayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.status.ReplicaView;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+import synod.storage.file.TransientStorageFailure;
+
+/** The gateway of a node that is starting or stopping. */
+class GatewayShellTest {
+  private static final long NOW = 1_000_000_000L;
+
+  private final NodeContext node =
+      new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> NOW, () -> 1, new Random(1));
+  private final TestInbox<RoleMessage> learner = TestInbox.create();
+  private final TestInbox<GatewayMessage.Replies> client = TestInbox.create();
+  private final TestInbox<RoleMessage.Done> leaving = TestInbox.create();
+  private GatewayShell shell;
+
+  @BeforeEach
+  void start() {
+    node.role(Role.LEARNER, learner.getRef());
+    shell = new GatewayShell(node);
+  }
+
+  /** As the actor does it with each message. */
+  private void receive(RoleMessage message) {
+    shell.receiveHere(message, NOW);
+    shell.settle();
+  }
+
+  private void read(long id) {
+    Operation read = new Operation.StaleRead(new Query.Get(new byte[] {1}), 0);
+    receive(
+        new GatewayMessage.Requests(List.of(new Request(id, read, null, 5_000)), client.getRef()));
+  }
+
+  /** The learner answers what the gateway asked it last. */
+  private void answer() {
+    Gateway.LocalRead asked = ((RoleMessage.ReadHere) learner.receiveMessage()).read();
+    receive(
+        new RoleMessage.ReadAnswers(
+            asked.incarnation(), asked.id(), List.of(new Query.KeyAnswer(null, 5)), 9));
+  }
+
+  private void drain() {
+    receive(new RoleMessage.Drain(leaving.getRef()));
+  }
+
+  private void write(long id) {
+    Operation grant = new Operation.Write(new Command.GrantLease(id, 5_000, ""));
+    receive(
+        new GatewayMessage.Requests(List.of(new Request(id, grant, null, 2_000)), client.getRef()));
+  }
+
+  private void tick(long millisLater) {
+    shell.tick(NOW + millisLater * 1_000_000);
+    shell.settle();
+  }
+
+  private List<Outcome.Reason> refusals() {
+    return client.getAllReceived().stream()
+        .flatMap(replies -> replies.replies().stream())
+        .map(reply -> ((Outcome.Refused) reply.outcome()).reason())
+        .toList();
+  }
+
+  @Test
+  void aWriteWaitsForTheFormatVersionNoLongerThanItsTimeout() {
+    write(1);
+    tick(1_999);
+    assertThat(refusals()).isEmpty();
+
+    tick(2_000);
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
+  }
+
+  @Test
+  void theWaitForTheFormatVersionCountsTowardsTheTimeout() {
+    write(1);
+    node.status().updateReplica(view -> new ReplicaView(7, 7, 0, 0, false, Set.of(), Map.of()));
+    node.status().update(view -> view.withAwaitedVersion(false));
+    tick(1_500);
+    assertThat(refusals()).isEmpty();
+
+    tick(2_000);
+
+    assertThat(((Outcome.Refused) client.receiveMessage().replies().get(0).outcome()).detail())
+        .startsWith("no leader took the request in time");
+  }
+
+  @Test
+  void noMoreRequestsWaitForTheFormatVersionThanMayBeInFlight() {
+    for (int id = 0; id <= node.config().limits().maxRequestsInFlight(); id++) {
+      write(id + 1);
+    }
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.OVERLOADED);
+  }
+
+  @Test
+  void aGatewayThatIsStoppingRefusesTheRequestsThatWaitForTheFormatVersion() {
+    write(1);
+
+    drain();
+
+    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
+  }
+
+  @Test
+  void anIdleGatewayMayStopAtOnce() {
+    drain();
+
+    assertThat(leaving.getAllReceived()).containsExactly(new RoleMessage.Done());
+  }
+
+  @Test
+  void requestsInFlightAreAnsweredBeforeTheGatewayStops() {
+    read(1);
+    drain();
+    assertThat(leaving.hasMessages()).isFalse();
+
+    answer();
+
+    assertThat(client.receiveMessage().replies())
+        .containsExactly(new Reply(1, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
+    assertThat(leaving.receiveMessage()).isEqualTo(new RoleMessage.Done());
+  }
+
+  @Test
+  void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
+    node.lifecycle(Role.LEARNER)
+        .failed(new TransientStorageFailure("no files", null), RoleActor.STORAGE_RETRY);
+    read(1);
+    assertThat(client.receiveMessage().replies())
+        .containsExactly(
+            new Reply(
+                1,
+                new Outcome.Refused(
+                    Outcome.Reason.UNAVAILABLE, "the learner of this node has to wait: no files")));
+
+    node.lifecycle(Role.LEARNER).resumed(2);
+    read(2);
+    answer();
+    assertThat(client.receiveMessage().replies().get(0).id()).isEqualTo(2);
+  }
+
+  @Test
+  void aGatewayThatIsStoppingRefusesNewRequests() {
+    read(1);
+    drain();
+
+    read(2);
+
+    Reply refusal = client.receiveMessage().replies().get(0);
+    assertThat(refusal.id()).isEqualTo(2);
+    assertThat(refusal.outcome())
+        .isEqualTo(
+            new Outcome.Refused(
+                Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on"));
+    assertThat(leaving.hasMessages()).as("request 1 is still in flight").isFalse();
+    answer();
+    assertThat(leaving.hasMessages()).isTrue();
+    assertThat(learner.hasMessages()).isFalse();
+  }
+}

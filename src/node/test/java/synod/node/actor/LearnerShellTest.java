@@ -1,0 +1,164 @@
+package synod.node.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.SessionId;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** Upgrades and the scrub of a node's learner. */
+class LearnerShellTest {
+  private static final long NOW = 1_000_000_000L;
+
+  @Test
+  void learnersOfOlderProgramsGetOnlyWhatTheyKnow() {
+    assertThat(toOtherLearners(FormatVersion.EPOCHS - 1)).containsOnly(new Message.FetchChosen(2));
+  }
+
+  @Test
+  void onceAllKnowEpochsLearnersTellEachOtherTheirProgress() {
+    assertThat(toOtherLearners(FormatVersion.EPOCHS)).containsOnly(new Message.Progress(2, 1));
+  }
+
+  @Test
+  void aRaisedVersionSurvivesACrash() {
+    FakeStorage storage = new FakeStorage();
+    LearnerShell shell = shell(storage);
+
+    shell.receive("n1", new Message.ChosenHere(1, raiseTo(FormatVersion.LATEST)), NOW);
+    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+    MemoryStore disk = (MemoryStore) storage.state();
+    disk.crash(disk.unflushedCommits());
+
+    assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
+  }
+
+  /** Under load the shell settles late, and responses take their revision from the status. */
+  @Test
+  void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
+    NodeContext node = node(new FakeStorage());
+    LearnerShell shell = new LearnerShell(node);
+    Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
+
+    shell.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
+    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+
+    assertThat(node.status().view().revision()).isEqualTo(1);
+  }
+
+  @Test
+  void aNewClusterWaitsForItsVersionOnlyForAWhileOnceItHasALeader() {
+    AtomicLong clock = new AtomicLong(NOW);
+    NodeContext node = node(new FakeStorage(), clock::get);
+    long patience = node.config().timing().requestTimeout().toNanos();
+    List<Boolean> awaited = new ArrayList<>();
+
+    for (long step : List.of(2 * patience, patience - 1, 1L)) {
+      clock.addAndGet(step);
+      LearnerShell shell = new LearnerShell(node); // restarts don't prolong the wait
+      shell.receive("n2", new Message.Chosen(new Ballot(1, "n2", 1), 1, 0), clock.get());
+      shell.settle();
+      awaited.add(node.status().view().progress().awaitsVersion());
+    }
+
+    assertThat(awaited).containsExactly(true, true, false);
+  }
+
+  @Test
+  void theNextStepOfAScrubWaitsBehindOtherMessages() {
+    assertThat(toItselfAfterScrub(100, 3)).containsExactly(new RoleMessage.Scrub(2));
+  }
+
+  @Test
+  void aScrubRestsAfterItsLastStep() {
+    assertThat(toItselfAfterScrub(100, 1)).isEmpty();
+  }
+
+  @Test
+  void aScrubRestsWhenItHasReadAllRecords() {
+    assertThat(toItselfAfterScrub(1, 3)).isEmpty();
+  }
+
+  /** The messages that a learner with this many values of 4 KiB sends itself after one step. */
+  private static List<RoleMessage> toItselfAfterScrub(int values, int steps) {
+    List<Command> puts = new ArrayList<>();
+    for (int key = 0; key < values; key++) {
+      puts.add(
+          new Command.Put(new byte[] {(byte) key}, new byte[4096], Command.Condition.NONE, false));
+    }
+    FakeStorage storage = new FakeStorage();
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
+    NodeContext node = node(storage);
+    TestInbox<RoleMessage> learner = TestInbox.create();
+    node.role(Role.LEARNER, learner.getRef());
+    LearnerShell shell = new LearnerShell(node);
+
+    shell.receiveHere(new RoleMessage.Scrub(steps), NOW);
+    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+
+    return learner.getAllReceived();
+  }
+
+  private static byte[] raiseTo(int version) {
+    return firstEntry(List.of(new Command.RaiseVersion(version)));
+  }
+
+  /** Opens a session for these commands. */
+  private static byte[] firstEntry(List<Command> commands) {
+    List<SessionCommand> all = new ArrayList<>();
+    all.add(new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)));
+    for (Command command : commands) {
+      all.add(new SessionCommand(all.size(), new SessionId(1, 0), all.size(), 0, command));
+    }
+    return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", all)));
+  }
+
+  private static LearnerShell shell(FakeStorage storage) {
+    return new LearnerShell(node(storage));
+  }
+
+  private static NodeContext node(FakeStorage storage) {
+    return node(storage, () -> NOW);
+  }
+
+  private static NodeContext node(FakeStorage storage, LongSupplier clock) {
+    NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
+    return new NodeContext(config, storage, clock, () -> 1, new Random(1));
+  }
+
+  /** The first messages of a learner whose log has one entry, which raises the version. */
+  private static List<Message> toOtherLearners(int version) {
+    FakeStorage storage = new FakeStorage();
+    new KvStateMachine(storage.state()).apply(1, List.of(raiseTo(version)));
+    LearnerShell shell = shell(storage);
+    return shell.tick(shell.wakeUpAt()).stream()
+        .filter(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER)
+        .map(send -> ((Effect.Send) send).message())
+        .toList();
+  }
+}

@@ -1,0 +1,764 @@
+package synod.node.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.gateway.Gateway;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.TestCluster;
+import synod.node.config.ConfigFiles;
+import synod.node.config.NodeConfig;
+import synod.node.message.GatewayMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Formation;
+import synod.storage.FakeStorage;
+import synod.storage.file.StorageFailure;
+import synod.store.Renumbering;
+
+/** The lifecycle of a role's actor, on manual time: one role is real, the others are probes. */
+public class RoleActorTest {
+  private static final Ballot LOW = new Ballot(1, "n1", 7);
+  private static final Ballot HIGH = new Ballot(2, "n1", 7);
+  private static final Duration DOWNTIME = Duration.ofMillis(500);
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          "synod",
+          ManualTime.config()
+              .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
+              .withFallback(ConfigFiles.DEFAULT.load()));
+  private final ManualTime time = ManualTime.get(kit.system());
+  private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
+  private final FakeStorage storage = new FakeStorage();
+  private final NodeContext node =
+      new NodeContext(config(), storage, nanos::get, () -> nanos.get() / 1_000_000, new Random(1));
+  private final TestProbe<RoleMessage> proposer = kit.createTestProbe("proposer");
+  private final TestProbe<RoleMessage> learner = kit.createTestProbe("learner");
+  private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
+
+  public static NodeConfig config() {
+    NodeConfig.Node self =
+        new NodeConfig.Node(
+            "n1",
+            "127.0.0.1",
+            25521,
+            8081,
+            new NodeConfig.EtcdPort(2379, false),
+            Set.of(Role.values()));
+    return new NodeConfig(
+        "synod",
+        self,
+        self,
+        0,
+        List.of(self),
+        Quorums.majority(List.of("n1")),
+        Optional.empty(),
+        List.of("n1"),
+        Path.of("unused"),
+        Optional.empty(),
+        false,
+        new NodeConfig.Timing(
+            Duration.ofMillis(60),
+            Duration.ofMillis(300),
+            Duration.ofMillis(600),
+            Duration.ofMillis(100),
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(60),
+            Duration.ofMillis(1)),
+        new NodeConfig.Limits(2, 512 << 10, 1000, 128 << 10, 0, 0, 256 << 10, 64 << 20, 64 << 20),
+        new NodeConfig.Chaos(
+            Set.of(), Duration.ofSeconds(10), Duration.ofMillis(500), Duration.ofSeconds(3), 1),
+        NodeConfig.Security.NONE,
+        NodeConfig.Upkeep.DEFAULT);
+  }
+
+  @BeforeEach
+  void connect() {
+    node.peers(new Peers(kit.system(), node));
+    node.role(Role.PROPOSER, proposer.getRef());
+    node.role(Role.LEARNER, learner.getRef());
+    node.events().listen(events::add);
+  }
+
+  @AfterEach
+  void end() {
+    kit.shutdownTestKit();
+  }
+
+  private ActorRef<RoleMessage> start(Role role) {
+    node.diskConfirmed();
+    RoleActor.ShellFactory shell =
+        switch (role) {
+          case ACCEPTOR -> AcceptorShell::new;
+          case PROPOSER -> ProposerShell::new;
+          case LEARNER -> LearnerShell::new;
+          case GATEWAY -> GatewayShell::new;
+        };
+    ActorRef<RoleMessage> actor = kit.spawn(RoleActor.create(node, role, shell), role.label());
+    node.role(role, actor);
+    awaitState(role, NodeStatus.RoleState.UP);
+    return actor;
+  }
+
+  private void awaitState(Role role, NodeStatus.RoleState state) {
+    TestCluster.await(
+        () -> node.status().view().roles().get(role).state() == state, role + " is " + state);
+  }
+
+  /** A role that reads the clock while time passes may then stay down longer, never shorter. */
+  private void pass(Duration duration) {
+    time.timePasses(duration);
+    nanos.addAndGet(duration.toNanos());
+  }
+
+  private void stop(ActorRef<RoleMessage> actor, Role role) {
+    actor.tell(new RoleMessage.Stop(DOWNTIME));
+    awaitState(role, NodeStatus.RoleState.DOWN);
+  }
+
+  /**
+   * The supervisor's delay, after which the next incarnation waits for the rest of the downtime.
+   */
+  private void passRestart() {
+    TestCluster.await(
+        () -> {
+          pass(RoleActor.RESTART_DELAY);
+          return node.lifecycle(Role.ACCEPTOR).downtimeLeft() == 0;
+        },
+        "the supervisor has restarted the role");
+  }
+
+  private void awaitResumed(Role role) {
+    passUntil(role, NodeStatus.RoleState.UP);
+  }
+
+  /** In few steps: at each, the testkit sleeps so that the actors can finish their work. */
+  private void passUntil(Role role, NodeStatus.RoleState state) {
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().roles().get(role).state() == state;
+        },
+        role + " is " + state);
+  }
+
+  private static RoleMessage prepare(Ballot ballot) {
+    return new RoleMessage.FromHere(new Message.Prepare(ballot, 1));
+  }
+
+  private static RoleMessage accept(Ballot ballot, long slot) {
+    return new RoleMessage.FromHere(new Message.Accept(ballot, slot, new byte[] {1}));
+  }
+
+  private Message received() {
+    return ((RoleMessage.FromHere) proposer.receiveMessage()).message();
+  }
+
+  @Test
+  void aReplyLeavesOnlyWhenItsWriteIsDurable() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+
+    acceptor.tell(prepare(LOW));
+    TestCluster.await(() -> storage.inFlight() == 1, "the write is in flight");
+    proposer.expectNoMessage(Duration.ZERO);
+
+    storage.release();
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+  }
+
+  /** Reads of the acceptor's log in progress, by the thread that waits for each. */
+  private final class HeldReads {
+    private final BlockingQueue<CompletableFuture<Void>> begun = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+
+    HeldReads() {
+      storage.beforeRead(
+          () -> {
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            threads.add(Thread.currentThread().getName());
+            begun.add(read);
+            read.join();
+          });
+    }
+
+    CompletableFuture<Void> next() throws InterruptedException {
+      return begun.poll(10, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void messagesThatReadTheDiskStayInOrderAndBlockNoOtherRole() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> first = reads.next();
+    acceptor.tell(accept(LOW, 1));
+    acceptor.tell(prepare(HIGH));
+    acceptor.tell(accept(HIGH, 2));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+
+    first.complete(null);
+    CompletableFuture<Void> second = reads.next();
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    second.complete(null);
+    assertThat(received()).isEqualTo(new Message.Promise(LOW, 1, List.of(), 0, 1));
+    assertThat(received()).isEqualTo(new Message.Accepted(LOW, 1));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+    assertThat(received()).isEqualTo(new Message.Accepted(HIGH, 2));
+    assertThat(reads.threads).hasSize(2).allMatch(name -> name.contains("storage-dispatcher"));
+  }
+
+  @Test
+  void aRestartedRoleWaitsForTheReadOfItsEarlierIncarnationAndDropsIt() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> earlier = reads.next();
+
+    stop(acceptor, Role.ACCEPTOR);
+    passUntil(Role.ACCEPTOR, NodeStatus.RoleState.RECOVERING);
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    assertThat(node.status().view().isUp(Role.ACCEPTOR)).isFalse();
+
+    earlier.complete(null);
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.UP);
+    storage.beforeRead(() -> {});
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
+  }
+
+  /** With a change of threads for each, a busy machine would fall behind for ever. */
+  @Test
+  void whatArrivesDuringBlockingWorkIsDoneTogetherAfterIt() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> first = reads.next();
+    List<Long> begun = new CopyOnWriteArrayList<>();
+    storage.beforeRead(() -> begun.add(node.status().view().promised().round()));
+    acceptor.tell(prepare(new Ballot(3, "n1", 7)));
+    acceptor.tell(prepare(new Ballot(4, "n1", 7)));
+
+    first.complete(null);
+    for (int i = 0; i < 3; i++) {
+      assertThat(received()).isInstanceOf(Message.Promise.class);
+    }
+    // The status is shown between two pieces of blocking work, and so not between those two.
+    assertThat(begun).hasSize(2).containsOnly(begun.get(0));
+  }
+
+  /** Its status would be out of date for as long as there is much to do, and its timers stop. */
+  @Test
+  void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
+    BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
+    AtomicLong settled = new AtomicLong();
+    RoleShell busy =
+        new RoleShell() {
+          private boolean hasWork;
+
+          @Override
+          public List<Effect> receive(String from, Message message, long now) {
+            hasWork = true;
+            return List.of();
+          }
+
+          @Override
+          public Supplier<List<Effect>> takeBlocking() {
+            boolean taken = hasWork;
+            hasWork = false;
+            return taken
+                ? () -> {
+                  CompletableFuture<List<Effect>> work = new CompletableFuture<>();
+                  begun.add(work);
+                  return work.join();
+                }
+                : null;
+          }
+
+          @Override
+          public void settle() {
+            settled.incrementAndGet();
+          }
+        };
+    ActorRef<RoleMessage> actor =
+        kit.spawn(RoleActor.create(node, Role.GATEWAY, here -> busy), "busy");
+    awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
+    RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
+    actor.tell(message);
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture<List<Effect>> work = begun.poll(10, TimeUnit.SECONDS);
+      long before = settled.get();
+      actor.tell(message);
+      work.complete(List.of());
+      TestCluster.await(() -> settled.get() > before, "the role is settled");
+    }
+    begun.poll(10, TimeUnit.SECONDS).complete(List.of());
+  }
+
+  /** Closing frees native memory that the work may still use. */
+  @Test
+  void aShellIsClosedOnlyWhenItsBlockingWorkHasEnded() {
+    CompletableFuture<List<Effect>> work = new CompletableFuture<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    RoleShell blocking =
+        new RoleShell() {
+          @Override
+          public List<Effect> receive(String from, Message message, long now) {
+            return List.of();
+          }
+
+          @Override
+          public Supplier<List<Effect>> takeBlocking() {
+            return work::join;
+          }
+
+          @Override
+          public void close() {
+            assertThat(work).isCompleted();
+            closed.complete(null);
+          }
+        };
+    ActorRef<RoleMessage> actor =
+        kit.spawn(RoleActor.create(node, Role.GATEWAY, here -> blocking), "blocking");
+    awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
+
+    kit.stop(actor);
+    assertThat(closed).isNotCompleted();
+    work.complete(List.of());
+    assertThat(closed).succeedsWithin(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aFailedReadOfAnEarlierIncarnationStopsTheRoleForGood() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> earlier = reads.next();
+
+    stop(acceptor, Role.ACCEPTOR);
+    storage.beforeRead(() -> {});
+    earlier.completeExceptionally(new StorageFailure("disk gone", null));
+    passUntil(Role.ACCEPTOR, NodeStatus.RoleState.FAILED);
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).detail()).contains("disk gone");
+  }
+
+  @Test
+  void storageThatFailsToReadStopsTheRoleForGood() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.beforeRead(
+        () -> {
+          throw new StorageFailure("disk gone", null);
+        });
+    acceptor.tell(prepare(LOW));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).detail()).contains("disk gone");
+  }
+
+  @Test
+  void aStoppedAcceptorLosesMessagesAndRecoversItsPromise() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+
+    stop(acceptor, Role.ACCEPTOR);
+    acceptor.tell(accept(HIGH, 1));
+    pass(RoleActor.RESTART_DELAY.plusMillis(100));
+    acceptor.tell(accept(HIGH, 2));
+    awaitResumed(Role.ACCEPTOR);
+
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isEqualTo(new Message.Rejected(LOW, HIGH));
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
+    assertThat(events).filteredOn(NodeEvent.RoleStopped.class::isInstance).hasSize(1);
+    assertThat(events).filteredOn(NodeEvent.RoleResumed.class::isInstance).hasSize(2);
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).stops()).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteQueuedBeforeAStopReleasesNothingAfterIt() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(accept(LOW, 1));
+    TestCluster.await(() -> storage.inFlight() == 1, "the write is in flight");
+
+    stop(acceptor, Role.ACCEPTOR);
+    storage.release();
+    awaitResumed(Role.ACCEPTOR);
+
+    // The write took place, so its entry must be reported; its vote was lost with the incarnation
+    // that cast it.
+    acceptor.tell(prepare(HIGH));
+    assertThat(received())
+        .isEqualTo(new Message.Promise(HIGH, 1, List.of(new Entry(1, LOW, new byte[] {1})), 0, 1));
+    learner.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void aRestartedRoleWaitsForTheWritesOfItsEarlierIncarnations() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(accept(LOW, 1));
+    stop(acceptor, Role.ACCEPTOR);
+    TestCluster.await(
+        () -> {
+          pass(Duration.ofMillis(100));
+          return storage.inFlight() == 2;
+        },
+        "the next incarnation waits for the write");
+
+    assertThat(node.status().view().isUp(Role.ACCEPTOR)).isFalse();
+    storage.release();
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.UP);
+    acceptor.tell(prepare(LOW));
+    assertThat(((Message.Promise) received()).entries()).hasSize(1);
+  }
+
+  @Test
+  void aViolatedInvariantStopsTheRoleForGood() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(accept(LOW, 1));
+    assertThat(received()).isInstanceOf(Message.Accepted.class);
+
+    acceptor.tell(new RoleMessage.FromHere(new Message.Accept(LOW, 1, new byte[] {2})));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    NodeStatus.RoleView view = node.status().view().roles().get(Role.ACCEPTOR);
+    assertThat(view.state()).isEqualTo(NodeStatus.RoleState.FAILED);
+    assertThat(view.detail()).contains("two values were proposed at slot 1");
+    assertThat(node.status().view().live()).isFalse();
+  }
+
+  @Test
+  void failedStorageStopsTheRoleForGoodEvenWhileItIsDown() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    stop(acceptor, Role.ACCEPTOR);
+    passRestart();
+    acceptor.tell(new RoleMessage.StorageLost(new StorageFailure("disk gone", null)));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.FAILED);
+  }
+
+  @Test
+  void storageThatFailsBetweenTwoIncarnationsStopsTheRoleForGood() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    stop(acceptor, Role.ACCEPTOR);
+    node.storageLost(new StorageFailure("disk gone", null));
+    passRestart();
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.FAILED);
+  }
+
+  @Test
+  void aRoleThatCannotOpenFilesReportsItAndRecoversOnceItCan() {
+    ActorRef<RoleMessage> actor = start(Role.LEARNER);
+    storage.lackFiles(true);
+    stop(actor, Role.LEARNER);
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().roles().get(Role.LEARNER).failures() >= 2;
+        },
+        "it has tried more than once");
+    assertThat(node.status().view().live()).isTrue();
+
+    storage.lackFiles(false);
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().isUp(Role.LEARNER);
+        },
+        "the learner is up");
+    assertThat(events)
+        .anyMatch(
+            event ->
+                event instanceof NodeEvent.RoleFailed failed
+                    && failed.reason().equals("too many open files"));
+    assertThat(node.status().view().roles().get(Role.LEARNER).detail()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEARNER", "GATEWAY"})
+  void aRoleThatWritesNothingRecoversThoughNoWriteEnds(Role role) {
+    ActorRef<RoleMessage> actor = start(role);
+    storage.hold();
+    storage.barrier(() -> {});
+
+    stop(actor, role);
+    awaitResumed(role);
+  }
+
+  @Test
+  void anUnexpectedFailureRestartsTheRole() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(new RoleMessage.FromHere(new Message.ProgressQuery()));
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.DOWN);
+
+    awaitResumed(Role.ACCEPTOR);
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).failures()).isEqualTo(1);
+  }
+
+  @Test
+  void aProposerThatIsRestartedNeverUsesARoundAgain() {
+    ActorRef<RoleMessage> real = start(Role.PROPOSER);
+    Ballot first = campaign(real);
+    stop(real, Role.PROPOSER);
+    awaitResumed(Role.PROPOSER);
+
+    assertThat(campaign(real).round()).isGreaterThan(first.round());
+  }
+
+  /**
+   * Stands in for the only acceptor, which misses the leader, until the proposer prepares a ballot.
+   */
+  private Ballot campaign(ActorRef<RoleMessage> real) {
+    Queue<Ballot> prepared = new ConcurrentLinkedQueue<>();
+    node.role(
+        Role.ACCEPTOR,
+        kit.spawn(
+            Behaviors.receiveMessage(
+                received -> {
+                  Message message = ((RoleMessage.FromHere) received).message();
+                  if (message instanceof Message.PreCampaign question) {
+                    real.tell(
+                        new RoleMessage.FromHere(
+                            new Message.Progress(1, 0, node.members().configuration())));
+                    real.tell(
+                        new RoleMessage.FromHere(
+                            new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
+                  } else if (message instanceof Message.Prepare prepare) {
+                    prepared.add(prepare.ballot());
+                  }
+                  return Behaviors.same();
+                })));
+    TestCluster.await(
+        () -> {
+          pass(Duration.ofMillis(100));
+          return !prepared.isEmpty();
+        },
+        "a ballot is prepared");
+    return prepared.peek();
+  }
+
+  @Test
+  void aRestartedLearnerContinuesAfterItsLastAppliedSlot() {
+    TestProbe<RoleMessage> gateway = kit.createTestProbe();
+    node.role(Role.GATEWAY, gateway.getRef());
+    ActorRef<RoleMessage> real = start(Role.LEARNER);
+    learn(real, 1);
+    TestCluster.await(() -> node.status().view().appliedSlot() == 1, "slot 1 is applied");
+
+    stop(real, Role.LEARNER);
+    learn(real, 2);
+    awaitResumed(Role.LEARNER);
+    learn(real, 1);
+    learn(real, 2);
+
+    TestCluster.await(() -> node.status().view().appliedSlot() == 2, "slot 2 is applied");
+    gateway.fishForMessage(
+        Duration.ofSeconds(5),
+        message ->
+            message instanceof RoleMessage.LearnerResumed
+                ? FishingOutcomes.complete()
+                : FishingOutcomes.continueAndIgnore());
+  }
+
+  @Test
+  void aLearnerDoesNothingForReadsThatNobodyWaitsForAnyMore() {
+    TestProbe<RoleMessage> gateway = kit.createTestProbe();
+    node.role(Role.GATEWAY, gateway.getRef());
+    ActorRef<RoleMessage> real = start(Role.LEARNER);
+
+    real.tell(localRead(1, nanos.get()));
+    real.tell(localRead(2, nanos.get() + 1));
+
+    assertThat(gateway.receiveMessage()).isInstanceOf(RoleMessage.LearnerResumed.class);
+    assertThat(((RoleMessage.ReadAnswers) gateway.receiveMessage()).id()).isEqualTo(2);
+  }
+
+  private static RoleMessage localRead(long id, long deadline) {
+    return localRead(id, deadline, 0);
+  }
+
+  private static RoleMessage localRead(long id, long deadline, long minRevision) {
+    Query query = new Query.Get(new byte[] {1});
+    return new RoleMessage.ReadHere(
+        new Gateway.LocalRead(7, id, 0, minRevision, deadline, List.of(query)));
+  }
+
+  @Test
+  void aLearnerOfARestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
+    TestProbe<RoleMessage> gateway = kit.createTestProbe();
+    node.role(Role.GATEWAY, gateway.getRef());
+    Renumbering.require(storage.state());
+    ActorRef<RoleMessage> real = start(Role.LEARNER);
+
+    real.tell(localRead(1, Long.MAX_VALUE, 5));
+    real.tell(localRead(2, Long.MAX_VALUE, 0));
+
+    assertThat(gateway.receiveMessage()).isInstanceOf(RoleMessage.LearnerResumed.class);
+    assertThat(((RoleMessage.ReadRefused) gateway.receiveMessage()).reason())
+        .contains("revision 5", "restored from a backup");
+    long revision =
+        ((RoleMessage.ReadAnswers) gateway.receiveMessage()).answers().get(0).revision();
+    assertThat(revision).isGreaterThanOrEqualTo(1_000_000_000);
+  }
+
+  private void learn(ActorRef<RoleMessage> real, long slot) {
+    real.tell(new RoleMessage.FromHere(new Message.ChosenHere(slot, Entry.NO_OP)));
+    real.tell(new RoleMessage.FromHere(new Message.Chosen(LOW, 1, slot)));
+  }
+
+  @Test
+  void aGatewayThatIsRestartedServesNewRequests() {
+    ActorRef<RoleMessage> real = start(Role.GATEWAY);
+    stop(real, Role.GATEWAY);
+    TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
+    real.tell(staleRead(1, client));
+    awaitResumed(Role.GATEWAY);
+
+    real.tell(staleRead(2, client));
+    RoleMessage.ReadHere asked = (RoleMessage.ReadHere) learner.receiveMessage();
+    real.tell(
+        new RoleMessage.ReadAnswers(
+            asked.read().incarnation(),
+            asked.read().id(),
+            List.of(new Query.KeyAnswer(null, 5)),
+            9));
+
+    assertThat(client.receiveMessage().replies())
+        .containsExactly(new Reply(2, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
+  }
+
+  @Test
+  void aNodeThatHasAppliedNothingSendsNewCommandsToOthersInsteadOfCallingThemInvalid() {
+    node.status().update(view -> view.withAwaitedVersion(false));
+    ActorRef<RoleMessage> real = start(Role.GATEWAY);
+    TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
+    Operation grant = new Operation.Write(new Command.GrantLease(7, 10_000, ""));
+
+    real.tell(
+        new GatewayMessage.Requests(List.of(new Request(1, grant, null, 5_000)), client.getRef()));
+
+    assertThat(client.receiveMessage().replies().get(0).outcome())
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE));
+  }
+
+  private static RoleMessage staleRead(long id, TestProbe<GatewayMessage.Replies> client) {
+    Request request =
+        new Request(id, new Operation.StaleRead(new Query.Get(new byte[] {1}), 0), null, 5_000);
+    return new GatewayMessage.Requests(List.of(request), client.getRef());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Role.class)
+  void everyRoleRestartsAfterItsDowntimeAndNotBefore(Role role) {
+    ActorRef<RoleMessage> actor = start(role);
+    stop(actor, role);
+    pass(RoleActor.RESTART_DELAY);
+    pass(DOWNTIME.minus(RoleActor.RESTART_DELAY).minusMillis(200));
+    assertThat(node.status().view().isUp(role)).isFalse();
+
+    awaitResumed(role);
+    assertThat(node.status().view().roles().get(role).stops()).isEqualTo(1);
+  }
+
+  @Test
+  void anAcceptorThatLostItsDataTakesNoPart() {
+    storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
+    node.standing(storage.standing());
+    ActorRef<RoleMessage> acceptor =
+        kit.spawn(RoleActor.create(node, Role.ACCEPTOR, AcceptorShell::new), "acceptor");
+
+    acceptor.tell(prepare(LOW));
+    acceptor.tell(new RoleMessage.HandOver(kit.<RoleMessage.Done>createTestProbe().getRef()));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    assertThat(storage.acceptorLog().promised()).isEqualTo(Ballot.NONE);
+  }
+
+  @Test
+  void anAcceptorThatIsFoundToHaveForgottenSaysNothingMore() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(prepare(LOW));
+    TestCluster.await(() -> storage.inFlight() == 1, "its promise is being written");
+
+    storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
+    node.standing(storage.standing());
+    acceptor.tell(new RoleMessage.Settled());
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.RECOVERING);
+    storage.release();
+    acceptor.tell(prepare(HIGH));
+
+    proposer.expectNoMessage(Duration.ofMillis(200));
+  }
+
+  @Test
+  void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
+    ActorRef<RoleMessage> acceptor =
+        kit.spawn(RoleActor.create(node, Role.ACCEPTOR, AcceptorShell::new), "acceptor");
+    node.role(Role.ACCEPTOR, acceptor);
+    acceptor.tell(prepare(LOW));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+
+    node.diskConfirmed();
+    acceptor.tell(new RoleMessage.Settled());
+    awaitState(Role.ACCEPTOR, NodeStatus.RoleState.UP);
+    stop(acceptor, Role.ACCEPTOR);
+    awaitResumed(Role.ACCEPTOR);
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+  }
+}

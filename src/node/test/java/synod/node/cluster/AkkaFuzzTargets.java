@@ -1,0 +1,105 @@
+package synod.node.cluster;
+
+import akka.actor.ActorSystem;
+import akka.remote.artery.tcp.TcpFraming;
+import akka.serialization.SerializationExtension;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import synod.node.config.ConfigFiles;
+import synod.node.framing.FrameReader;
+import synod.node.message.CborSerializable;
+import synod.node.message.Envelope;
+import synod.node.message.MembersMessage;
+import synod.node.message.Part;
+import synod.node.message.RelayMessage;
+import synod.testkit.FuzzTarget;
+
+/** The fuzz targets of the Akka port: its frames, and Synod's messages in them. */
+public final class AkkaFuzzTargets implements AutoCloseable {
+  /** The first byte of an input selects the type. */
+  private static final List<Class<? extends CborSerializable>> MESSAGES =
+      List.of(
+          Envelope.class,
+          Part.class,
+          FormationActor.Ask.class,
+          FormationActor.Answer.class,
+          MembersMessage.Ask.class,
+          MembersMessage.Answer.class,
+          MembersMessage.Introduce.class,
+          RunningCluster.class,
+          RelayMessage.FromNode.class,
+          UpkeepActor.AskVersion.class,
+          UpkeepActor.Version.class,
+          UpkeepActor.OverQuota.class);
+
+  /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
+  private static final int CBOR_FIXED_BYTES = 1 << 20;
+
+  /** Streams run on the caller's thread, whose allocation is measured. */
+  private static final String SETTINGS =
+      """
+      akka.actor.provider = local
+      akka.loglevel = off
+      akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+      akka.stream.materializer.dispatcher = akka.test.calling-thread-dispatcher
+      """;
+
+  /** Started on first use, since most targets don't need it. */
+  private ActorSystem system;
+
+  public List<FuzzTarget> all() {
+    return List.of(
+        new FuzzTarget("akka-frames", IOException.class, 128, 4 * FuzzTarget.SMALL, this::frames),
+        new FuzzTarget("akka-messages", IOException.class, 256, CBOR_FIXED_BYTES, this::message));
+  }
+
+  private ActorSystem system() {
+    if (system == null) {
+      system =
+          ActorSystem.create(
+              "fuzz", ConfigFactory.parseString(SETTINGS).withFallback(ConfigFiles.DEFAULT.load()));
+    }
+    return system;
+  }
+
+  private void frames(byte[] input) throws Exception {
+    ByteString bytes = ByteString.fromArray(input);
+    try {
+      Source.from(List.of(bytes.take(input.length / 2), bytes.drop(input.length / 2)))
+          .via(new TcpFraming(null))
+          .runWith(Sink.ignore(), system())
+          .toCompletableFuture()
+          .get(20, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      boolean isRefusal = e.getCause().getClass().getEnclosingClass() == FrameReader.class;
+      throw isRefusal ? new IOException(e.getCause()) : e;
+    }
+  }
+
+  /** Akka logs and drops a message whose serializer fails, unless the error is fatal. */
+  private void message(byte[] input) throws IOException {
+    if (input.length == 0) {
+      return;
+    }
+    Class<?> type = MESSAGES.get((input[0] & 0xff) % MESSAGES.size());
+    byte[] cbor = Arrays.copyOfRange(input, 1, input.length);
+    if (SerializationExtension.get(system()).deserialize(cbor, type).isFailure()) {
+      throw new IOException("dropped");
+    }
+  }
+
+  @Override
+  public void close() {
+    if (system != null) {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+    }
+  }
+}

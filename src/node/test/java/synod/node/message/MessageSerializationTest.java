@@ -1,0 +1,243 @@
+package synod.node.message;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.javadsl.Adapter;
+import akka.serialization.Serialization;
+import akka.serialization.SerializationExtension;
+import akka.serialization.Serializer;
+import akka.serialization.Serializers;
+import akka.serialization.jackson.JacksonCborSerializer;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.model.KvLimits;
+import synod.node.cluster.FormationActor;
+import synod.node.cluster.UpkeepActor;
+import synod.node.config.ConfigFiles;
+import synod.node.runtime.Assembler;
+import synod.node.runtime.Parts;
+import synod.paxos.DiskHistory;
+import synod.paxos.Message;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.wire.MessageCodec;
+import synod.wire.Messages;
+
+/**
+ * Every message arrives as it was sent, at its smallest and at its largest, and never in a frame
+ * that is too large.
+ */
+class MessageSerializationTest {
+  private static final Config CONFIG =
+      ConfigFactory.parseString("akka.actor.provider = local")
+          .withFallback(ConfigFiles.DEFAULT.load());
+  private static final ActorTestKit KIT = ActorTestKit.create("serialization", CONFIG);
+  private static final Serialization SERIALIZATION =
+      SerializationExtension.get(Adapter.toClassic(KIT.system()));
+  private static final int PART_BYTES = CONFIG.getBytes("synod.limits.part-bytes").intValue();
+  private static final int FRAME_BYTES =
+      CONFIG.getBytes("akka.remote.artery.advanced.maximum-frame-size").intValue();
+  private static final int BATCH_BYTES = CONFIG.getBytes("synod.limits.max-batch-bytes").intValue();
+
+  /** A batch that was almost full when the largest value came. */
+  private static final byte[] LARGEST =
+      filled(BATCH_BYTES + KvLimits.MAX_VALUE_BYTES + KvLimits.MAX_KEY_BYTES + 1024);
+
+  @AfterAll
+  static void end() {
+    KIT.shutdownTestKit();
+  }
+
+  private static byte[] filled(int size) {
+    byte[] bytes = new byte[size];
+    Arrays.fill(bytes, (byte) 0xff);
+    return bytes;
+  }
+
+  static Stream<Message> messages() {
+    return Messages.ofEveryKind(LARGEST.length);
+  }
+
+  @Test
+  void noMessageOfTheProtocolIsLeftOut() {
+    Set<Class<?>> tested = messages().map(Object::getClass).collect(Collectors.toSet());
+    assertThat(tested).containsExactlyInAnyOrder(Message.class.getPermittedSubclasses());
+  }
+
+  @ParameterizedTest
+  @MethodSource("messages")
+  void aMessageArrivesAsItWasSent(Message message) {
+    Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
+
+    assertSame(transported(sent), sent);
+  }
+
+  /** All but the one with a value that only passes between two roles of a node. */
+  static Stream<Message> messagesBetweenNodes() {
+    return messages().filter(message -> !(message instanceof Message.ChosenHere));
+  }
+
+  @ParameterizedTest
+  @MethodSource("messagesBetweenNodes")
+  void aMessageOfAnySizeTravelsInFramesThatPass(Message message) {
+    Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
+    TestProbe<CborSerializable> wire = KIT.createTestProbe();
+    new Parts(KIT.system(), PART_BYTES).send(wire.getRef(), sent, MessageCodec.sizeOf(message));
+
+    Assembler assembler = new Assembler(KIT.system());
+    Optional<Object> whole = Optional.empty();
+    while (whole.isEmpty()) {
+      CborSerializable frame = wire.receiveMessage();
+      assertThat(SERIALIZATION.serialize(frame).get().length).isLessThan(FRAME_BYTES - 4_096);
+      whole =
+          frame instanceof Part part
+              ? assembler.add((Part) transported(part))
+              : Optional.of(transported(frame));
+    }
+    assertSame(whole.get(), sent);
+  }
+
+  @Test
+  void partsOfSeveralMessagesMayComeInAnyOrderAndTwice() {
+    TestProbe<CborSerializable> wire = KIT.createTestProbe();
+    Parts parts = new Parts(KIT.system(), PART_BYTES);
+    for (long id = 1; id <= 3; id++) {
+      Message.Submit submit = new Message.Submit(1, id, LARGEST);
+      parts.send(
+          wire.getRef(), new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit), LARGEST.length);
+    }
+    int each = (LARGEST.length + 1_024) / PART_BYTES + 1;
+    List<CborSerializable> frames = new ArrayList<>(wire.receiveSeveralMessages(3 * each));
+    frames.addAll(frames.subList(0, each - 1));
+    Collections.reverse(frames);
+
+    Assembler assembler = new Assembler(KIT.system());
+    List<Long> ids = new ArrayList<>();
+    for (CborSerializable frame : frames) {
+      assembler
+          .add((Part) frame)
+          .map(Envelope.class::cast)
+          .ifPresent(whole -> ids.add(((Message.Submit) whole.message()).id()));
+    }
+    assertThat(ids).containsExactlyInAnyOrder(1L, 2L, 3L);
+  }
+
+  @Test
+  void partsThatMakeNoSenseAreDropped() {
+    Assembler assembler = new Assembler(KIT.system());
+    assertThat(assembler.add(part(-1, 2))).isEmpty();
+    assertThat(assembler.add(part(2, 2))).isEmpty();
+    assertThat(assembler.add(part(0, 0))).isEmpty();
+    assertThat(assembler.add(part(0, Integer.MAX_VALUE))).isEmpty();
+  }
+
+  @Test
+  void emptyPartsCountTowardsTheLimitOfIncompleteMessages() {
+    TestProbe<CborSerializable> wire = KIT.createTestProbe();
+    Message submit = new Message.Submit(1, 1, new byte[PART_BYTES]);
+    new Parts(KIT.system(), PART_BYTES)
+        .send(
+            wire.getRef(),
+            new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
+            PART_BYTES + 1);
+    Assembler assembler = new Assembler(KIT.system());
+    assembler.add((Part) wire.receiveMessage());
+
+    for (int id = 0; id < 1_000; id++) {
+      assembler.add(new Part("flood", id, 0, 4_096, 1, "", new byte[0]));
+    }
+
+    assertThat(assembler.add((Part) wire.receiveMessage())).as("the oldest was dropped").isEmpty();
+  }
+
+  private static Part part(int index, int count) {
+    return new Part("s", 1, index, count, 1, "", new byte[] {1});
+  }
+
+  @Test
+  void theOtherMessagesBetweenNodesArriveAsTheyWereSent() {
+    DiskHistory history = new DiskHistory(List.of(new DiskHistory.Mark(1, Long.MIN_VALUE)));
+    Map<String, DiskHistory> disks = Map.of("n1", history);
+    List.of(
+            new FormationActor.Ask("f", "n1", Long.MAX_VALUE, null, Map.of()),
+            new FormationActor.Ask("f", "n1", 1, "cluster", disks),
+            new FormationActor.Answer("f", "n2", 1, Standing.UNFORMED, null, "", Map.of()),
+            new FormationActor.Answer("f", "n2", 1, Standing.MEMBER, "cluster", "ab", disks),
+            new UpkeepActor.UsersState("f", 3, true),
+            new UpkeepActor.OverQuota("f", "n1"))
+        .forEach(sent -> assertSame(transported(sent), sent));
+  }
+
+  /** Field by field; without a description of megabytes if they differ. */
+  private static void assertSame(Object arrived, Object sent) {
+    try {
+      assertThat(difference(arrived, sent, "message")).isEmpty();
+    } catch (ReflectiveOperationException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static String difference(Object a, Object b, String where)
+      throws ReflectiveOperationException {
+    if (a instanceof Map) {
+      return a.equals(b) ? "" : where;
+    }
+    if (a == null || b == null || a.getClass() != b.getClass() && !(a instanceof List)) {
+      return a == b ? "" : where;
+    }
+    if (a instanceof byte[] bytes) {
+      return Arrays.equals(bytes, (byte[]) b) ? "" : where;
+    }
+    if (a instanceof List<?> list) {
+      List<?> other = (List<?>) b;
+      for (int i = 0; i < Math.min(list.size(), other.size()); i++) {
+        String inside = difference(list.get(i), other.get(i), where + "[" + i + "]");
+        if (!inside.isEmpty()) {
+          return inside;
+        }
+      }
+      return list.size() == other.size() ? "" : where + ".size";
+    }
+    if (a instanceof Record) {
+      for (RecordComponent component : a.getClass().getRecordComponents()) {
+        component.getAccessor().setAccessible(true);
+        String inside =
+            difference(
+                component.getAccessor().invoke(a),
+                component.getAccessor().invoke(b),
+                where + "." + component.getName());
+        if (!inside.isEmpty()) {
+          return inside;
+        }
+      }
+      return "";
+    }
+    return a.equals(b) ? "" : where + ": " + a + " is not " + b;
+  }
+
+  private static Object transported(Object message) {
+    Serializer serializer = SERIALIZATION.findSerializerFor(message);
+    assertThat(serializer).isInstanceOf(JacksonCborSerializer.class);
+    return SERIALIZATION
+        .deserialize(
+            serializer.toBinary(message),
+            serializer.identifier(),
+            Serializers.manifestFor(serializer, message))
+        .get();
+  }
+}

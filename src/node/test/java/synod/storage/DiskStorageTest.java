@@ -1,0 +1,189 @@
+package synod.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.node.LongLog;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.paxos.Entry;
+import synod.paxos.Snapshot;
+import synod.paxos.acceptor.Formation;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+
+class DiskStorageTest {
+  @TempDir Path directory;
+
+  @Test
+  void aSnapshotIncludesBufferedWritesAndReplacesAnOlderState() throws Exception {
+    DiskStorage source = opened("a");
+    DiskStorage target = opened("b");
+    try {
+      new KvStateMachine(source.state()).apply(1, noOps(3));
+      new KvStateMachine(target.state()).apply(1, noOps(1));
+
+      Snapshot snapshot = taken(source);
+      assertThat(snapshot.slot()).isEqualTo(3);
+
+      byte[] all = source.snapshots().read(snapshot, 0, (int) snapshot.bytes()).orElseThrow();
+      CompletableFuture<Boolean> verified = new CompletableFuture<>();
+      target.snapshots().keep(snapshot, 0, all, kept -> {}, reason -> verified.complete(false));
+      target
+          .snapshots()
+          .verify(snapshot, () -> verified.complete(true), reason -> verified.complete(false));
+      assertThat(verified.get(10, TimeUnit.SECONDS)).isTrue();
+      target.snapshots().install(snapshot);
+
+      KvStateMachine installed = new KvStateMachine(target.state());
+      assertThat(installed.applied()).isEqualTo(3);
+      installed.apply(4, noOps(1));
+      assertThat(target.snapshots().isDue(0)).isTrue();
+    } finally {
+      source.close();
+      target.close();
+    }
+
+    DiskStorage again = opened("b");
+    assertThat(new KvStateMachine(again.state()).applied()).isEqualTo(4);
+    assertThat(again.snapshots().isDue(0)).as("it has none of its own yet").isTrue();
+    assertThat(taken(again).slot()).isEqualTo(4);
+    assertThat(again.snapshots().isDue(0)).isFalse();
+    again.close();
+  }
+
+  @Test
+  void aStateThatCouldNotOpenAFileIsOpenedAnewWithAllThatWasWritten() throws Exception {
+    DiskStorage storage = opened("a");
+    new KvStateMachine(storage.state()).apply(1, noOps(3));
+    failForWantOfAFile(storage);
+
+    KvStateMachine next = new KvStateMachine(storage.state());
+    assertThat(next.applied()).isEqualTo(3);
+    next.apply(4, noOps(1));
+    storage.close();
+    DiskStorage again = opened("a");
+    assertThat(new KvStateMachine(again.state()).applied()).isEqualTo(4);
+    again.close();
+  }
+
+  /**
+   * The database that is opened after a failure holds less than the one before had taken: nothing
+   * that was in memory of that one may be mixed with it.
+   */
+  @Test
+  void aStateThatComesBackWithLessIsSoundAndGoesOnFromThere() throws Exception {
+    Random random = new Random(7);
+    DiskStorage storage = opened("a");
+    KvStateMachine machine = new KvStateMachine(storage.state());
+    for (int i = 0; i < 5; i++) {
+      LongLog.apply(machine, 1 + random.nextInt(30));
+      Snapshot earlier = taken(storage);
+      for (int more = random.nextInt(4); more >= 0; more--) {
+        LongLog.apply(machine, 1 + random.nextInt(10));
+        if (random.nextInt(3) == 0) {
+          storage.state().flush();
+        }
+      }
+      failForWantOfAFile(storage);
+      // As is found there after an installation that was interrupted.
+      Path node = directory.resolve("a/n1");
+      copy(node.resolve("checkpoints/" + earlier.slot() + "/state"), node.resolve("state.new"));
+
+      machine = new KvStateMachine(storage.state());
+      assertThat(machine.applied()).isEqualTo(earlier.slot());
+      assertThat(LongLog.isSound(machine)).isTrue();
+    }
+    LongLog.apply(machine, 20);
+    assertThat(LongLog.isSound(machine)).isTrue();
+    KvStateMachine steady = new KvStateMachine(new MemoryStore());
+    LongLog.apply(steady, (int) machine.applied());
+    assertThat(machine.digest()).isEqualTo(steady.digest());
+    storage.close();
+  }
+
+  /** The names that the next log files would have are taken. */
+  private void failForWantOfAFile(DiskStorage storage) throws IOException {
+    Path state = directory.resolve("a/n1/state");
+    List<Path> inTheWay = new ArrayList<>();
+    for (int number = 1; number < 300; number++) {
+      Path file = state.resolve("%06d.log".formatted(number));
+      if (!Files.exists(file)) {
+        inTheWay.add(Files.createDirectory(file));
+      }
+    }
+    assertThatThrownBy(() -> storage.snapshots().dropDeleted())
+        .isInstanceOf(TransientStorageFailure.class)
+        .hasMessageContaining("open a file");
+    for (Path file : inTheWay) {
+      Files.delete(file);
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectory(to);
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(file.getFileName()));
+      }
+    }
+  }
+
+  private static Snapshot taken(DiskStorage storage) throws Exception {
+    CompletableFuture<Snapshot> taken = new CompletableFuture<>();
+    storage
+        .snapshots()
+        .take(
+            taken::complete,
+            reason -> taken.completeExceptionally(new IllegalStateException(reason)));
+    return taken.get(10, TimeUnit.SECONDS);
+  }
+
+  private static List<byte[]> noOps(int count) {
+    return Collections.nCopies(count, Entry.NO_OP);
+  }
+
+  private DiskStorage opened(String data) throws IOException {
+    return opened(directory, data);
+  }
+
+  static DiskStorage opened(Path directory, String data) throws IOException {
+    Files.createDirectories(directory.resolve(data));
+    String text =
+        """
+        synod.data-directory = "%s"
+        synod.cluster {
+          nodes = [
+            { name = n1, host = 127.0.0.1, akka-port = 1, http-port = 2,
+              roles = [acceptor, proposer, learner, gateway] }
+          ]
+          acceptors = [ n1 ]
+          seed-nodes = [ n1 ]
+        }
+        """
+            .formatted(directory.resolve(data));
+    DiskStorage storage =
+        new DiskStorage(
+            ConfigReader.read(
+                ConfigFactory.parseString(text).withFallback(ConfigFiles.DEFAULT.load()), "n1"));
+    if (storage.standing().standing() == Formation.Standing.UNFORMED) {
+      storage.advance(new Formation.Report(Formation.Standing.FORMING, "cluster"));
+      storage.advance(new Formation.Report(Formation.Standing.MEMBER, "cluster"));
+    }
+    return storage;
+  }
+}

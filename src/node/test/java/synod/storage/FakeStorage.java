@@ -1,0 +1,135 @@
+package synod.storage;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import synod.node.FakeSnapshots;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.storage.file.DiskUse;
+import synod.storage.file.TransientStorageFailure;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+
+/**
+ * A disk in memory whose writes end when the test says so; may be used by the test's thread and the
+ * actors'.
+ */
+public final class FakeStorage implements NodeStorage {
+  private final MemoryAcceptorLog log = new MemoryAcceptorLog();
+  private final MemoryStore state = new MemoryStore();
+  private final FakeSnapshots snapshots = new FakeSnapshots(state);
+  private final Deque<Queued> queue = new ArrayDeque<>();
+  private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
+  private boolean held;
+  private volatile Runnable beforeRead = () -> {};
+  private volatile boolean lacksFiles;
+
+  private record Queued(List<DurableRecord> records, Runnable onEnd) {}
+
+  @Override
+  public synchronized Formation.Report standing() {
+    return standing;
+  }
+
+  @Override
+  public synchronized void advance(Formation.Report step) {
+    standing = step;
+  }
+
+  @Override
+  public String disk() {
+    return "disk";
+  }
+
+  @Override
+  public void beginEpochs() {}
+
+  @Override
+  public AcceptorLog acceptorLog() {
+    return new WatchedReads(log, () -> beforeRead.run());
+  }
+
+  /**
+   * @param action run before each read of the log that may wait for the disk, by its thread
+   */
+  public void beforeRead(Runnable action) {
+    beforeRead = action;
+  }
+
+  @Override
+  public long round() {
+    return log.round();
+  }
+
+  @Override
+  public Map<String, DiskHistory> histories() {
+    return log.histories();
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return snapshots;
+  }
+
+  @Override
+  public synchronized void write(List<DurableRecord> records, Runnable onDurable) {
+    queue.add(new Queued(records, onDurable));
+    if (!held) {
+      completeAll();
+    }
+  }
+
+  @Override
+  public void barrier(Runnable onEnd) {
+    write(List.of(), onEnd);
+  }
+
+  /** From now on writes stay in flight until {@link #release}. */
+  public synchronized void hold() {
+    held = true;
+  }
+
+  public synchronized void release() {
+    held = false;
+    completeAll();
+  }
+
+  public synchronized int inFlight() {
+    return queue.size();
+  }
+
+  private void completeAll() {
+    while (!queue.isEmpty()) {
+      Queued next = queue.remove();
+      log.write(next.records());
+      next.onEnd().run();
+    }
+  }
+
+  @Override
+  public OrderedStore state() {
+    if (lacksFiles) {
+      throw new TransientStorageFailure("too many open files", null);
+    }
+    return state;
+  }
+
+  /** Whether the learner's state can't be opened now. */
+  public void lackFiles(boolean lacks) {
+    lacksFiles = lacks;
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    return DiskUse.UNKNOWN;
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,140 @@
+package synod.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.paxos.Ballot;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+import synod.paxos.Snapshot;
+import synod.storage.file.TransientStorageFailure;
+import synod.storage.rocksdb.StateNode;
+import synod.storage.snapshot.SnapshotException;
+
+/**
+ * Snapshots and an acceptor's log on a small disk in memory that fills up. Only root can make one.
+ */
+class FullDiskTest {
+  private static final int MEBIBYTE = 1 << 20;
+
+  @TempDir Path temporary;
+  private Path disk;
+  private boolean mounted;
+  private StateNode node;
+
+  @BeforeEach
+  void mount() throws Exception {
+    disk = Files.createDirectory(temporary.resolve("disk"));
+    String problem = run("mount", "-t", "tmpfs", "-o", "size=96m", "synod-test", disk.toString());
+    if (!problem.isEmpty()) {
+      abort("no small disk can be made here, so full ones are not tested: " + problem);
+    }
+    mounted = true;
+    node = new StateNode(disk.resolve("n1"), "id-1");
+  }
+
+  @AfterEach
+  void unmount() throws Exception {
+    if (mounted) {
+      node.close();
+      assertThat(run("umount", "--lazy", disk.toString())).isEmpty();
+    }
+  }
+
+  /**
+   * @return what it said if it failed
+   */
+  private static String run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return process.waitFor() == 0 ? "" : said + " (exit code " + process.exitValue() + ")";
+  }
+
+  /** Leaves this much free. */
+  private Path fill(int left) throws IOException {
+    Path filler = disk.resolve("filler");
+    try (OutputStream out = Files.newOutputStream(filler)) {
+      byte[] block = new byte[64 << 10];
+      while (Files.getFileStore(disk).getUsableSpace() > left) {
+        out.write(block);
+      }
+    }
+    return filler;
+  }
+
+  @Test
+  void aDiskThatIsFullInTheMiddleOfASnapshotLosesNothing() throws Exception {
+    // Tables are shared; the rest, up to 8 MiB of the log, is copied.
+    for (int i = 0; i < 6; i++) {
+      node.applyBytes("k" + i, MEBIBYTE, i);
+    }
+    Snapshot first = node.checkpoint();
+    for (int i = 0; i < 6; i++) {
+      node.applyBytes("l" + i, MEBIBYTE, i);
+    }
+    Map<String, String> content = node.content();
+    Path filler = fill(MEBIBYTE);
+
+    assertThatThrownBy(node::checkpoint)
+        .isInstanceOf(SnapshotException.class)
+        .hasMessageContaining("can't make a checkpoint of")
+        .hasMessageContaining("No space left on device");
+
+    assertThat(disk.resolve("n1/checkpoints/next.tmp")).doesNotExist();
+    assertThat(node.checkpoints.newest()).contains(first);
+    assertThat(node.checkpoints.read(first, 0, 1000)).isPresent();
+    assertThat(node.content()).isEqualTo(content);
+
+    Files.delete(filler);
+    Snapshot second = node.checkpoint();
+    assertThat(second.slot()).isEqualTo(12);
+    node.reopen();
+    assertThat(node.content()).isEqualTo(content);
+    assertThat(node.checkpoints.newest()).contains(second);
+  }
+
+  @Test
+  void anAcceptorsLogThatFindsNoRoomForAnotherFileGoesOnOnceThereIsSome() throws Exception {
+    Path directory = disk.resolve("log");
+    Ballot ballot = new Ballot(1, "n1", 7);
+    Path filler;
+    int written = 0;
+    try (AcceptorStorage log = AcceptorStorage.open(directory)) {
+      log.write(List.of(new DurableRecord.Promised(ballot)));
+      filler = fill(MEBIBYTE);
+      List<DurableRecord> next = accepted(ballot, written + 1);
+      for (boolean isFull = false; !isFull; ) {
+        try {
+          log.write(next);
+          next = accepted(ballot, ++written + 1);
+        } catch (TransientStorageFailure full) {
+          assertThat(full).hasMessageContaining("No space left on device");
+          isFull = true;
+        }
+      }
+      assertThat(log.entries(1, Integer.MAX_VALUE)).hasSize(written);
+      Files.delete(filler);
+      log.write(next);
+    }
+    try (AcceptorStorage log = AcceptorStorage.open(directory)) {
+      assertThat(log.entries(1, Integer.MAX_VALUE)).hasSize(written + 1);
+    }
+  }
+
+  private static List<DurableRecord> accepted(Ballot ballot, long slot) {
+    return List.of(new DurableRecord.Accepted(new Entry(slot, ballot, new byte[MEBIBYTE])));
+  }
+}

@@ -1,0 +1,27 @@
+package synod.storage.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import synod.storage.file.Sha256;
+import synod.testkit.FuzzTarget;
+
+/** The fuzz target of the header of a snapshot or a backup. */
+public final class BackupFuzzTargets {
+  public static final List<FuzzTarget> ALL =
+      List.of(
+          new FuzzTarget(
+              "backup", SnapshotException.class, 128, FuzzTarget.SMALL, BackupFuzzTargets::header));
+
+  private BackupFuzzTargets() {}
+
+  /** An input without a digest gets the correct one, which anyone can compute but no fuzzer. */
+  private static void header(byte[] input) {
+    byte[] header = input;
+    if (SnapshotContents.length(input, input.length).isEmpty()) {
+      String lines = new String(input, UTF_8);
+      header = (lines + "sha256=" + Sha256.of(lines.getBytes(UTF_8)) + "\n").getBytes(UTF_8);
+    }
+    SnapshotContents.decode(header).snapshot();
+  }
+}

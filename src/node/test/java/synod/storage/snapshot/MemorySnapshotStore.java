@@ -1,0 +1,75 @@
+package synod.storage.snapshot;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import synod.paxos.Snapshot;
+import synod.store.MemorySnapshots;
+
+/** Snapshots on a disk in memory; subclasses add the state and the time that tasks take. */
+public abstract class MemorySnapshotStore implements SnapshotStore {
+  public final MemorySnapshots disk = new MemorySnapshots();
+
+  /** Runs an action that takes a disk some time. */
+  protected abstract void later(Runnable action);
+
+  @Override
+  public boolean isTaking() {
+    return false;
+  }
+
+  @Override
+  public void dropDeleted() {
+    // Nothing deleted is left in memory.
+  }
+
+  @Override
+  public long oldestSlot() {
+    return disk.oldestSlot();
+  }
+
+  @Override
+  public Optional<Snapshot> newest() {
+    return disk.newest();
+  }
+
+  @Override
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    return disk.read(snapshot, offset, length);
+  }
+
+  @Override
+  public long kept(Snapshot snapshot) {
+    return disk.kept(snapshot);
+  }
+
+  @Override
+  public void keep(
+      Snapshot snapshot,
+      long offset,
+      byte[] bytes,
+      LongConsumer onKept,
+      Consumer<String> onFailed) {
+    later(
+        () -> {
+          long kept = disk.keep(snapshot, offset, bytes);
+          if (kept < offset) {
+            onFailed.accept("to be fetched anew");
+          } else {
+            onKept.accept(kept);
+          }
+        });
+  }
+
+  @Override
+  public void verify(Snapshot snapshot, Runnable onVerified, Consumer<String> onFailed) {
+    later(
+        () -> {
+          if (disk.verify(snapshot)) {
+            onVerified.run();
+          } else {
+            onFailed.accept("not what its name says");
+          }
+        });
+  }
+}

@@ -1,0 +1,42 @@
+package synod.storage.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import synod.storage.file.Identity;
+
+class SnapshotContentsTest {
+  /** A node trims its log after writing a snapshot, so it must be readable. */
+  @Test
+  void allEncodedContentsCanBeDecodedAndOthersAreRefused() {
+    SnapshotContents large = contents(10_000);
+    assertThat(SnapshotContents.decode(large.encode())).isEqualTo(large);
+    assertThatThrownBy(contents(12_000)::snapshot)
+        .isInstanceOf(SnapshotException.class)
+        .hasMessageContaining("too large for a snapshot")
+        .hasMessageContaining("12000 files");
+
+    for (int files = 11_770; files < 11_790; files++) {
+      SnapshotContents contents = contents(files);
+      byte[] written;
+      try {
+        written = contents.encode();
+      } catch (SnapshotException refused) {
+        continue;
+      }
+      assertThat(SnapshotContents.decode(written)).isEqualTo(contents);
+    }
+  }
+
+  private static SnapshotContents contents(int files) {
+    String digest = "0".repeat(64);
+    List<SnapshotContents.Part> parts =
+        IntStream.range(0, files)
+            .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, digest))
+            .toList();
+    return new SnapshotContents("synod", "id", Identity.FORMAT, 3, 10, 9, parts);
+  }
+}

@@ -1,0 +1,55 @@
+package synod.paxos;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The marks on an acceptor's disk: see {@link synod.paxos.acceptor.DiskMarks}.
+ *
+ * @param marks the last mark of each process that has used the disk, in order
+ */
+public record DiskHistory(List<Mark> marks) {
+  /** Processes that are remembered. Marks of earlier ones count as held by every disk. */
+  public static final int PROCESSES = 50;
+
+  /** A disk that was never marked. */
+  public static final DiskHistory NONE = new DiskHistory(List.of());
+
+  /**
+   * @param number higher with each mark of the same disk, from 1
+   * @param process random for each process: it tells apart the marks of two copies of one disk that
+   *     were both used
+   */
+  public record Mark(long number, long process) {}
+
+  public DiskHistory {
+    marks = List.copyOf(marks);
+  }
+
+  /** The latest mark; number 0 if there is none. */
+  public Mark latest() {
+    return marks.isEmpty() ? new Mark(0, 0) : marks.get(marks.size() - 1);
+  }
+
+  /** This history after the next mark, made by this process. */
+  public DiskHistory markedBy(long process) {
+    List<Mark> next = new ArrayList<>(marks);
+    if (latest().process() == process) {
+      next.remove(latest());
+    }
+    next.add(new Mark(latest().number() + 1, process));
+    return new DiskHistory(next.subList(Math.max(0, next.size() - PROCESSES), next.size()));
+  }
+
+  /** Whether a disk with this history has ever held the other's latest mark. */
+  public boolean continues(DiskHistory other) {
+    Mark mark = other.latest();
+    for (int i = 0; i < marks.size(); i++) {
+      if (mark.number() <= marks.get(i).number()) {
+        boolean isForgotten = i == 0 && marks.size() == PROCESSES;
+        return isForgotten || mark.number() == 0 || mark.process() == marks.get(i).process();
+      }
+    }
+    return mark.number() == 0;
+  }
+}

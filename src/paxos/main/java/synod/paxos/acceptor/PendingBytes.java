@@ -1,0 +1,42 @@
+package synod.paxos.acceptor;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Bounds the memory held by writes that wait for the disk. */
+final class PendingBytes {
+  /**
+   * Limit on bytes waiting to be written while the disk is stalled. A leader that needs this node's
+   * vote has far less in flight; one that doesn't goes on without it, and would fill the memory.
+   */
+  static final long MAX = 16L << 20;
+
+  /** Generous estimate of the memory overhead of an entry or a promise. */
+  private static final int OVERHEAD = 1 << 10;
+
+  private final Deque<Write> writes = new ArrayDeque<>();
+
+  /**
+   * Invariant: the sum of {@link #writes}, and at most {@link #MAX} unless that is a single one.
+   */
+  private long bytes;
+
+  private record Write(long id, long bytes) {}
+
+  /** Whether there is room for this many more bytes; there always is when nothing waits. */
+  boolean hasRoom(int more) {
+    return writes.isEmpty() || bytes + OVERHEAD + more <= MAX;
+  }
+
+  void add(long id, int length) {
+    writes.add(new Write(id, OVERHEAD + length));
+    bytes += OVERHEAD + length;
+  }
+
+  /** All writes up to this one are durable. */
+  void persisted(long id) {
+    while (!writes.isEmpty() && writes.peek().id() <= id) {
+      bytes -= writes.remove().bytes();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package synod.paxos.learner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.paxos.Effect;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+
+/**
+ * Fetches one snapshot from a peer's learner: a bounded window of parts is in flight or waits for
+ * an earlier one, and requests don't run ahead of the disk. Lost parts are requested again.
+ */
+final class SnapshotTransfer {
+  /** Limit on the parts requested beyond those that are durable. */
+  static final int WINDOW = 16;
+
+  /** Consecutive requests without an answer before the peer is given up. */
+  static final int MAX_UNANSWERED = 10;
+
+  private final String peer;
+  private final Snapshot snapshot;
+  private final PaxosSettings settings;
+
+  /** Invariant: {@code kept <= received <= asked <= snapshot.bytes()}. */
+  private long kept;
+
+  private long received;
+  private long asked;
+
+  /** Parts that came before an earlier one. Invariant: they lie within the window. */
+  private final TreeMap<Long, byte[]> early = new TreeMap<>();
+
+  private long repeatAt;
+  private int unanswered;
+  private boolean installing;
+
+  /**
+   * @param kept the bytes that are durable from an earlier transfer
+   */
+  SnapshotTransfer(String peer, Snapshot snapshot, long kept, PaxosSettings settings) {
+    Invariant.check(0 <= kept && kept <= snapshot.bytes(), "%d bytes kept of %s", kept, snapshot);
+    this.peer = peer;
+    this.snapshot = snapshot;
+    this.settings = settings;
+    this.kept = kept;
+    this.received = kept;
+    this.asked = kept;
+  }
+
+  /**
+   * The size of a part: with the rest of its message it stays within {@code settings.partBytes()}.
+   */
+  static int partBytes(PaxosSettings settings) {
+    return settings.partBytes() - settings.partBytes() / 16;
+  }
+
+  String peer() {
+    return peer;
+  }
+
+  Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** When {@link #repeat} is due. */
+  long repeatAt() {
+    return installing ? Long.MAX_VALUE : repeatAt;
+  }
+
+  boolean isGivenUp() {
+    return unanswered > MAX_UNANSWERED;
+  }
+
+  /** Requests the parts that fit the window; installs the snapshot once all of it is durable. */
+  List<Effect> advance(long now) {
+    List<Effect> effects = new ArrayList<>();
+    if (kept == snapshot.bytes()) {
+      if (!installing) {
+        installing = true;
+        effects.add(new Effect.InstallSnapshot(snapshot));
+      }
+      return effects;
+    }
+    int part = partBytes(settings);
+    long end = Math.min(snapshot.bytes(), kept + (long) WINDOW * part);
+    while (asked < end) {
+      int length = (int) Math.min(part, end - asked);
+      if (!early.containsKey(asked)) {
+        effects.add(
+            new Effect.Send(
+                peer, Role.LEARNER, new Message.FetchSnapshot(snapshot, asked, length)));
+      }
+      asked += length;
+    }
+    repeatAt = now + settings.retransmitInterval().toNanos();
+    return effects;
+  }
+
+  List<Effect> part(Message.SnapshotPart part, long now) {
+    long end = part.offset() + part.bytes().length;
+    if (part.offset() < received || end > asked || part.bytes().length == 0) {
+      return List.of();
+    }
+    unanswered = 0;
+    repeatAt = now + settings.retransmitInterval().toNanos();
+    early.put(part.offset(), part.bytes());
+    List<Effect> effects = new ArrayList<>();
+    while (!early.isEmpty() && early.firstKey() == received) {
+      Map.Entry<Long, byte[]> next = early.pollFirstEntry();
+      effects.add(new Effect.KeepSnapshotPart(snapshot, next.getKey(), next.getValue()));
+      received += next.getValue().length;
+    }
+    // Parts of other lengths than were asked for may have overlapped.
+    early.headMap(received, false).clear();
+    return effects;
+  }
+
+  /** Everything up to this byte is durable. */
+  List<Effect> kept(long upTo, long now) {
+    kept = Math.max(kept, Math.min(upTo, received));
+    unanswered = 0;
+    return advance(now);
+  }
+
+  /** Requests missing parts again, unless the transfer is given up. */
+  List<Effect> repeat(long now) {
+    if (asked > received) {
+      unanswered++;
+    }
+    if (isGivenUp()) {
+      return List.of();
+    }
+    asked = received;
+    return advance(now);
+  }
+}

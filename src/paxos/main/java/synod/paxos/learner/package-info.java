@@ -1,0 +1,2 @@
+/** The learner: it delivers chosen values in slot order, and catches up from logs or snapshots. */
+package synod.paxos.learner;

@@ -1,0 +1,6 @@
+/**
+ * Multi-Paxos, as in Lamport's "Paxos Made Simple". This package holds what all roles share:
+ * ballots, quorums, messages and effects. Each role is a deterministic state machine in a
+ * subpackage: it takes a message and the time, and returns effects for its caller to carry out.
+ */
+package synod.paxos;

@@ -1,0 +1,198 @@
+package synod.paxos.proposer;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.Values;
+
+/**
+ * One campaign's promises ("Paxos Made Simple" §2.2, phase 1), for all slots from the first
+ * unchosen one.
+ *
+ * <p>A promise covers all slots at once, but the accepted entries that it reports may be a long
+ * log. So they are reported, and re-proposed, piece by piece: one part of each acceptor's promise
+ * is in memory at a time, and a value that several report is held once. Only promises for this
+ * ballot count, and only one per acceptor and piece.
+ */
+final class Phase1 {
+  private final Ballot ballot;
+  private final Quorums quorums;
+  private final Values values;
+
+  /**
+   * The first slot of the current piece. Invariant: never goes back; nothing was proposed at this
+   * ballot from here on, so that what acceptors report is of lower ballots.
+   */
+  private long first;
+
+  /**
+   * The first slot that acceptors are asked to report; behind {@code first} only while a piece
+   * grows, until it is clear whether it ends the epoch.
+   */
+  private long from;
+
+  /**
+   * Configured acceptors that promised this ballot, and reported everything that they accepted from
+   * {@code from} on up to below this slot; {@link Long#MAX_VALUE} if there is no more.
+   */
+  private final Map<String, Long> reported = new TreeMap<>();
+
+  /** The highest trim point among them: every slot below is chosen, and may not be reported. */
+  private long trimmedBelow;
+
+  /** Slot by slot, the reported entry with the highest ballot. */
+  private TreeMap<Long, Entry> highest = new TreeMap<>();
+
+  /**
+   * A phase-1 quorum's report on consecutive slots.
+   *
+   * @param from the first of them; every slot between the last piece and this one is chosen
+   * @param upTo the last of them; below {@code from} if there is none
+   * @param entries the values that must be re-proposed, by slot; slots missing here get no-ops
+   * @param isLast whether no later slot can have been chosen
+   */
+  record Piece(long from, long upTo, NavigableMap<Long, Entry> entries, boolean isLast) {}
+
+  Phase1(Ballot ballot, long from, Quorums quorums, Values values) {
+    this.ballot = ballot;
+    this.first = from;
+    this.from = from;
+    this.quorums = quorums;
+    this.values = values;
+  }
+
+  Ballot ballot() {
+    return ballot;
+  }
+
+  /** Whether a phase-1 quorum has reported the current piece. */
+  boolean isComplete() {
+    return quorums.isPhase1(reported.keySet());
+  }
+
+  /** The acceptors that have reported the current piece. */
+  Set<String> promisedBy() {
+    return Set.copyOf(reported.keySet());
+  }
+
+  /** The prepares for all acceptors that haven't reported the current piece. */
+  List<Effect.Send> prepares() {
+    List<Effect.Send> prepares = new ArrayList<>();
+    for (String acceptor : quorums.acceptors()) {
+      if (!reported.containsKey(acceptor)) {
+        prepares.add(new Effect.Send(acceptor, Role.ACCEPTOR, new Message.Prepare(ballot, from)));
+      }
+    }
+    return prepares;
+  }
+
+  /**
+   * @return whether the piece has grown, so that there are new {@link #prepares}
+   */
+  boolean promise(String acceptor, Message.Promise promise) {
+    if (!quorums.acceptors().contains(acceptor)
+        || reported.containsKey(acceptor)
+        || !promise.ballot().equals(ballot)
+        || promise.from() != from) {
+      return false;
+    }
+    reported.put(acceptor, promise.next() == 0 ? Long.MAX_VALUE : promise.next());
+    trimmedBelow = Math.max(trimmedBelow, promise.trimmedBelow());
+    for (Entry entry : promise.entries()) {
+      Invariant.check(entry.ballot().isBelow(ballot), "a promise for %s reports %s", ballot, entry);
+      highest.merge(
+          entry.slot(), entry, (old, now) -> now.ballot().isAbove(old.ballot()) ? now : old);
+    }
+    return isComplete() && growIfInDoubt();
+  }
+
+  /**
+   * Whether a value that ends the epoch counts depends on what lies behind it. So a piece with one
+   * grows until that is known. It stays small: behind a value that counts lies nothing but what
+   * earlier leaders left in flight, and behind one that doesn't, the values of the leader that went
+   * past it begin within as many slots.
+   */
+  private boolean growIfInDoubt() {
+    long end = reportedByAQuorum();
+    if (end == Long.MAX_VALUE || endOfEpoch(reportedBelow(end)) == 0) {
+      return false;
+    }
+    highest.tailMap(end, true).clear();
+    reported.clear();
+    from = end;
+    return true;
+  }
+
+  /** The reported entries of the current piece, without those known to be chosen. */
+  private NavigableMap<Long, Entry> reportedBelow(long end) {
+    long start = Math.max(first, trimmedBelow);
+    return new TreeMap<>(highest.subMap(start, Math.max(start, end)));
+  }
+
+  /**
+   * Drops what must not be proposed again, and returns the slot of the value that ends the epoch; 0
+   * if none does.
+   *
+   * <p>Such a value counts only if nothing behind it was reported with a higher ballot: else a
+   * later leader went past the slot, which it did because its promises had shown that the value
+   * wasn't chosen. If it counts, nothing behind it can be chosen in this epoch.
+   */
+  private long endOfEpoch(NavigableMap<Long, Entry> entries) {
+    long last = 0;
+    Ballot behind = Ballot.NONE;
+    for (Entry entry : List.copyOf(entries.descendingMap().values())) {
+      if (!values.endsEpoch(entry.value(), ballot.epoch())) {
+        behind = behind.isBelow(entry.ballot()) ? entry.ballot() : behind;
+      } else if (entry.ballot().isBelow(behind)) {
+        entries.remove(entry.slot());
+      } else {
+        behind = entry.ballot();
+        last = entry.slot();
+        entries.tailMap(last, false).clear();
+      }
+    }
+    return last;
+  }
+
+  /** Takes the current piece, which must be complete; the next one begins after it. */
+  Piece take() {
+    long end = reportedByAQuorum();
+    boolean isLast = end == Long.MAX_VALUE;
+    long start = Math.max(first, trimmedBelow);
+    NavigableMap<Long, Entry> entries = reportedBelow(end);
+    long reportedUpTo = entries.isEmpty() ? start - 1 : entries.lastKey();
+    long lastOfEpoch = endOfEpoch(entries);
+    Invariant.check(isLast || lastOfEpoch == 0, "slot %d may end the epoch", lastOfEpoch);
+    long upTo = !isLast ? end - 1 : lastOfEpoch > 0 ? lastOfEpoch : reportedUpTo;
+    first = Math.max(start, upTo + 1);
+    from = first;
+    reported.clear();
+    highest = new TreeMap<>();
+    return new Piece(start, Math.max(start - 1, upTo), entries, isLast);
+  }
+
+  /** Every slot of the piece below this one was reported by a phase-1 quorum. */
+  private long reportedByAQuorum() {
+    Set<String> furthest = new HashSet<>();
+    List<Map.Entry<String, Long>> ends = new ArrayList<>(reported.entrySet());
+    ends.sort(Map.Entry.<String, Long>comparingByValue().reversed());
+    for (Map.Entry<String, Long> end : ends) {
+      furthest.add(end.getKey());
+      if (quorums.isPhase1(furthest)) {
+        return end.getValue();
+      }
+    }
+    throw new IllegalStateException("no quorum has reported slot " + from);
+  }
+}

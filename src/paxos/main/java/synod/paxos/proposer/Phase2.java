@@ -1,0 +1,323 @@
+package synod.paxos.proposer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.Values;
+
+/**
+ * A leader's slots ("Paxos Made Simple" §2.2, phase 2, and §3): re-proposes the entries that the
+ * promises reported, fills gaps with no-ops, then proposes batches of submissions; a bounded number
+ * of slots is in flight.
+ *
+ * <p>Each slot gets one value at this ballot, for good.
+ */
+final class Phase2 {
+  /** Limit on the bytes of queued submissions. Further ones are dropped; their gateways retry. */
+  static final long MAX_QUEUED_BYTES = 16L << 20;
+
+  /**
+   * After an election, this many recovered slots are re-proposed at a time, or fewer if their
+   * values reach {@link #RECOVERY_BYTES}. They can't be batched, and no client is served until they
+   * are chosen.
+   */
+  static final int RECOVERY_WINDOW = PaxosSettings.CAUGHT_UP_SLOTS;
+
+  static final long RECOVERY_BYTES = 1L << 20;
+
+  private final Ballot ballot;
+  private final long from;
+
+  private final Quorums quorums;
+
+  private final PaxosSettings settings;
+  private final Function<List<byte[]>, byte[]> assemble;
+  private final Values values;
+
+  /** Reported entries that aren't re-proposed yet: one piece of the promises at most. */
+  private final NavigableMap<Long, Entry> recovered;
+
+  /** The last slot of the latest piece that the promises reported. */
+  private long recoverUpTo;
+
+  /** Whether nothing that the promises report lies above {@code recoverUpTo}. */
+  private boolean isAllReported;
+
+  private final Deque<Submission> queue = new ArrayDeque<>();
+  private long queuedBytes;
+
+  /** Submissions that are queued or in flight, so that a repeat doesn't take a second slot. */
+  private final Set<Key> present = new HashSet<>();
+
+  /** Invariant: every slot in [from, nextSlot) that is not in here is chosen at this ballot. */
+  private final TreeMap<Long, InFlight> inFlight = new TreeMap<>();
+
+  /** Of the values in flight. */
+  private long bytesInFlight;
+
+  /** Invariant: no value was proposed at this ballot at this slot or above. */
+  private long nextSlot;
+
+  /**
+   * The slot of the value that ends the epoch; 0 if none is proposed. Invariant: nothing is
+   * proposed behind it, so that the next configuration alone decides there.
+   */
+  private long lastOfEpoch;
+
+  private record Key(String gateway, long incarnation, long id) {}
+
+  private record Submission(Key key, byte[] commands) {}
+
+  private static final class InFlight {
+    private final byte[] value;
+    private final List<Key> keys;
+    private final long startedAt;
+    private final Set<String> votes = new TreeSet<>();
+    private long interval;
+    private long repeatAt;
+
+    InFlight(byte[] value, List<Key> keys, long now, long interval) {
+      this.value = value;
+      this.keys = keys;
+      this.startedAt = now;
+      this.interval = interval;
+      this.repeatAt = now + interval;
+    }
+  }
+
+  /**
+   * A slot that became chosen with the latest vote.
+   *
+   * @param gateways the nodes whose gateways submitted its commands; none if it was recovered
+   */
+  record ChosenSlot(
+      long slot, byte[] value, Set<String> votes, Set<String> gateways, long startedAt) {}
+
+  /**
+   * @param first of what the promises reported
+   */
+  Phase2(
+      Ballot ballot,
+      Phase1.Piece first,
+      Quorums quorums,
+      PaxosSettings settings,
+      Function<List<byte[]>, byte[]> assemble,
+      Values values) {
+    this.ballot = ballot;
+    this.from = first.from();
+    this.quorums = quorums;
+    this.settings = settings;
+    this.assemble = assemble;
+    this.values = values;
+    this.recovered = first.entries();
+    this.recoverUpTo = first.upTo();
+    this.isAllReported = first.isLast();
+    this.nextSlot = from;
+  }
+
+  /** Whether all of the last piece is proposed, and there is another one. */
+  boolean wantsNextPiece() {
+    return !isAllReported && nextSlot > recoverUpTo;
+  }
+
+  /** Adds the piece that begins right after the last one. */
+  void recover(Phase1.Piece next) {
+    Invariant.check(next.from() == recoverUpTo + 1, "slot %d after %d", next.from(), recoverUpTo);
+    recovered.putAll(next.entries());
+    recoverUpTo = next.upTo();
+    isAllReported = next.isLast();
+  }
+
+  long from() {
+    return from;
+  }
+
+  Quorums quorums() {
+    return quorums;
+  }
+
+  long recoverUpTo() {
+    return recoverUpTo;
+  }
+
+  boolean isInFlight(long slot) {
+    return inFlight.containsKey(slot);
+  }
+
+  /** Every slot up to this one is chosen. */
+  long chosenUpTo() {
+    return (inFlight.isEmpty() ? nextSlot : inFlight.firstKey()) - 1;
+  }
+
+  /** Whether every slot that the promises reported is chosen: before that, nothing may be read. */
+  boolean isRecovered() {
+    return isAllReported && chosenUpTo() >= recoverUpTo;
+  }
+
+  /**
+   * Whether every slot of the epoch is chosen. From then on the next configuration may have a
+   * leader, and the acceptors of this one can't tell: so nothing may be read here any more.
+   */
+  boolean isEpochOver() {
+    return lastOfEpoch > 0 && chosenUpTo() == lastOfEpoch;
+  }
+
+  void submit(String gateway, Message.Submit submit) {
+    Key key = new Key(gateway, submit.incarnation(), submit.id());
+    if (queuedBytes + submit.commands().length <= MAX_QUEUED_BYTES && present.add(key)) {
+      queue.add(new Submission(key, submit.commands()));
+      queuedBytes += submit.commands().length;
+    }
+  }
+
+  int submissionsQueued() {
+    return queue.size();
+  }
+
+  int slotsInFlight() {
+    return inFlight.size();
+  }
+
+  boolean canPropose() {
+    return hasRoom() && (nextSlot <= recoverUpTo || (isAllReported && !queue.isEmpty()));
+  }
+
+  private boolean hasRoom() {
+    if (lastOfEpoch > 0) {
+      return false;
+    }
+    boolean recovers =
+        nextSlot <= recoverUpTo
+            && inFlight.size() < RECOVERY_WINDOW
+            && bytesInFlight < RECOVERY_BYTES;
+    return recovers || inFlight.size() < settings.pipelineDepth();
+  }
+
+  /**
+   * Fills the window: first with recovered entries, then with queued submissions, one batch per
+   * slot.
+   */
+  List<Effect.Send> propose(long now) {
+    List<Effect.Send> effects = new ArrayList<>();
+    while (hasRoom()) {
+      if (nextSlot <= recoverUpTo) {
+        Entry entry = recovered.remove(nextSlot);
+        propose(entry == null ? Entry.NO_OP : entry.value(), List.of(), now, effects);
+      } else if (!isAllReported || queue.isEmpty()) {
+        break;
+      } else if (values.needPrimaryOrder() && mayHaveEarlierValueBehind(nextSlot)) {
+        propose(Entry.NO_OP, List.of(), now, effects);
+      } else {
+        proposeBatch(now, effects);
+      }
+    }
+    return effects;
+  }
+
+  /**
+   * A leader proposes a new value at most the pipeline's depth behind a chosen slot, and the
+   * promises have reported all slots that earlier leaders can get chosen. This holds if no earlier
+   * leader had a deeper pipeline.
+   */
+  private boolean mayHaveEarlierValueBehind(long slot) {
+    return slot < recoverUpTo + settings.pipelineDepth();
+  }
+
+  private void proposeBatch(long now, List<Effect.Send> effects) {
+    List<byte[]> batch = new ArrayList<>();
+    List<Key> keys = new ArrayList<>();
+    long bytes = 0;
+    while (!queue.isEmpty()
+        && (batch.isEmpty()
+            || bytes + queue.peek().commands().length <= settings.maxBatchBytes())) {
+      Submission submission = queue.remove();
+      bytes += submission.commands().length;
+      batch.add(submission.commands());
+      keys.add(submission.key());
+    }
+    queuedBytes -= bytes;
+    propose(assemble.apply(batch), keys, now, effects);
+  }
+
+  private void propose(byte[] value, List<Key> keys, long now, List<Effect.Send> effects) {
+    Invariant.check(lastOfEpoch == 0, "slot %d behind %d", nextSlot, lastOfEpoch);
+    long slot = nextSlot++;
+    if (values.endsEpoch(value, ballot.epoch())) {
+      lastOfEpoch = slot;
+    }
+    bytesInFlight += value.length;
+    long interval = settings.retransmitInterval().toNanos() * Patience.factor(value);
+    inFlight.put(slot, new InFlight(value, keys, now, interval));
+    for (String acceptor : quorums.acceptors()) {
+      effects.add(accept(acceptor, slot, value));
+    }
+  }
+
+  /**
+   * @return the slot, if this vote made it chosen; null otherwise
+   */
+  ChosenSlot vote(String acceptor, long slot) {
+    InFlight proposal = inFlight.get(slot);
+    if (proposal == null) {
+      return null;
+    }
+    proposal.votes.add(acceptor);
+    if (!quorums.isPhase2(proposal.votes)) {
+      return null;
+    }
+    inFlight.remove(slot);
+    bytesInFlight -= proposal.value.length;
+    proposal.keys.forEach(present::remove);
+    Set<String> gateways = new TreeSet<>();
+    proposal.keys.forEach(key -> gateways.add(key.gateway()));
+    return new ChosenSlot(
+        slot, proposal.value, Set.copyOf(proposal.votes), gateways, proposal.startedAt);
+  }
+
+  /** Resends overdue accepts to the acceptors that haven't voted. */
+  List<Effect> repeat(long now) {
+    List<Effect> effects = new ArrayList<>();
+    long longest = settings.retransmitInterval().toNanos() * PaxosSettings.MAX_BACKOFF;
+    inFlight.forEach(
+        (slot, proposal) -> {
+          if (now >= proposal.repeatAt) {
+            proposal.interval =
+                Math.min(2 * proposal.interval, longest * Patience.factor(proposal.value));
+            proposal.repeatAt = now + proposal.interval;
+            for (String acceptor : quorums.acceptors()) {
+              if (!proposal.votes.contains(acceptor)) {
+                effects.add(accept(acceptor, slot, proposal.value));
+              }
+            }
+          }
+        });
+    return effects;
+  }
+
+  /** When {@link #repeat} is due; {@link Long#MAX_VALUE} if nothing is in flight. */
+  long repeatAt() {
+    return inFlight.values().stream()
+        .mapToLong(proposal -> proposal.repeatAt)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private Effect.Send accept(String acceptor, long slot, byte[] value) {
+    return new Effect.Send(acceptor, Role.ACCEPTOR, new Message.Accept(ballot, slot, value));
+  }
+}

@@ -1,0 +1,2 @@
+/** The proposer: elections, both phases of Paxos, and the confirmation of reads. */
+package synod.paxos.proposer;

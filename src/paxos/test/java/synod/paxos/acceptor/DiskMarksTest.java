@@ -1,0 +1,460 @@
+package synod.paxos.acceptor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.Quorums;
+
+class DiskMarksTest {
+  private static final long PATIENCE = DiskMarks.PATIENCE.toNanos();
+
+  @Test
+  void anAcceptorVotesOnceAllOthersWereAskedAndAQuorumHoldsItsMark() {
+    World world = new World(3);
+    world.start("a");
+    assertThat(world.mayVote("a")).as("nobody was asked").isFalse();
+
+    world.ask("a", "b");
+    world.ask("a", "b");
+    assertThat(world.mayVote("a")).as("c may know better").isFalse();
+
+    world.ask("a", "c");
+    assertThat(world.mayVote("a")).as("nobody holds its mark").isFalse();
+
+    world.ask("a", "c");
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void itWaitsOnlyALittleForThoseThatItCanDoWithout() {
+    World world = new World(5);
+    world.start("a");
+    world.ask("a", "b");
+    world.now += PATIENCE;
+    world.ask("a", "b");
+    assertThat(world.mayVote("a")).as("two of five decide nothing").isFalse();
+
+    world.ask("a", "c");
+    world.now += PATIENCE;
+    world.ask("a", "b");
+    world.ask("a", "b");
+    assertThat(world.mayVote("a")).as("two of five hold its mark").isFalse();
+
+    world.ask("a", "c");
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void acceptorsThatStartTogetherDontWaitForEachOther() {
+    World world = new World(3);
+    world.names.forEach(world::start);
+    for (int round = 0; round < 2; round++) {
+      world.names.forEach(world::askAll);
+    }
+
+    assertThat(world.names).allMatch(world::mayVote);
+  }
+
+  @Test
+  void anAcceptorThatIsAloneVotesAtOnce() {
+    World world = new World(1);
+    world.start("a");
+
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void oneThatHasForgottenCantConfirmAnother() {
+    World world = new World(3);
+    world.start("a");
+    DiskMarks marks = world.running.get("a").marks;
+    marks.answered("b", false, Map.of(), 0);
+    assertThat(marks.mayMark(2 * PATIENCE)).as("without c it decides nothing").isFalse();
+
+    marks.answered("c", true, Map.of(), 0);
+    assertThat(marks.mayMark(0)).isTrue();
+  }
+
+  @Test
+  void aProgramThatKeepsNoMarksHoldsNobodyUp() {
+    World world = new World(3);
+    world.start("a");
+    for (int round = 0; round < 2; round++) {
+      world.running.get("a").marks.answered("b", true, null, 0);
+      world.running.get("a").marks.answered("c", true, null, 0);
+      world.proceed("a");
+      world.endWrites("a");
+    }
+
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void aCopyOfAStoppedNodesDiskIsNoticed() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeetAll("a");
+
+    world.disks.put("a", copy);
+    world.startAndMeetAll("a");
+
+    assertThat(world.isSetBack("a")).isTrue();
+    assertThat(world.mayVote("a")).isFalse();
+  }
+
+  @Test
+  void aCopyOfARunningNodesDiskIsNoticedAfterItsNextMark() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.mark("a");
+    world.ask("a", "b");
+
+    world.disks.put("a", copy);
+    world.start("a");
+    world.ask("a", "b");
+
+    assertThat(world.isSetBack("a")).isTrue();
+  }
+
+  @Test
+  void whatOneKnowsOfTheOthersItTellsOn() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeet("a", "b");
+    world.ask("c", "b");
+
+    world.disks.put("a", copy);
+    world.start("a");
+    world.ask("a", "c");
+
+    assertThat(world.isSetBack("a")).as("c was away, and has it from b").isTrue();
+  }
+
+  /** By its numbers alone it would soon pass for the latest. */
+  @Test
+  void anOlderCopyIsNoticedHoweverOftenItWasUsed() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeet("a", "b");
+    world.startAndMeet("a", "b");
+
+    world.disks.put("a", copy);
+    for (int starts = 0; starts < 5; starts++) {
+      world.startAndMeet("a", "c");
+    }
+    assertThat(world.mayVote("a")).as("only b knows better, and is away").isTrue();
+
+    world.ask("a", "b");
+    assertThat(world.isSetBack("a")).isTrue();
+  }
+
+  @Test
+  void onceNoticedItIsNoticedAgainWithoutThoseWhoKnewBetter() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeet("a", "b");
+
+    world.disks.put("a", copy);
+    world.start("a");
+    world.ask("a", "b");
+    world.startAndMeet("a", "c");
+
+    assertThat(world.isSetBack("a")).isTrue();
+  }
+
+  @Test
+  void marksFromBeforeTheStartsThatADiskRemembersAreTakenForItsOwn() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    for (int starts = 0; starts < 2 * DiskHistory.PROCESSES; starts++) {
+      world.startAndMeet("a", "b");
+    }
+    assertThat(world.disks.get("a").histories().get("a").marks()).hasSize(DiskHistory.PROCESSES);
+    world.startAndMeetAll("a");
+
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void theLatestDiskIsGoodThoughAnOlderCopyWasTriedMeanwhile() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeet("a", "b");
+    MemoryAcceptorLog latest = world.disks.get("a");
+
+    world.disks.put("a", copy);
+    world.start("a");
+    world.ask("a", "c");
+    world.ask("a", "b");
+    assertThat(world.isSetBack("a")).isTrue();
+
+    world.disks.put("a", latest);
+    world.startAndMeetAll("a");
+    assertThat(world.mayVote("a")).isTrue();
+  }
+
+  @Test
+  void ifBothCopiesVotedNeitherIsGood() {
+    World world = new World(3);
+    world.startAndMeetAll("a");
+    MemoryAcceptorLog copy = world.disks.get("a").copy();
+    world.startAndMeet("a", "b");
+    MemoryAcceptorLog latest = world.disks.get("a");
+
+    world.disks.put("a", copy);
+    world.startAndMeet("a", "c");
+    assertThat(world.mayVote("a")).as("only b knows better, and is away").isTrue();
+
+    world.disks.put("a", latest);
+    world.startAndMeetAll("a");
+    assertThat(world.isSetBack("a")).isTrue();
+  }
+
+  /**
+   * Starts, marks, slow writes, crashes before and after each of them, and messages that are lost,
+   * doubled, late and overtaken, in any order. No disk is taken for a copy that is none, not even
+   * after a copy was tried. A copy is noticed before its acceptor votes if fewer others than it has
+   * to hear don't know better.
+   */
+  @Property(tries = 2_000)
+  void justTheDisksThatWereSetBackAreNoticedInAnyInterleaving(
+      @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int acceptors) {
+    Random random = new Random(seed);
+    World world = new World(acceptors);
+    MemoryAcceptorLog copy = null;
+    MemoryAcceptorLog latest = null;
+    String victim = world.any(random);
+    world.names.forEach(world::start);
+    for (int step = 0; step < 400; step++) {
+      world.step(random);
+      if (latest != null) {
+        if (random.nextInt(100) == 0) {
+          world.crash(victim, random);
+          world.disks.put(victim, latest);
+          world.start(victim);
+          latest = null;
+          copy = null;
+        }
+      } else if (copy == null || random.nextInt(30) == 0) {
+        copy = world.disks.get(victim).copy();
+      } else if (random.nextInt(30) == 0 && world.isBetterKnown(victim, copy)) {
+        world.crash(victim, random);
+        latest = world.disks.put(victim, copy);
+        world.start(victim);
+      }
+      for (String name : world.names) {
+        if (latest != null && name.equals(victim)) {
+          assertThat(world.mayVote(name)).isFalse();
+        } else {
+          assertThat(world.isSetBack(name)).isFalse();
+        }
+      }
+    }
+  }
+
+  /** Acceptors that ask each other as nodes do. */
+  private static final class World {
+    private final List<String> names;
+    private final Quorums quorums;
+    private final Map<String, MemoryAcceptorLog> disks = new TreeMap<>();
+    private final Map<String, Process> running = new TreeMap<>();
+    private final List<Told> inFlight = new ArrayList<>();
+    private long processes;
+    private long now;
+
+    private static final class Process {
+      private final long id;
+      private final DiskMarks marks;
+      private final Deque<List<DurableRecord>> writing = new ArrayDeque<>();
+      private boolean marked;
+
+      Process(long id, DiskMarks marks) {
+        this.id = id;
+        this.marks = marks;
+      }
+    }
+
+    /**
+     * @param asker the process that this answers; 0 for a question
+     */
+    private record Told(String from, String to, long asker, Map<String, DiskHistory> disks) {}
+
+    World(int acceptors) {
+      names = List.of("a", "b", "c", "d", "e").subList(0, acceptors);
+      quorums = Quorums.majority(names);
+      for (String name : names) {
+        disks.put(name, new MemoryAcceptorLog());
+        open(name);
+      }
+    }
+
+    private void open(String name) {
+      long id = ++processes;
+      Map<String, DiskHistory> histories = disks.get(name).histories();
+      running.put(name, new Process(id, new DiskMarks(name, quorums, id, histories, now)));
+    }
+
+    void start(String name) {
+      open(name);
+      proceed(name);
+      endWrites(name);
+    }
+
+    /** Starts one that reaches nobody but this other. */
+    void startAndMeet(String name, String other) {
+      start(name);
+      ask(name, other);
+      now += PATIENCE;
+      ask(name, other);
+      ask(name, other);
+    }
+
+    void startAndMeetAll(String name) {
+      start(name);
+      askAll(name);
+      askAll(name);
+    }
+
+    void askAll(String name) {
+      names.stream().filter(other -> !other.equals(name)).forEach(other -> ask(name, other));
+    }
+
+    void proceed(String name) {
+      Process process = running.get(name);
+      if (!process.marked && process.marks.mayMark(now)) {
+        process.marked = true;
+        mark(name);
+      }
+    }
+
+    void mark(String name) {
+      Process process = running.get(name);
+      process.writing.add(List.of(process.marks.next()));
+    }
+
+    private void endWrites(String name) {
+      while (!running.get(name).writing.isEmpty()) {
+        endWrite(name);
+      }
+    }
+
+    private void endWrite(String name) {
+      List<DurableRecord> records = running.get(name).writing.remove();
+      disks.get(name).write(records);
+      running.get(name).marks.recorded(records);
+    }
+
+    /** Some of the writes under way end, but nobody hears of it. */
+    void crash(String name, Random random) {
+      Deque<List<DurableRecord>> writing = running.get(name).writing;
+      while (!writing.isEmpty() && random.nextBoolean()) {
+        disks.get(name).write(writing.remove());
+      }
+      writing.clear();
+    }
+
+    boolean mayVote(String name) {
+      return running.get(name).marks.mayVote();
+    }
+
+    boolean isSetBack(String name) {
+      return running.get(name).marks.isSetBack();
+    }
+
+    /** One asks the other, and is answered. */
+    void ask(String one, String other) {
+      endWrites(one);
+      deliver(told(one, other, 0));
+      endWrites(other);
+      deliver(told(other, one, running.get(one).id));
+      endWrites(one);
+    }
+
+    private Told told(String from, String to, long asker) {
+      return new Told(from, to, asker, running.get(from).marks.histories());
+    }
+
+    private void deliver(Told told) {
+      Process to = running.get(told.to());
+      if (told.asker() == 0) {
+        to.writing.add(to.marks.heard(told.disks()));
+      } else if (told.asker() == to.id) {
+        to.writing.add(to.marks.answered(told.from(), true, told.disks(), now));
+      }
+      proceed(told.to());
+    }
+
+    /** Whether every set of others that would do for its start has one that knows a later mark. */
+    boolean isBetterKnown(String name, MemoryAcceptorLog copy) {
+      long last = latest(copy, name);
+      long unaware =
+          names.stream()
+              .filter(other -> !other.equals(name))
+              .filter(other -> latest(disks.get(other), name) <= last)
+              .count();
+      return names.size() > 1 && unaware < quorums.phase1() - 1;
+    }
+
+    private static long latest(MemoryAcceptorLog disk, String name) {
+      return disk.histories().getOrDefault(name, DiskHistory.NONE).latest().number();
+    }
+
+    String any(Random random) {
+      return names.get(random.nextInt(names.size()));
+    }
+
+    void step(Random random) {
+      now += random.nextLong(PATIENCE / 2);
+      String node = any(random);
+      String other = any(random);
+      Process process = running.get(node);
+      switch (random.nextInt(20)) {
+        case 0 -> {
+          crash(node, random);
+          open(node);
+        }
+        case 1 -> {
+          if (process.marked && !process.marks.isSetBack()) {
+            mark(node);
+          }
+        }
+        case 2, 3, 4, 5, 6, 7 -> {
+          if (!process.writing.isEmpty()) {
+            endWrite(node);
+          }
+        }
+        case 8, 9, 10 -> inFlight.add(told(node, other, 0));
+        case 11, 12, 13 -> inFlight.add(told(node, other, running.get(other).id));
+        default -> {
+          if (!inFlight.isEmpty()) {
+            Told told = inFlight.get(random.nextInt(inFlight.size()));
+            if (random.nextInt(3) > 0) {
+              inFlight.remove(told);
+            }
+            if (!told.from().equals(told.to())) {
+              deliver(told);
+            }
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package synod.paxos.acceptor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+
+/**
+ * An acceptor's stable storage in memory. It stores each batch given to {@link #write} atomically,
+ * and checks nothing, like a disk.
+ */
+public final class MemoryAcceptorLog implements AcceptorLog {
+  private final TreeMap<Long, Entry> entries = new TreeMap<>();
+  private Ballot promised = Ballot.NONE;
+  private long round;
+  private long trimmedBelow = 1;
+  private final TreeMap<String, DiskHistory> histories = new TreeMap<>();
+
+  /** Makes the records of one write durable. */
+  public void write(List<DurableRecord> records) {
+    for (DurableRecord record : records) {
+      if (record instanceof DurableRecord.Promised raised) {
+        promised = raised.ballot();
+      } else if (record instanceof DurableRecord.Accepted accepted) {
+        entries.put(accepted.entry().slot(), accepted.entry());
+      } else if (record instanceof DurableRecord.Trimmed trimmed) {
+        trimmedBelow = trimmed.below();
+        entries.headMap(trimmedBelow, false).clear();
+      } else if (record instanceof DurableRecord.Round used) {
+        round = used.round();
+      } else if (record instanceof DurableRecord.Marked marked) {
+        histories.put(marked.acceptor(), marked.history());
+      }
+    }
+  }
+
+  /** Everything as it is now. */
+  public MemoryAcceptorLog copy() {
+    MemoryAcceptorLog copy = new MemoryAcceptorLog();
+    copy.entries.putAll(entries);
+    copy.promised = promised;
+    copy.round = round;
+    copy.trimmedBelow = trimmedBelow;
+    copy.histories.putAll(histories);
+    return copy;
+  }
+
+  /** The latest {@link DurableRecord.Marked} by acceptor. */
+  public Map<String, DiskHistory> histories() {
+    return Map.copyOf(histories);
+  }
+
+  /** The highest round that the node's proposer has used. */
+  public long round() {
+    return round;
+  }
+
+  @Override
+  public Ballot promised() {
+    return promised;
+  }
+
+  @Override
+  public long trimmedBelow() {
+    return trimmedBelow;
+  }
+
+  @Override
+  public long lastSlot() {
+    return entries.isEmpty() ? 0 : entries.lastKey();
+  }
+
+  @Override
+  public Optional<Entry> entry(long slot) {
+    return Optional.ofNullable(entries.get(slot));
+  }
+
+  @Override
+  public List<Entry> entries(long from, int maxBytes) {
+    List<Entry> part = new ArrayList<>();
+    long bytes = 0;
+    for (Entry entry : entries.tailMap(from, true).values()) {
+      part.add(entry);
+      bytes += entry.value().length;
+      if (bytes >= maxBytes) {
+        break;
+      }
+    }
+    return part;
+  }
+}

@@ -1,0 +1,22 @@
+package synod.paxos.learner;
+
+import java.util.Optional;
+import synod.paxos.Snapshot;
+
+/** The snapshots of a learner that has never taken nor fetched one. */
+public final class NoSnapshots implements Snapshots {
+  @Override
+  public Optional<Snapshot> newest() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    return Optional.empty();
+  }
+
+  @Override
+  public long kept(Snapshot snapshot) {
+    return 0;
+  }
+}

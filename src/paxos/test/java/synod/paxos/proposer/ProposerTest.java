@@ -1,0 +1,1249 @@
+package synod.paxos.proposer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.paxos.Effects.ballot;
+import static synod.paxos.Effects.events;
+import static synod.paxos.Effects.messages;
+import static synod.paxos.Effects.millis;
+import static synod.paxos.Effects.persist;
+import static synod.paxos.Effects.receivers;
+import static synod.paxos.Effects.value;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
+import org.junit.jupiter.api.Test;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Effects;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.proposer.Proposer.Phase;
+
+class ProposerTest {
+  private static final Set<String> PROPOSERS = Set.of("a", "b", "c");
+  private static final Set<String> LEARNERS = Set.of("a", "b", "c", "d");
+  private static final Ballot OTHER = ballot(3, "b");
+
+  private long now;
+  private final Quorums quorums = Quorums.majority(List.of("a", "b", "c"));
+  private Proposer proposer = started(0);
+
+  // Following and asking
+
+  @Test
+  void aFollowerThatHearsTheLeaderDoesNotCampaign() {
+    for (int i = 0; i < 50; i++) {
+      now += millis(99);
+      assertThat(proposer.tick(now)).isEmpty();
+      heartbeat(OTHER);
+    }
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    assertThat(proposer.ballot()).isEqualTo(OTHER);
+  }
+
+  @Test
+  void eachElectionTimeoutIsDrawnAnewBetweenTheBounds() {
+    proposer = started(0, bound -> bound - 1);
+    missTheLeader();
+    assertThat(now).isEqualTo(millis(200) - 1);
+    now = 0;
+    proposer = started(0, bound -> 0);
+    missTheLeader();
+    assertThat(now).isEqualTo(millis(100));
+  }
+
+  @Test
+  void aFollowerThatMissesTheLeaderAsksBeforeItRaisesItsRound() {
+    List<Effect> effects = missTheLeader();
+
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+    assertThat(receivers(effects, Message.PreCampaign.class)).containsExactly("a", "b", "c");
+    assertThat(receivers(effects, Message.ProgressQuery.class)).containsExactly("a", "b", "c", "d");
+    assertThat(Effects.only(effects, Effect.Persist.class)).isEmpty();
+    assertThat(messages(effects, Message.Prepare.class)).isEmpty();
+  }
+
+  @Test
+  void aCampaignBeginsOnlyIfAPhase1QuorumMissesTheLeader() {
+    missTheLeader();
+    progress(5);
+    progress("c", 5);
+
+    assertThat(missed("a", true)).isEmpty();
+    assertThat(missed("b", false)).isEmpty();
+    assertThat(missed("a", true)).isEmpty();
+    assertThat(missed("x", true)).isEmpty();
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+
+    assertThat(missed("c", true)).isNotEmpty();
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void answersToAnEarlierQuestionDoNotCount() {
+    long earlier = messages(missTheLeader(), Message.PreCampaign.class).get(0).nonce();
+    progress(5);
+    heartbeat(OTHER);
+    missTheLeader();
+
+    receive("b", new Message.PreCampaignReply(earlier, true, Ballot.NONE));
+    receive("c", new Message.PreCampaignReply(earlier, true, Ballot.NONE));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+  }
+
+  @Test
+  void noCampaignBeginsBeforeTheLearnerHasReportedItsProgress() {
+    missTheLeader();
+    progress("b", 5);
+    missed("a", true);
+    assertThat(missed("b", true)).isEmpty();
+
+    List<Effect> effects = progress(5);
+
+    Effect.Persist write = persist(effects);
+    assertThat(messages(write.release(), Message.Prepare.class))
+        .containsOnly(new Message.Prepare(proposer.ballot(), 5));
+  }
+
+  @Test
+  void theQuestionIsRepeatedToThoseWhoHaveNotAnswered() {
+    missTheLeader();
+    missed("b", true);
+    receive("c", new Message.Progress(5, 4));
+
+    now = proposer.wakeUpAt();
+    List<Effect> effects = proposer.tick(now);
+
+    assertThat(receivers(effects, Message.PreCampaign.class)).containsExactly("a", "c");
+    assertThat(receivers(effects, Message.ProgressQuery.class)).containsExactly("a", "b", "d");
+  }
+
+  @Test
+  void aLeaderThatIsHeardEndsTheQuestion() {
+    missTheLeader();
+    progress(5);
+    missed("b", true);
+    heartbeat(OTHER);
+
+    assertThat(missed("c", true)).isEmpty();
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void aQuestionWithoutEnoughAnswersIsGivenUpAndAskedAgainLater() {
+    missTheLeader();
+    for (int i = 0; i < 12; i++) {
+      now += millis(10);
+      proposer.tick(now);
+    }
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+
+    missTheLeader();
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+  }
+
+  // Large values: four times the timeouts
+
+  private static final byte[] LARGE = new byte[3 * Patience.BYTES_PER_TIMEOUT];
+
+  private void promiseLarge(String acceptor, Ballot ballot) {
+    List<Entry> entries = List.of(new Entry(5, ballot(1, "A"), LARGE));
+    receive(acceptor, new Message.Promise(ballot, 5, entries, 0, 1));
+  }
+
+  @Test
+  void aCampaignWaitsLongerForPromisesWithALargeValueAndAsksLessOften() {
+    Ballot mine = prepared(5);
+    promiseLarge("a", mine);
+
+    assertThat(pass(39)).isEmpty();
+    pass(350);
+    promiseLarge("b", mine);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aLeaderWaitsLongerForVotesOnALargeValueButNotForEver() {
+    elected(5);
+    receive("g", new Message.Submit(1, 1, LARGE));
+    proposer.flush(now);
+
+    assertThat(messages(pass(39), Message.Accept.class)).isEmpty();
+    pass(350);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+    pass(100);
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void anotherCampaignForALargeValueIsOutbidOnlyAfterAWholeTimeout() {
+    Ballot mine = prepared(5);
+    pass(100);
+    promiseLarge("b", mine);
+
+    for (Phase expected : List.of(Phase.FOLLOWING, Phase.PREPARING)) {
+      long before = now;
+      missTheLeader();
+      progress(5);
+      progress("c", 5);
+      receive("a", new Message.PreCampaignReply(question, true, OTHER));
+      receive("c", new Message.PreCampaignReply(question, true, OTHER));
+
+      assertThat(now - before).isEqualTo(millis(400));
+      assertThat(proposer.phase()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void timeoutsAreAsConfiguredOnceTheLargeValueIsChosen() {
+    Ballot mine = prepared(5);
+    promiseLarge("a", mine);
+    progress(6);
+    promiseLarge("b", ballot(0, "a"));
+    heartbeat(OTHER);
+
+    long before = now;
+    missTheLeader();
+
+    assertThat(now - before).isEqualTo(millis(100));
+  }
+
+  @Test
+  void aLeaderForgetsAChosenLargeValueWithoutItsLearner() {
+    Ballot mine = elected(5);
+    receive("g", new Message.Submit(1, 1, LARGE));
+    proposer.flush(now);
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+
+    pass(150);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  // Preparing
+
+  @Test
+  void preparesAreSentOnlyOnceTheRoundIsDurable() {
+    List<Effect> effects = campaign(5);
+
+    assertThat(messages(effects, Message.Prepare.class)).isEmpty();
+    Effect.Persist write = persist(effects);
+    assertThat(write.records()).containsExactly(new DurableRecord.Round(1));
+    assertThat(receivers(write.release(), Message.Prepare.class)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void nothingIsRepeatedBeforeTheRoundIsDurable() {
+    Effect.Persist write = persist(campaign(5));
+    now += millis(10);
+    assertThat(proposer.tick(now)).isEmpty();
+
+    proposer.persisted(write.id());
+    now += millis(10);
+    assertThat(receivers(proposer.tick(now), Message.Prepare.class)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aLateCompletionOfAnEarlierCampaignsRoundDoesNotStandForThisOnes() {
+    Effect.Persist first = persist(campaign(5));
+    heartbeat(OTHER);
+    campaign(5);
+
+    proposer.persisted(first.id());
+    now += millis(10);
+
+    assertThat(messages(proposer.tick(now), Message.Prepare.class)).isEmpty();
+  }
+
+  @Test
+  void theRoundIsAboveTheDurableOneAndEveryBallotHeardOf() {
+    proposer = started(7);
+    campaign(5);
+    assertThat(proposer.ballot()).isEqualTo(new Ballot(8, "a", 42));
+
+    proposer = started(7);
+    heartbeat(ballot(11, "b"));
+    campaign(5);
+    assertThat(proposer.ballot()).isEqualTo(new Ballot(12, "a", 42));
+
+    proposer = started(7);
+    missTheLeader();
+    progress(5);
+    progress("c", 5);
+    receive("b", new Message.PreCampaignReply(question, false, ballot(20, "c")));
+    missed("a", true);
+    missed("c", true);
+    assertThat(proposer.ballot()).isEqualTo(new Ballot(21, "a", 42));
+  }
+
+  @Test
+  void noTwoCampaignsShareABallot() {
+    List<Ballot> used = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      campaign(5);
+      used.add(proposer.ballot());
+      pass(100);
+      assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    }
+    assertThat(used).doesNotHaveDuplicates().isSorted();
+  }
+
+  @Test
+  void aCandidateStepsDownAtAHigherBallotAndUsesAHigherOneNextTime() {
+    Ballot first = prepared(5);
+    Ballot higher = ballot(9, "c");
+
+    receive("b", new Message.Rejected(first, higher));
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+
+    campaign(5);
+    assertThat(proposer.ballot().isAbove(higher)).isTrue();
+  }
+
+  @Test
+  void aRejectionOfAnEarlierBallotDoesNotEndTheCampaign() {
+    Ballot first = prepared(5);
+    heartbeat(OTHER);
+    prepared(5);
+
+    receive("b", new Message.Rejected(first, ballot(2, "c")));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void latePromisesOfAnEarlierBallotDoNotElect() {
+    Ballot first = prepared(5);
+    heartbeat(OTHER);
+    prepared(5);
+
+    promise("b", first);
+    promise("c", first);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void aCandidateWithoutAQuorumOfPromisesGivesUp() {
+    Ballot mine = prepared(5);
+    promise("a", mine);
+
+    pass(100);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  // Pauses
+
+  @Test
+  void aPauseIsNoReasonForALeaderToStepDown() {
+    elected(5);
+    now += millis(300);
+    long nonce = messages(proposer.tick(now), Message.Heartbeat.class).get(0).nonce();
+    pass(10);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+
+    acknowledge("a", nonce);
+    acknowledge("b", nonce);
+    pass(50);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aLeaderThatHearsNobodyAfterAPauseStepsDownAtItsSecondHeartbeat() {
+    elected(5);
+    now += millis(300);
+    proposer.tick(now);
+    pass(40);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void aFollowerThatWasPausedWaitsForTheHeartbeatsInItsQueue() {
+    heartbeat(OTHER);
+    now += millis(300);
+    assertThat(proposer.tick(now)).isEmpty();
+    heartbeat(OTHER);
+
+    pass(99);
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void aFollowerThatHearsNobodyAfterAPauseAsksWithinAHeartbeatInterval() {
+    heartbeat(OTHER);
+    now += millis(300);
+    proposer.tick(now);
+    pass(20);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+  }
+
+  @Test
+  void howeverOftenAProposerIsPausedItsTimeoutsEnd() {
+    elected(5);
+    for (Phase next : List.of(Phase.FOLLOWING, Phase.ASKING)) {
+      for (int pauses = 0; proposer.phase() != next; pauses++) {
+        assertThat(pauses).isLessThan(10);
+        now = proposer.wakeUpAt() + millis(100);
+        proposer.tick(now);
+      }
+    }
+  }
+
+  // Catching up first
+
+  @Test
+  void aNodeThatIsFarBehindCatchesUpBeforeItCampaigns() {
+    missTheLeader();
+    progress(5);
+    missed("a", true);
+    missed("b", true);
+    List<Effect> effects = progress("b", 100);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+    assertThat(effects)
+        .containsExactly(new Effect.Send("a", Role.LEARNER, new Message.Progress(100, 99)));
+
+    progress(100 - PaxosSettings.CAUGHT_UP_SLOTS);
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void aCampaignWaitsForTheOthersProgressUnlessTheirLearnersAreDown() {
+    missTheLeader();
+    progress(5);
+    missed("a", true);
+    assertThat(missed("b", true)).isEmpty();
+
+    now = proposer.wakeUpAt();
+    assertThat(persist(proposer.tick(now)).records()).isNotEmpty();
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void aLearnerThatIsDownStopsNoCampaignHoweverLateQuestionsAreRepeated() {
+    PaxosSettings settings =
+        new PaxosSettings(
+            Duration.ofMillis(20),
+            Duration.ofMillis(100),
+            Duration.ofMillis(200),
+            Duration.ofSeconds(1),
+            2,
+            100,
+            1_000);
+    proposer = started(0, settings, bound -> 0);
+    missTheLeader();
+    progress(5);
+    missed("a", true);
+    assertThat(missed("b", true)).isEmpty();
+
+    now = proposer.wakeUpAt();
+    proposer.tick(now);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  /**
+   * Otherwise there might never be a leader: the nodes that are ahead may be unable to campaign.
+   */
+  @Test
+  void aNodeThatIsFarBehindCampaignsIfItMakesNoProgress() {
+    for (long firstUnchosen : List.of(5L, 10L)) {
+      putOff(firstUnchosen);
+      assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+      pass(100);
+    }
+    putOff(10);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  private void putOff(long firstUnchosen) {
+    missTheLeader();
+    progress(firstUnchosen);
+    progress("b", 100);
+    missed("a", true);
+    missed("b", true);
+  }
+
+  // Recovering a long log
+
+  @Test
+  void aLongLogIsRecoveredPieceByPieceBeforeAnyClientIsServed() {
+    Ballot mine = prepared(1);
+    long last = 500;
+    List<Effect> effects = List.of();
+    for (long slot = 1; slot <= last; slot++) {
+      for (String acceptor : List.of("a", "b")) {
+        effects = receive(acceptor, part(mine, slot, slot == last));
+      }
+      assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+      submit(1, "new");
+      readIndex(1);
+      while (proposer.wantsFlush()) {
+        effects = proposer.flush(now);
+        assertThat(messages(effects, Message.Heartbeat.class)).isEmpty();
+      }
+      assertThat(messages(effects, Message.Accept.class))
+          .filteredOn(accept -> accept.slot() <= last)
+          .isNotEmpty()
+          .allSatisfy(accept -> assertThat(accept.value()).isEqualTo(value("old")));
+      assertThat(messages(effects, Message.Accept.class))
+          .filteredOn(accept -> accept.slot() > last)
+          .hasSize(slot == last ? 3 : 0);
+      assertThat(messages(effects, Message.Prepare.class))
+          .hasSize(slot == last ? 0 : 3)
+          .allSatisfy(next -> assertThat(next.ballot()).isEqualTo(mine));
+      assertThat(events(effects, ProtocolEvent.LeaderElected.class)).hasSize(slot == last ? 1 : 0);
+      choose(mine, slot);
+    }
+
+    assertThat(messages(proposer.flush(now), Message.Heartbeat.class)).isNotEmpty();
+  }
+
+  @Test
+  void aLeaderAsksAgainForAPieceThatDoesNotCome() {
+    Ballot mine = prepared(1);
+    receive("a", part(mine, 1, false));
+    receive("b", part(mine, 1, false));
+    receive("a", part(mine, 2, false));
+
+    now += millis(10);
+    assertThat(proposer.wakeUpAt()).isLessThanOrEqualTo(now);
+    assertThat(receivers(proposer.tick(now), Message.Prepare.class)).containsExactly("b", "c");
+  }
+
+  /** The slots that it reports as chosen at its ballot are one range without gaps. */
+  @Test
+  void aLeaderStepsDownIfSlotsAreTrimmedThatItHasNotRecovered() {
+    Ballot mine = prepared(1);
+    receive("a", part(mine, 1, false));
+    receive("b", part(mine, 1, false));
+    receive("a", part(mine, 2, false));
+    receive("b", new Message.Promise(mine, 2, List.of(), 0, 9));
+    List<Effect> effects = proposer.flush(now);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    assertThat(messages(effects, Message.Accept.class)).isEmpty();
+  }
+
+  private static Message.Promise part(Ballot ballot, long slot, boolean isLast) {
+    Entry entry = new Entry(slot, ballot(0, "b"), value("old"));
+    return new Message.Promise(ballot, slot, List.of(entry), isLast ? 0 : slot + 1, 1);
+  }
+
+  private void choose(Ballot mine, long slot) {
+    receive("a", new Message.Accepted(mine, slot));
+    receive("b", new Message.Accepted(mine, slot));
+  }
+
+  // Leading
+
+  @Test
+  void onlyALeaderWithWorkAndRoomForItHasSomethingToFlush() {
+    submit(1, "to a follower");
+    assertThat(proposer.wantsFlush()).isFalse();
+
+    Ballot mine = elected(5);
+    assertThat(proposer.wantsFlush()).isFalse();
+    for (long slot = 5; slot <= 6; slot++) {
+      submit(slot, "v");
+      assertThat(proposer.wantsFlush()).isTrue();
+      proposer.flush(now);
+      assertThat(proposer.wantsFlush()).isFalse();
+    }
+    submit(7, "the window is full");
+    assertThat(proposer.wantsFlush()).isFalse();
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+    assertThat(proposer.wantsFlush()).isTrue();
+    proposer.flush(now);
+
+    readIndex(1);
+    assertThat(proposer.wantsFlush()).isTrue();
+    proposer.flush(now);
+    readIndex(2);
+    assertThat(proposer.wantsFlush()).isFalse();
+  }
+
+  @Test
+  void recoveredEntriesWantAFlushUntilTheyAreInFlight() {
+    heartbeat(OTHER);
+    Ballot mine = prepared(5);
+    List<Entry> reported = new ArrayList<>();
+    for (long slot = 5; slot <= 5 + Phase2.RECOVERY_WINDOW; slot++) {
+      reported.add(new Entry(slot, ballot(1, "b"), value("v" + slot)));
+    }
+    receive("a", new Message.Promise(mine, 5, reported, 0, 1));
+    promise("b", mine);
+    readIndex(1);
+    assertThat(proposer.wantsFlush()).isFalse();
+
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+    assertThat(proposer.wantsFlush()).isTrue();
+  }
+
+  @Test
+  void aQuorumOfPromisesElectsAndTheNewLeaderTellsEverybody() {
+    Ballot mine = prepared(5);
+    promise("a", mine);
+    List<Effect> effects = promise("c", mine);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+    assertThat(events(effects, ProtocolEvent.LeaderElected.class))
+        .containsExactly(new ProtocolEvent.LeaderElected(mine, 5, 4, Set.of("a", "c")));
+    // "a", "b" and "c" as acceptors, then "b" and "c" as proposers
+    assertThat(receivers(effects, Message.Heartbeat.class))
+        .containsExactlyInAnyOrder("a", "b", "c", "b", "c");
+    assertThat(receivers(effects, Message.Chosen.class)).containsExactly("a", "b", "c", "d");
+  }
+
+  @Test
+  void aLeaderReproposesReportedEntriesBeforeAnythingElse() {
+    Ballot mine = prepared(5);
+    Entry reported = new Entry(5, ballot(0, "b"), value("old"));
+    promise("a", mine);
+    List<Effect> effects = receive("c", new Message.Promise(mine, 5, List.of(reported), 0, 1));
+
+    assertThat(messages(effects, Message.Accept.class)).hasSize(3);
+    assertThat(messages(effects, Message.Accept.class).get(0).value()).isEqualTo(value("old"));
+    assertThat(messages(effects, Message.Accept.class).get(0).ballot()).isEqualTo(mine);
+  }
+
+  @Test
+  void aChosenSlotIsToldAtOnceWithItsBallotToThoseWhoWaitForIt() {
+    Ballot mine = elected(5);
+    receive("d", new Message.Submit(1, 1, value("v")));
+    proposer.flush(now);
+
+    assertThat(receive("a", new Message.Accepted(mine, 5))).isEmpty();
+    List<Effect> effects = receive("b", new Message.Accepted(mine, 5));
+
+    assertThat(receivers(effects, Message.Chosen.class)).containsExactly("a", "d");
+    assertThat(messages(effects, Message.Chosen.class))
+        .containsOnly(new Message.Chosen(mine, 5, 5));
+    assertThat(messages(effects, Message.ChosenHere.class)).hasSize(1);
+    assertThat(events(effects, ProtocolEvent.SlotChosen.class))
+        .extracting(ProtocolEvent.SlotChosen::acceptedBy)
+        .containsExactly(Set.of("a", "b"));
+  }
+
+  @Test
+  void theOthersAreToldOfAChosenSlotWithTheNextAccept() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    choose(mine, 5);
+    submit(2, "w");
+
+    assertThat(receivers(proposer.flush(now), Message.Chosen.class)).containsExactly("b", "c");
+  }
+
+  @Test
+  void theOthersAreToldOfAChosenSlotInTimeThoughNoAcceptFollows() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    choose(mine, 5);
+
+    now += PaxosSettings.NOTICE_DELAY.toNanos();
+    assertThat(proposer.wakeUpAt()).isEqualTo(now);
+    assertThat(receivers(proposer.tick(now), Message.Chosen.class)).containsExactly("b", "c", "d");
+    assertThat(proposer.wakeUpAt()).isGreaterThan(now);
+  }
+
+  /** The leader that had them chosen may have died before it told anybody. */
+  @Test
+  void everybodyIsToldAtOnceOfSlotsThatANewLeaderHasRecovered() {
+    Ballot mine = prepared(5);
+    promise("a", mine);
+    receive(
+        "c",
+        new Message.Promise(mine, 5, List.of(new Entry(5, ballot(0, "b"), value("old"))), 0, 1));
+    receive("a", new Message.Accepted(mine, 5));
+
+    List<Effect> effects = receive("c", new Message.Accepted(mine, 5));
+
+    assertThat(receivers(effects, Message.Chosen.class))
+        .containsExactlyInAnyOrder("a", "b", "c", "d");
+  }
+
+  @Test
+  void aLearnerWhoseGatewayReadsIsToldOfTheSlotsThatTheReadMustSee() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    choose(mine, 5);
+    receive("d", new Message.ReadIndexRequest(1, 1));
+    long nonce = messages(proposer.flush(now), Message.Heartbeat.class).get(0).nonce();
+    acknowledge("a", nonce);
+
+    assertThat(acknowledge("b", nonce))
+        .containsExactly(
+            new Effect.Send("d", Role.LEARNER, new Message.Chosen(mine, 5, 5)),
+            new Effect.Send("d", Role.GATEWAY, new Message.ReadIndex(1, 1, 5)));
+  }
+
+  @Test
+  void whoWaitsForASlotIsToldOnceAllBeforeItAreChosen() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    receive("d", new Message.Submit(1, 1, value("w")));
+    proposer.flush(now);
+
+    choose(mine, 6);
+    receive("a", new Message.Accepted(mine, 5));
+    List<Effect> effects = receive("b", new Message.Accepted(mine, 5));
+
+    assertThat(receivers(effects, Message.Chosen.class)).containsExactly("a", "d");
+  }
+
+  @Test
+  void theWatermarkNeverRunsAheadOfAnUnchosenSlot() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    submit(2, "w");
+    proposer.flush(now);
+
+    receive("a", new Message.Accepted(mine, 6));
+    List<Effect> effects = receive("b", new Message.Accepted(mine, 6));
+    assertThat(messages(effects, Message.ChosenHere.class)).hasSize(1);
+    assertThat(messages(effects, Message.Chosen.class)).isEmpty();
+
+    receive("a", new Message.Accepted(mine, 5));
+    assertThat(messages(receive("c", new Message.Accepted(mine, 5)), Message.Chosen.class))
+        .containsOnly(new Message.Chosen(mine, 5, 6));
+  }
+
+  @Test
+  void votesOfAnotherBallotDoNotCount() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+
+    receive("a", new Message.Accepted(mine, 5));
+    assertThat(receive("b", new Message.Accepted(ballot(1, "a"), 5))).isEmpty();
+    assertThat(receive("c", new Message.Accepted(OTHER, 5))).isEmpty();
+  }
+
+  @Test
+  void heartbeatsGoOnAtTheirIntervalWithNewNonces() {
+    elected(5);
+    long lastNonce = -1;
+    for (int i = 0; i < 4; i++) {
+      now += millis(20);
+      List<Effect> effects = proposer.tick(now);
+      assertThat(receivers(effects, Message.Heartbeat.class)).hasSize(5);
+      long nonce = messages(effects, Message.Heartbeat.class).get(0).nonce();
+      assertThat(nonce).isGreaterThan(lastNonce);
+      lastNonce = nonce;
+      acknowledge("b", nonce);
+      acknowledge("c", nonce);
+    }
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aLeaderThatHearsNoPhase2QuorumStepsDownWithinTheMinimumTimeout() {
+    elected(5);
+    pass(50);
+    acknowledge("a", 1);
+    pass(50);
+    now++;
+
+    List<Effect> effects = proposer.tick(now);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    assertThat(messages(effects, Message.Heartbeat.class)).isEmpty();
+    assertThat(events(effects, ProtocolEvent.SteppedDown.class)).hasSize(1);
+  }
+
+  @Test
+  void votesTooShowThatTheQuorumIsThere() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    now += millis(90);
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+    now += millis(90);
+    proposer.tick(now);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aLeaderThatHearsNoQuorumSendsNothingMoreAndStepsDown() {
+    elected(5);
+    pass(100);
+    now++;
+    receive("a", new Message.HeartbeatAck(proposer.ballot(), 1, proposer.ballot()));
+    List<Effect> effects = proposer.tick(now);
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    assertThat(effects).noneMatch(effect -> effect instanceof Effect.Send);
+  }
+
+  @Test
+  void aSilentAcceptorIsSentNoNewValuesUnlessItsVoteIsNeeded() {
+    Ballot mine = elected(5);
+    now += millis(101);
+    acknowledge("a", 1);
+    acknowledge("b", 1);
+
+    submit(1, "v");
+    assertThat(receivers(proposer.flush(now), Message.Accept.class)).containsExactly("a", "b");
+    now += Effects.SETTINGS.retransmitInterval().toNanos();
+    assertThat(receivers(proposer.tick(now), Message.Accept.class)).containsExactly("a", "b", "c");
+
+    receive("a", new Message.Accepted(mine, 5));
+    receive("c", new Message.Accepted(mine, 5));
+    submit(2, "w");
+    assertThat(receivers(proposer.flush(now), Message.Accept.class)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aLeaderThatLearnsOfAHigherPromiseStepsDown() {
+    for (boolean byHeartbeat : List.of(true, false)) {
+      proposer = started(0);
+      Ballot mine = elected(5);
+      Ballot higher = ballot(9, "c");
+      receive(
+          "b",
+          byHeartbeat
+              ? new Message.HeartbeatAck(mine, 1, higher)
+              : new Message.Rejected(mine, higher));
+
+      assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    }
+  }
+
+  @Test
+  void aLeaderThatHearsAHigherOneFollowsIt() {
+    elected(5);
+    heartbeat(ballot(9, "c"));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    assertThat(proposer.ballot()).isEqualTo(ballot(9, "c"));
+  }
+
+  @Test
+  void aNewLeaderIsPublishedOnce() {
+    assertThat(events(heartbeat(OTHER), ProtocolEvent.LeaderObserved.class)).hasSize(1);
+    assertThat(events(heartbeat(OTHER), ProtocolEvent.LeaderObserved.class)).isEmpty();
+    assertThat(proposer.leader()).isEqualTo(OTHER);
+  }
+
+  @Test
+  void heartbeatsOfALowerLeaderAreIgnored() {
+    elected(5);
+    Ballot mine = proposer.ballot();
+    heartbeat(ballot(0, "c"));
+    assertThat(proposer.ballot()).isEqualTo(mine);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+
+    heartbeat(ballot(9, "c"));
+    heartbeat(ballot(8, "b"));
+    assertThat(proposer.ballot()).isEqualTo(ballot(9, "c"));
+  }
+
+  @Test
+  void aLateHeartbeatOfALowerLeaderDoesNotPutTheTimeoutOff() {
+    heartbeat(ballot(9, "c"));
+    long deadline = proposer.wakeUpAt();
+    now += millis(50);
+    heartbeat(ballot(8, "b"));
+
+    assertThat(proposer.wakeUpAt()).isEqualTo(deadline);
+  }
+
+  // Reads
+
+  @Test
+  void aReadIndexIsGivenOnlyAfterARoundOfItsOwn() {
+    Ballot mine = elected(5);
+    assertThat(readIndex(1)).isEmpty();
+    List<Effect> round = proposer.flush(now);
+    long nonce = messages(round, Message.Heartbeat.class).get(0).nonce();
+    assertThat(receivers(round, Message.Heartbeat.class)).containsExactly("a", "b", "c");
+
+    receive("a", new Message.HeartbeatAck(mine, nonce, mine));
+    List<Effect> effects = receive("c", new Message.HeartbeatAck(mine, nonce, mine));
+
+    assertThat(messages(effects, Message.ReadIndex.class))
+        .containsExactly(new Message.ReadIndex(1, 1, 4));
+  }
+
+  @Test
+  void answersToHeartbeatsThatAreNoRoundConfirmNoRead() {
+    elected(5);
+    now += millis(20);
+    long heartbeat = messages(proposer.tick(now), Message.Heartbeat.class).get(0).nonce();
+    readIndex(1);
+    proposer.flush(now);
+
+    assertThat(acknowledge("a", heartbeat)).isEmpty();
+    assertThat(acknowledge("b", heartbeat)).isEmpty();
+    assertThat(acknowledge("c", heartbeat)).isEmpty();
+  }
+
+  @Test
+  void noRoundOfReadsStartsBeforeTheReportedSlotsAreChosen() {
+    Ballot mine = prepared(5);
+    promise("a", mine);
+    receive(
+        "c",
+        new Message.Promise(mine, 5, List.of(new Entry(5, ballot(0, "b"), value("old"))), 0, 1));
+    readIndex(1);
+    assertThat(messages(proposer.flush(now), Message.Heartbeat.class)).isEmpty();
+
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+    List<Effect> round = proposer.flush(now);
+    long nonce = messages(round, Message.Heartbeat.class).get(0).nonce();
+    acknowledge("a", nonce);
+    assertThat(messages(acknowledge("b", nonce), Message.ReadIndex.class))
+        .containsExactly(new Message.ReadIndex(1, 1, 5));
+  }
+
+  @Test
+  void anUnansweredRoundIsRepeated() {
+    elected(5);
+    readIndex(1);
+    long nonce = messages(proposer.flush(now), Message.Heartbeat.class).get(0).nonce();
+    acknowledge("b", nonce);
+
+    now += millis(10);
+    assertThat(proposer.wakeUpAt()).isLessThanOrEqualTo(now);
+    assertThat(proposer.tick(now))
+        .filteredOn(
+            effect ->
+                effect instanceof Effect.Send send
+                    && send.message().equals(new Message.Heartbeat(proposer.ballot(), nonce)))
+        .extracting(effect -> ((Effect.Send) effect).node())
+        .containsExactly("a", "c");
+  }
+
+  @Test
+  void aFollowerRefersGatewaysToTheLeader() {
+    heartbeat(OTHER);
+
+    assertThat(messages(submit(7, "v"), Message.NotLeader.class))
+        .containsExactly(new Message.NotLeader(1, 7, OTHER));
+    assertThat(messages(readIndex(8), Message.NotLeader.class))
+        .containsExactly(new Message.NotLeader(1, 8, OTHER));
+  }
+
+  @Test
+  void aDeposedLeaderThatKnowsNoOtherNamesNobody() {
+    elected(5);
+    pass(120);
+
+    assertThat(messages(submit(7, "v"), Message.NotLeader.class))
+        .containsExactly(new Message.NotLeader(1, 7, Ballot.NONE));
+  }
+
+  // Handing over
+
+  @Test
+  void aLeaderHandsOverToTheMostUpToDateNodeAndLeadsUntilThatTakesOver() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+    receive("b", new Message.Accepted(mine, 5));
+
+    List<Effect> effects = proposer.handOver(now);
+
+    assertThat(receivers(effects, Message.Handover.class)).containsExactly("b");
+    assertThat(proposer.handOver(now)).isEmpty();
+    assertThat(proposer.isHandingOver()).isTrue();
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+
+    receive("c", new Message.HeartbeatAck(mine, 1, ballot(mine.round() + 1, "b")));
+    assertThat(proposer.isHandingOver()).isFalse();
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void aSuccessorIsAskedAgainSinceTheFirstMessageMayBeLost() {
+    elected(5);
+    proposer.handOver(now);
+
+    now += millis(20);
+    assertThat(proposer.wakeUpAt()).isLessThanOrEqualTo(now);
+    assertThat(receivers(proposer.tick(now), Message.Handover.class)).hasSize(1);
+  }
+
+  @Test
+  void whenNobodyTakesOverTheLeaderAsksEachOnceAndGoesOnLeading() {
+    Ballot mine = elected(5);
+    Set<String> asked = new TreeSet<>(receivers(proposer.handOver(now), Message.Handover.class));
+    for (int i = 0; proposer.isHandingOver() && i < 100; i++) {
+      now += millis(20);
+      long question = i + 2;
+      for (String acceptor : List.of("b", "c")) {
+        receive(acceptor, new Message.HeartbeatAck(mine, question, mine));
+      }
+      asked.addAll(receivers(proposer.tick(now), Message.Handover.class));
+    }
+
+    assertThat(asked).containsExactly("b", "c");
+    assertThat(proposer.isHandingOver()).isFalse();
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void aNodeThatIsNotHeardIsNotAskedToTakeOver() {
+    Ballot mine = elected(5);
+    now += millis(100);
+    receive("a", new Message.HeartbeatAck(mine, 2, mine));
+    receive("b", new Message.HeartbeatAck(mine, 2, mine));
+    now += millis(10);
+
+    assertThat(receivers(proposer.handOver(now), Message.Handover.class)).containsExactly("b");
+  }
+
+  @Test
+  void aNodeThatIsFarBehindDeclinesToTakeOver() {
+    heartbeat(OTHER);
+    receive("a", new Message.Progress(5, 100, first()));
+
+    assertThat(receive("b", new Message.Handover(OTHER)))
+        .containsExactly(new Effect.Send("b", Role.PROPOSER, new Message.Progress(5, 100)));
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+
+    receive("a", new Message.Progress(100, 100, first()));
+    receive("b", new Message.Handover(OTHER));
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void theNextSuccessorIsAskedAtOnceIfTheFirstIsFarBehind() {
+    Ballot mine = prepared(50);
+    receive("a", new Message.Promise(mine, 50, List.of(), 0, 1));
+    receive("b", new Message.Promise(mine, 50, List.of(), 0, 1));
+    String first = receivers(proposer.handOver(now), Message.Handover.class).get(0);
+
+    List<Effect> effects = progress(first, 5);
+
+    assertThat(receivers(effects, Message.Handover.class)).hasSize(1).doesNotContain(first);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+  }
+
+  @Test
+  void theSuccessorCampaignsAtOnceWithoutAsking() {
+    heartbeat(OTHER);
+    progress(5);
+
+    List<Effect> effects = receive("b", new Message.Handover(OTHER));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+    assertThat(persist(effects).records()).containsExactly(new DurableRecord.Round(4));
+  }
+
+  @Test
+  void aSuccessorThatIsAskingOthersCampaignsAtOnceToo() {
+    heartbeat(OTHER);
+    missTheLeader();
+    progress(5);
+
+    receive("b", new Message.Handover(OTHER));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
+  @Test
+  void aSuccessorDoesNotCampaignBeforeItsLearnerHasReportedItsProgress() {
+    heartbeat(OTHER);
+
+    assertThat(receive("b", new Message.Handover(OTHER))).isEmpty();
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void onlyTheLeaderThatIsFollowedCanHandOver() {
+    heartbeat(OTHER);
+    progress(5);
+
+    receive("c", new Message.Handover(ballot(2, "c")));
+
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+  }
+
+  @Test
+  void theOthersAreToldInTheSameOrderInEveryProcess() {
+    Set<String> names = Set.of("h", "a", "f", "c", "g", "b", "e", "d");
+    Configuration group = Configuration.first(quorums, names, names);
+
+    assertThat(group.proposers()).containsExactly("a", "b", "c", "d", "e", "f", "g", "h");
+    assertThat(group.learners()).containsExactlyElementsOf(group.proposers());
+  }
+
+  // Metrics
+
+  @Test
+  void aLeaderTellsHowFarBehindAndHowSilentEachAcceptorIs() {
+    Ballot mine = elected(5);
+    assertThat(proposer.contacts(now))
+        .containsOnlyKeys("a", "b", "c")
+        .containsValue(new Proposer.Contact(0, 0));
+
+    submit(1, "v");
+    proposer.flush(now);
+    now += millis(30);
+    receive("a", new Message.Accepted(mine, 5));
+    receive("b", new Message.Accepted(mine, 5));
+
+    assertThat(proposer.contacts(now))
+        .containsEntry("a", new Proposer.Contact(0, 0))
+        .containsEntry("c", new Proposer.Contact(1, millis(30)));
+
+    heartbeat(OTHER);
+    assertThat(proposer.contacts(now)).isEmpty();
+  }
+
+  @Test
+  void queuedSubmissionsAndRetriesAreCounted() {
+    elected(5);
+    for (int i = 1; i <= 4; i++) {
+      submit(i, "v" + i);
+      proposer.flush(now);
+    }
+    assertThat(proposer.slotsInFlight()).isEqualTo(2);
+    assertThat(proposer.submissionsQueued()).isEqualTo(2);
+
+    now += millis(10);
+    assertThat(events(proposer.tick(now), ProtocolEvent.MessagesRepeated.class))
+        .containsExactly(new ProtocolEvent.MessagesRepeated(6));
+  }
+
+  // The shell's part
+
+  private Proposer started(long round) {
+    return started(round, bound -> 0);
+  }
+
+  private Proposer started(long round, LongUnaryOperator random) {
+    return started(round, Effects.SETTINGS, random);
+  }
+
+  private Proposer started(long round, PaxosSettings settings, LongUnaryOperator random) {
+    return new Proposer(
+        "a",
+        42,
+        round,
+        first(),
+        settings,
+        () -> batches -> batches.get(0),
+        Effects.VALUES,
+        random,
+        now);
+  }
+
+  private Configuration first() {
+    return Configuration.first(quorums, PROPOSERS, LEARNERS);
+  }
+
+  /** Time goes by, and the proposer is woken whenever it wants to be. */
+  private List<Effect> pass(long millis) {
+    List<Effect> effects = new ArrayList<>();
+    long end = now + millis(millis);
+    while (proposer.wakeUpAt() <= end) {
+      now = Math.max(now, proposer.wakeUpAt());
+      effects.addAll(proposer.tick(now));
+    }
+    now = end;
+    return effects;
+  }
+
+  private List<Effect> receive(String from, Message message) {
+    return proposer.receive(from, message, now);
+  }
+
+  private List<Effect> heartbeat(Ballot ballot) {
+    return receive(ballot.proposer(), new Message.Heartbeat(ballot, 1));
+  }
+
+  private List<Effect> progress(long firstUnchosen) {
+    return progress("a", firstUnchosen);
+  }
+
+  private List<Effect> progress(String learner, long firstUnchosen) {
+    Configuration here = learner.equals("a") ? first() : null;
+    return receive(learner, new Message.Progress(firstUnchosen, firstUnchosen - 1, here));
+  }
+
+  /** The nonce of the current question. */
+  private long question;
+
+  private List<Effect> missTheLeader() {
+    assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
+    List<Effect> effects = List.of();
+    while (proposer.phase() == Phase.FOLLOWING) {
+      now = proposer.wakeUpAt();
+      effects = proposer.tick(now);
+    }
+    question = messages(effects, Message.PreCampaign.class).get(0).nonce();
+    return effects;
+  }
+
+  private List<Effect> missed(String acceptor, boolean misses) {
+    return receive(acceptor, new Message.PreCampaignReply(question, misses, Ballot.NONE));
+  }
+
+  private List<Effect> campaign(long firstUnchosen) {
+    missTheLeader();
+    progress(firstUnchosen);
+    progress("c", 1);
+    missed("a", true);
+    return missed("c", true);
+  }
+
+  /** A campaign whose round is durable. */
+  private Ballot prepared(long firstUnchosen) {
+    proposer.persisted(persist(campaign(firstUnchosen)).id());
+    return proposer.ballot();
+  }
+
+  private List<Effect> promise(String acceptor, Ballot ballot) {
+    return receive(acceptor, new Message.Promise(ballot, 5, List.of(), 0, 1));
+  }
+
+  private Ballot elected(long firstUnchosen) {
+    Ballot mine = prepared(firstUnchosen);
+    promise("a", mine);
+    promise("b", mine);
+    assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
+    return mine;
+  }
+
+  private List<Effect> submit(long id, String commands) {
+    return receive("g", new Message.Submit(1, id, value(commands)));
+  }
+
+  private List<Effect> readIndex(long id) {
+    return receive("g", new Message.ReadIndexRequest(1, id));
+  }
+
+  private List<Effect> acknowledge(String acceptor, long nonce) {
+    return receive(acceptor, new Message.HeartbeatAck(proposer.ballot(), nonce, proposer.ballot()));
+  }
+}

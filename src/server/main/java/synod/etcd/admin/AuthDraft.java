@@ -1,0 +1,224 @@
+package synod.etcd.admin;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static synod.etcd.rpc.Refusal.Code.FAILED_PRECONDITION;
+import static synod.etcd.rpc.Refusal.Code.INVALID_ARGUMENT;
+import static synod.server.AuditLog.quoted;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.etcd.rpc.Refusal;
+import synod.model.AccessControl;
+import synod.model.AccessControl.Grant;
+import synod.model.AccessControl.Role;
+import synod.model.AccessControl.User;
+import synod.model.KeyRange;
+
+/**
+ * A change of users and roles, before it is proposed. Refuses what etcd refuses; every method
+ * throws a {@link Refusal} for that.
+ */
+final class AuthDraft {
+  static final Refusal NO_SUCH_USER = Refusal.of(FAILED_PRECONDITION, "user name not found");
+  static final Refusal NO_SUCH_ROLE = Refusal.of(FAILED_PRECONDITION, "role name not found");
+
+  private static final String ROOT = AccessControl.ROOT;
+  static final Refusal INVALID_MANAGEMENT = Refusal.of(INVALID_ARGUMENT, "invalid auth management");
+
+  private static final Comparator<Grant> BY_KEY =
+      Comparator.<Grant, byte[]>comparing(grant -> grant.range().key(), Arrays::compareUnsigned)
+          .thenComparing(grant -> grant.range().end(), Arrays::compareUnsigned);
+
+  private final AccessControl before;
+  private final TreeMap<String, User> users;
+  private final TreeMap<String, Role> roles;
+  private boolean isEnabled;
+  private byte[] tokenKey;
+  private String summary = "changed nothing";
+
+  AuthDraft(AccessControl before) {
+    this.before = before;
+    users = new TreeMap<>(before.users());
+    roles = new TreeMap<>(before.roles());
+    isEnabled = before.isEnabled();
+    tokenKey = before.tokenKey();
+  }
+
+  /** The changed state, to replace the one that this draft began with. */
+  AccessControl toAccess() {
+    return new AccessControl(nextRevision(), isEnabled, tokenKey, users, roles);
+  }
+
+  /** Describes the change for the audit log. */
+  String summary() {
+    return summary;
+  }
+
+  private long nextRevision() {
+    return before.revision() + 1;
+  }
+
+  /**
+   * @param newKey for the tokens of users; those from before end
+   */
+  void enable(byte[] newKey) {
+    if (isEnabled) {
+      return;
+    }
+    if (!users.containsKey(ROOT)) {
+      throw Refusal.of(FAILED_PRECONDITION, "root user does not exist");
+    }
+    if (!users.get(ROOT).roles().contains(ROOT)) {
+      throw Refusal.of(FAILED_PRECONDITION, "root user does not have root role");
+    }
+    isEnabled = true;
+    tokenKey = newKey;
+    summary = "enabled authentication";
+  }
+
+  void disable() {
+    summary = "disabled authentication";
+    isEnabled = false;
+  }
+
+  // Users
+
+  private User user(String name) {
+    User user = users.get(name);
+    if (user == null) {
+      throw NO_SUCH_USER;
+    }
+    return user;
+  }
+
+  void addUser(String name, String passwordHash) {
+    summary = "added user " + quoted(name);
+    requireName(name, "user name is empty");
+    if (users.containsKey(name)) {
+      throw Refusal.of(FAILED_PRECONDITION, "user name already exists");
+    }
+    users.put(name, new User(passwordHash, nextRevision(), new TreeSet<>()));
+  }
+
+  void deleteUser(String name) {
+    summary = "deleted user " + quoted(name);
+    if (isEnabled && name.equals(ROOT)) {
+      throw INVALID_MANAGEMENT;
+    }
+    user(name);
+    users.remove(name);
+  }
+
+  void setPassword(String name, String passwordHash) {
+    summary = "changed the password of user " + quoted(name);
+    users.put(name, new User(passwordHash, nextRevision(), user(name).roles()));
+  }
+
+  void grantRole(String name, String role) {
+    summary = "granted role " + quoted(role) + " to user " + quoted(name);
+    User user = user(name);
+    if (!role.equals(ROOT)) {
+      role(role);
+    }
+    SortedSet<String> granted = new TreeSet<>(user.roles());
+    granted.add(role);
+    users.put(name, new User(user.passwordHash(), user.since(), granted));
+  }
+
+  void revokeRole(String name, String role) {
+    summary = "revoked role " + quoted(role) + " from user " + quoted(name);
+    if (isEnabled && name.equals(ROOT) && role.equals(ROOT)) {
+      throw INVALID_MANAGEMENT;
+    }
+    User user = user(name);
+    SortedSet<String> left = new TreeSet<>(user.roles());
+    if (!left.remove(role)) {
+      throw Refusal.of(FAILED_PRECONDITION, "role is not granted to the user");
+    }
+    users.put(name, new User(user.passwordHash(), user.since(), left));
+  }
+
+  // Roles
+
+  private Role role(String name) {
+    Role role = roles.get(name);
+    if (role == null) {
+      throw NO_SUCH_ROLE;
+    }
+    return role;
+  }
+
+  void addRole(String name) {
+    summary = "added role " + quoted(name);
+    requireName(name, "role name is empty");
+    if (roles.containsKey(name)) {
+      throw Refusal.of(FAILED_PRECONDITION, "role name already exists");
+    }
+    roles.put(name, new Role(List.of()));
+  }
+
+  void deleteRole(String name) {
+    summary = "deleted role " + quoted(name);
+    if (isEnabled && name.equals(ROOT)) {
+      throw INVALID_MANAGEMENT;
+    }
+    role(name);
+    roles.remove(name);
+    users.replaceAll(
+        (each, user) -> {
+          SortedSet<String> left = new TreeSet<>(user.roles());
+          return left.remove(name) ? new User(user.passwordHash(), user.since(), left) : user;
+        });
+  }
+
+  /** Replaces what the role might do with the same range before. */
+  void grant(String name, Grant grant) {
+    summary =
+        "granted role "
+            + quoted(name)
+            + (grant.mayRead() ? " read" : "")
+            + (grant.mayWrite() ? " write" : "")
+            + " on "
+            + text(grant.range());
+    List<Grant> grants = without(role(name), grant.range());
+    grants.add(grant);
+    grants.sort(BY_KEY);
+    roles.put(name, new Role(grants));
+  }
+
+  void revoke(String name, KeyRange range) {
+    summary = "revoked from role " + quoted(name) + " the permission on " + text(range);
+    Role role = role(name);
+    List<Grant> left = without(role, range);
+    if (left.size() == role.grants().size()) {
+      throw Refusal.of(FAILED_PRECONDITION, "permission is not granted to the role");
+    }
+    roles.put(name, new Role(left));
+  }
+
+  private static String text(KeyRange range) {
+    return quoted(new String(range.key(), ISO_8859_1))
+        + (range.isOneKey() ? "" : " to " + quoted(new String(range.end(), ISO_8859_1)));
+  }
+
+  private static List<Grant> without(Role role, KeyRange range) {
+    List<Grant> grants = new ArrayList<>(role.grants());
+    grants.removeIf(grant -> grant.range().equals(range));
+    return grants;
+  }
+
+  private static void requireName(String name, String ifEmpty) {
+    if (name.isEmpty()) {
+      throw Refusal.of(INVALID_ARGUMENT, ifEmpty);
+    }
+    if (name.length() > AccessControl.MAX_NAME_LENGTH) {
+      throw Refusal.of(
+          INVALID_ARGUMENT, "a name has at most " + AccessControl.MAX_NAME_LENGTH + " characters");
+    }
+  }
+}

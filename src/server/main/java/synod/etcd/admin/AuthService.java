@@ -1,0 +1,358 @@
+package synod.etcd.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import synod.etcd.kv.Conversion;
+import synod.etcd.kv.Identity;
+import synod.etcd.kv.Outcomes;
+import synod.etcd.messages.AuthRoleGetRequest;
+import synod.etcd.messages.AuthRoleGetResponse;
+import synod.etcd.messages.AuthRoleGrantPermissionRequest;
+import synod.etcd.messages.AuthRoleListRequest;
+import synod.etcd.messages.AuthRoleListResponse;
+import synod.etcd.messages.AuthStatusRequest;
+import synod.etcd.messages.AuthStatusResponse;
+import synod.etcd.messages.AuthUserAddRequest;
+import synod.etcd.messages.AuthUserChangePasswordRequest;
+import synod.etcd.messages.AuthUserGetRequest;
+import synod.etcd.messages.AuthUserGetResponse;
+import synod.etcd.messages.AuthUserListRequest;
+import synod.etcd.messages.AuthUserListResponse;
+import synod.etcd.messages.AuthenticateRequest;
+import synod.etcd.messages.AuthenticateResponse;
+import synod.etcd.messages.Permission;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.model.AccessControl;
+import synod.model.AccessControl.Grant;
+import synod.model.AccessControl.User;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.server.AuditLog;
+import synod.server.Passwords;
+import synod.server.SharedResources;
+
+/**
+ * Users and roles. Changes are made by whoever users and roles don't restrict. Belongs to the event
+ * loop.
+ */
+public final class AuthService {
+  private static final Refusal WRONG_PASSWORD =
+      Refusal.of(
+          Refusal.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
+
+  private static final int TOKEN_KEY_BYTES = 32;
+
+  /** Only tells how far the replica must be. */
+  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
+
+  private final SharedResources resources;
+  private final Identity identity;
+  private final Passwords passwords;
+  private final SecureRandom random = new SecureRandom();
+
+  public AuthService(SharedResources resources, Identity identity) {
+    this.resources = resources;
+    this.identity = identity;
+    passwords = resources.callers().passwords();
+  }
+
+  private ResponseHeader header() {
+    return identity.header(resources.services().status().view().revision());
+  }
+
+  /** The users and roles with every change that was acknowledged before the call. */
+  private CompletionStage<AccessControl> present(Answers<?> call) {
+    return resources
+        .gateway()
+        .submit(Principal.NODE, new Operation.LinearizableRead(ANY), null, call.timeout())
+        .thenApply(
+            outcome -> {
+              Outcomes.answer(outcome);
+              return resources.services().status().access();
+            });
+  }
+
+  /**
+   * The same, for a call that not everybody may make.
+   *
+   * @return fails with a {@link Refusal} if users and roles restrict the caller
+   */
+  private CompletionStage<AccessControl> administered(Answers<?> call) {
+    return present(call)
+        .thenApply(
+            access -> {
+              requireAll(access, call);
+              return access;
+            });
+  }
+
+  private static void requireAll(AccessControl access, Answers<?> call) {
+    if (!access.isUnrestricted(call.principal())) {
+      AccessControl.Verdict verdict = access.judge(call.principal());
+      throw verdict == AccessControl.Verdict.ALLOWED
+          ? Refusal.PERMISSION_DENIED
+          : Refusal.of(verdict);
+    }
+  }
+
+  /**
+   * Makes a change of users and roles, again if somebody else was faster.
+   *
+   * @param change made to a draft; it may be made several times
+   * @param answer from the header
+   */
+  <A extends Message> CompletionStage<Answer<A>> change(
+      Answers<?> call, Consumer<AuthDraft> change, Function<ResponseHeader, A> answer) {
+    return administered(call)
+        .thenCompose(
+            access -> {
+              AuthDraft draft = new AuthDraft(access);
+              change.accept(draft);
+              return submit(draft, call);
+            })
+        .thenCompose(
+            result -> {
+              if (result instanceof Result.ConditionFailed) {
+                return change(call, change, answer);
+              }
+              if (result instanceof Result.Done) {
+                return CompletableFuture.completedFuture(new Answer<>(answer.apply(header())));
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  private CompletionStage<Result> submit(AuthDraft draft, Answers<?> call) {
+    String user = call.principal().user();
+    Operation write = new Operation.Write(new Command.SetAccess(draft.toAccess()));
+    return resources
+        .gateway()
+        .submit(Principal.NODE, write, null, call.timeout())
+        .thenApply(
+            outcome -> {
+              AuditLog audit = resources.callers().audit();
+              if (outcome instanceof Outcome.Written written) {
+                if (written.result() instanceof Result.Done) {
+                  audit.changed(user, call.client(), draft.summary());
+                }
+              } else if (!(outcome instanceof Outcome.Refused)) {
+                audit.changed(user, call.client(), draft.summary() + " (the outcome is unknown)");
+              }
+              return Outcomes.result(outcome);
+            });
+  }
+
+  <A extends Message> CompletionStage<Answer<A>> enable(
+      Answers<?> call, Function<ResponseHeader, A> answer) {
+    byte[] key = new byte[TOKEN_KEY_BYTES];
+    random.nextBytes(key);
+    return change(call, draft -> draft.enable(key), answer);
+  }
+
+  CompletionStage<Answer<AuthStatusResponse>> status(AuthStatusRequest request, Answers<?> call) {
+    return present(call)
+        .thenApply(
+            access ->
+                new Answer<>(
+                    AuthStatusResponse.newBuilder()
+                        .setHeader(header())
+                        .setEnabled(access.isEnabled())
+                        .setAuthRevision(access.revision())
+                        .build()));
+  }
+
+  // Passwords
+
+  CompletionStage<Answer<AuthenticateResponse>> authenticate(
+      AuthenticateRequest request, Answers<?> call) {
+    return present(call)
+        .thenCompose(
+            access ->
+                resources.callers().login(request.getName(), request.getPassword(), call.client()))
+        .thenApply(
+            login ->
+                switch (login.result()) {
+                  case NO_USERS -> throw Refusal.AUTH_OFF;
+                  case BUSY -> throw Refusal.TOO_MANY_REQUESTS;
+                  case WRONG -> throw WRONG_PASSWORD;
+                  case WELCOME ->
+                      new Answer<>(
+                          AuthenticateResponse.newBuilder()
+                              .setHeader(header())
+                              .setToken(login.token())
+                              .build());
+                });
+  }
+
+  /**
+   * The hash of a new password, made only for those who may set it.
+   *
+   * @param given a hash that was made elsewhere, perhaps by etcd, which takes it in base64
+   */
+  private CompletionStage<String> hash(String password, String given, Answers<?> call) {
+    if (!password.isEmpty() || given.isEmpty()) {
+      if (password.getBytes(UTF_8).length > Passwords.MAX_BYTES) {
+        throw Refusal.of(
+            Refusal.Code.INVALID_ARGUMENT,
+            "a password has at most " + Passwords.MAX_BYTES + " bytes");
+      }
+      return administered(call)
+          .thenCompose(access -> passwords.hash(password, call.client()))
+          .thenApply(hash -> hash.orElseThrow(() -> Refusal.TOO_MANY_REQUESTS));
+    }
+    String hash = Passwords.isHash(given) ? given : decoded(given);
+    if (!Passwords.isHash(hash)) {
+      throw Refusal.of(
+          Refusal.Code.INVALID_ARGUMENT,
+          "hashedPassword isn't a hash by bcrypt with a cost of 4 to 14");
+    }
+    return CompletableFuture.completedFuture(hash);
+  }
+
+  private static String decoded(String base64) {
+    try {
+      return new String(Base64.getDecoder().decode(base64), UTF_8);
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
+  }
+
+  // Users
+
+  <A extends Message> CompletionStage<Answer<A>> addUser(
+      AuthUserAddRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+    return (request.getOptions().getNoPassword()
+            ? CompletableFuture.completedFuture("")
+            : hash(request.getPassword(), request.getHashedPassword(), call))
+        .thenCompose(hash -> change(call, draft -> draft.addUser(request.getName(), hash), answer));
+  }
+
+  <A extends Message> CompletionStage<Answer<A>> setPassword(
+      AuthUserChangePasswordRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+    return hash(request.getPassword(), request.getHashedPassword(), call)
+        .thenCompose(
+            hash -> change(call, draft -> draft.setPassword(request.getName(), hash), answer));
+  }
+
+  /** Everybody may ask for himself. */
+  CompletionStage<Answer<AuthUserGetResponse>> user(AuthUserGetRequest request, Answers<?> call) {
+    return present(call)
+        .thenApply(
+            access -> {
+              if (access.judge(call.principal()) != AccessControl.Verdict.ALLOWED
+                  || !request.getName().equals(call.principal().user())) {
+                requireAll(access, call);
+              }
+              User user = access.users().get(request.getName());
+              if (user == null) {
+                throw AuthDraft.NO_SUCH_USER;
+              }
+              return new Answer<>(
+                  AuthUserGetResponse.newBuilder()
+                      .setHeader(header())
+                      .addAllRoles(user.roles())
+                      .build());
+            });
+  }
+
+  CompletionStage<Answer<AuthUserListResponse>> users(
+      AuthUserListRequest request, Answers<?> call) {
+    return administered(call)
+        .thenApply(
+            access ->
+                new Answer<>(
+                    AuthUserListResponse.newBuilder()
+                        .setHeader(header())
+                        .addAllUsers(access.users().keySet())
+                        .build()));
+  }
+
+  // Roles
+
+  /** Everybody may ask for the roles that he has. */
+  CompletionStage<Answer<AuthRoleGetResponse>> role(AuthRoleGetRequest request, Answers<?> call) {
+    return present(call)
+        .thenApply(
+            access -> {
+              User caller = access.users().get(call.principal().user());
+              if (access.judge(call.principal()) != AccessControl.Verdict.ALLOWED
+                  || caller == null
+                  || !caller.roles().contains(request.getRole())) {
+                requireAll(access, call);
+              }
+              AccessControl.Role role = access.roles().get(request.getRole());
+              if (role == null) {
+                throw AuthDraft.NO_SUCH_ROLE;
+              }
+              return new Answer<>(
+                  AuthRoleGetResponse.newBuilder()
+                      .setHeader(header())
+                      .addAllPerm(role.grants().stream().map(AuthService::permission).toList())
+                      .build());
+            });
+  }
+
+  CompletionStage<Answer<AuthRoleListResponse>> roles(
+      AuthRoleListRequest request, Answers<?> call) {
+    return administered(call)
+        .thenApply(
+            access ->
+                new Answer<>(
+                    AuthRoleListResponse.newBuilder()
+                        .setHeader(header())
+                        .addAllRoles(access.roles().keySet())
+                        .build()));
+  }
+
+  private static Permission permission(Grant grant) {
+    return Permission.newBuilder()
+        .setPermType(
+            grant.mayRead() && grant.mayWrite()
+                ? Permission.Type.READWRITE
+                : grant.mayWrite() ? Permission.Type.WRITE : Permission.Type.READ)
+        .setKey(Conversion.shared(grant.range().key()))
+        .setRangeEnd(Conversion.shared(grant.range().end()))
+        .build();
+  }
+
+  <A extends Message> CompletionStage<Answer<A>> grant(
+      AuthRoleGrantPermissionRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+    if (!request.hasPerm()) {
+      throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "permission not given");
+    }
+    Permission wanted = request.getPerm();
+    if (wanted.getPermType() == Permission.Type.UNRECOGNIZED) {
+      throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "unknown type of a permission");
+    }
+    KeyRange range = range(wanted.getKey(), wanted.getRangeEnd());
+    if (range.key().length == 0 || range.isEmpty()) {
+      throw AuthDraft.INVALID_MANAGEMENT;
+    }
+    Grant grant =
+        new Grant(
+            range,
+            wanted.getPermType() != Permission.Type.WRITE,
+            wanted.getPermType() != Permission.Type.READ);
+    return change(call, draft -> draft.grant(request.getName(), grant), answer);
+  }
+
+  static KeyRange range(ByteString key, ByteString end) {
+    return new KeyRange(key.toByteArray(), end.toByteArray());
+  }
+}

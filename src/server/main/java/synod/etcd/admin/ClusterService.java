@@ -1,0 +1,316 @@
+package synod.etcd.admin;
+
+import akka.actor.typed.javadsl.AskPattern;
+import akka.cluster.typed.Cluster;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import synod.etcd.kv.Identity;
+import synod.etcd.messages.MemberAddRequest;
+import synod.etcd.messages.MemberAddResponse;
+import synod.etcd.messages.MemberListRequest;
+import synod.etcd.messages.MemberListResponse;
+import synod.etcd.messages.MemberPromoteRequest;
+import synod.etcd.messages.MemberPromoteResponse;
+import synod.etcd.messages.MemberRemoveRequest;
+import synod.etcd.messages.MemberRemoveResponse;
+import synod.etcd.messages.MemberUpdateRequest;
+import synod.etcd.messages.MemberUpdateResponse;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.node.config.Hosts;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.node.service.NodeServices;
+import synod.paxos.Role;
+import synod.server.EventLoop;
+import synod.server.SharedResources;
+
+/** The cluster's nodes as members. */
+public final class ClusterService {
+  /** Leaves room for the port and a number in a node's name. */
+  private static final int MAX_HOST_IN_NAME = 48;
+
+  /** Time after a node's start within which Akka's gossip has told it of all that run. */
+  private static final Duration GOSSIP_WITHIN = Duration.ofSeconds(15);
+
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+
+  private final NodeServices services;
+  private final Identity identity;
+  private final EventLoop loop;
+  private final long startedAt = System.nanoTime();
+
+  public ClusterService(SharedResources resources, Identity identity) {
+    this.services = resources.services();
+    this.loop = resources.loop();
+    this.identity = identity;
+  }
+
+  /**
+   * A node may serve before it has heard the others' names and URLs. A client that takes its
+   * endpoints from the list would miss them, so the call waits for up to half of its time.
+   */
+  public CompletionStage<Answer<MemberListResponse>> list(
+      MemberListRequest request, Answers<?> call) {
+    long now = System.nanoTime();
+    long patience =
+        Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    awaitVoters(call, now + patience, heard);
+    return heard.thenApply(
+        all ->
+            new Answer<>(
+                MemberListResponse.newBuilder()
+                    .setHeader(identity.header(0))
+                    .addAllMembers(members())
+                    .build()));
+  }
+
+  private void awaitVoters(Answers<?> call, long deadline, CompletableFuture<Void> heard) {
+    if (!call.isOver()
+        && System.nanoTime() - deadline < 0
+        && services.members().get().nodes().stream()
+            .anyMatch(
+                node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty())) {
+      loop.after(LOOK_INTERVAL, () -> awaitVoters(call, deadline, heard));
+    } else {
+      heard.complete(null);
+    }
+  }
+
+  private List<synod.etcd.messages.Member> members() {
+    return services.members().get().nodes().stream().map(this::member).toList();
+  }
+
+  /**
+   * Adds a node that will be found by its peer URL when it starts. It learns at first. If it isn't
+   * to remain a learner, it may lead at once and gets its vote by {@link OwnVote}, so that a member
+   * that never starts does no harm.
+   */
+  public CompletionStage<Answer<MemberAddResponse>> add(MemberAddRequest request, Answers<?> call) {
+    Members present = services.members().get();
+    URI url = peerUrl(request.getPeerURLsList());
+    String host = Hosts.bare(url.getHost());
+    if (present.nodes().stream()
+        .anyMatch(node -> node.host().equals(host) && node.akkaPort() == url.getPort())) {
+      throw Refusal.PEER_URL_EXISTS;
+    }
+    NodeConfig.Node added =
+        new NodeConfig.Node(
+            newName(host, url.getPort(), present),
+            host,
+            url.getPort(),
+            0,
+            new NodeConfig.EtcdPort(0, false),
+            request.getIsLearner()
+                ? Set.of(Role.LEARNER, Role.GATEWAY)
+                : Set.of(Role.LEARNER, Role.GATEWAY, Role.PROPOSER));
+    List<NodeConfig.Node> nodes =
+        Stream.concat(present.nodes().stream(), Stream.of(added)).toList();
+    return change(call, present, nodes, Refusal.TOO_FEW_STARTED)
+        .thenApply(
+            header ->
+                new Answer<>(
+                    MemberAddResponse.newBuilder()
+                        .setHeader(header)
+                        .setMember(member(added))
+                        .addAllMembers(members())
+                        .build()));
+  }
+
+  /**
+   * A name made of the address, since clients give none. One that comes back after it was removed
+   * is another member.
+   */
+  private static String newName(String host, int port, Members present) {
+    String address = host.replaceAll("[^a-zA-Z0-9.-]", "-").replaceFirst("^[^a-zA-Z0-9]", "m-");
+    String name = address.substring(0, Math.min(address.length(), MAX_HOST_IN_NAME)) + "-" + port;
+    return Stream.iterate(1, count -> count + 1)
+        .map(count -> count == 1 ? name : name + "-" + count)
+        .filter(
+            free ->
+                Stream.concat(present.nodes().stream(), present.former().stream())
+                    .noneMatch(node -> node.name().equals(free)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  public CompletionStage<Answer<MemberRemoveResponse>> remove(
+      MemberRemoveRequest request, Answers<?> call) {
+    NodeConfig.Node gone = find(request.getID());
+    return change(call, gone, Optional.empty(), Refusal.TOO_FEW_STARTED)
+        .thenApply(
+            header ->
+                new Answer<>(
+                    MemberRemoveResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllMembers(members())
+                        .build()));
+  }
+
+  public CompletionStage<Answer<MemberPromoteResponse>> promote(
+      MemberPromoteRequest request, Answers<?> call) {
+    NodeConfig.Node learner = find(request.getID());
+    if (learner.roles().contains(Role.ACCEPTOR)) {
+      throw Refusal.NO_LEARNER;
+    }
+    return change(call, learner, Optional.of(voter(learner)), Refusal.LEARNER_BEHIND)
+        .thenApply(
+            header ->
+                new Answer<>(
+                    MemberPromoteResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllMembers(members())
+                        .build()));
+  }
+
+  /** The same node with a vote. */
+  static NodeConfig.Node voter(NodeConfig.Node node) {
+    return new NodeConfig.Node(
+        node.name(),
+        node.host(),
+        node.akkaPort(),
+        node.httpPort(),
+        node.etcdPort(),
+        Set.of(Role.values()));
+  }
+
+  public CompletionStage<Answer<MemberUpdateResponse>> update(
+      MemberUpdateRequest request, Answers<?> call) {
+    NodeConfig.Node before = find(request.getID());
+    NodeConfig.Node moved = at(before, request.getPeerURLsList());
+    return change(call, before, Optional.of(moved), Refusal.TOO_FEW_STARTED)
+        .thenApply(
+            header ->
+                new Answer<>(
+                    MemberUpdateResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllMembers(members())
+                        .build()));
+  }
+
+  private NodeConfig.Node find(long id) {
+    return services.members().get().nodes().stream()
+        .filter(node -> Identity.member(node.name()) == id)
+        .findFirst()
+        .orElseThrow(() -> Refusal.MEMBER_NOT_FOUND);
+  }
+
+  /** The same node at another address. */
+  private static NodeConfig.Node at(NodeConfig.Node node, List<String> peerUrls) {
+    URI url = peerUrl(peerUrls);
+    return new NodeConfig.Node(
+        node.name(),
+        Hosts.bare(url.getHost()),
+        url.getPort(),
+        node.httpPort(),
+        node.etcdPort(),
+        node.roles());
+  }
+
+  /** A member may have several; the others aren't needed. */
+  private static URI peerUrl(List<String> texts) {
+    List<URI> urls = texts.stream().map(ClusterService::peerUrl).toList();
+    return urls.stream().findFirst().orElseThrow(() -> Refusal.MEMBER_URLS);
+  }
+
+  private static URI peerUrl(String text) {
+    try {
+      URI url = new URI(text);
+      boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+      if (isHttp && url.getHost() != null && url.getPort() > 0 && url.getPath().isEmpty()) {
+        return url;
+      }
+    } catch (URISyntaxException e) {
+      throw Refusal.MEMBER_URLS;
+    }
+    throw Refusal.MEMBER_URLS;
+  }
+
+  /**
+   * Replaces one member.
+   *
+   * @param next empty if it leaves
+   * @param notNow why it can't be done while the new members aren't fit to go on
+   */
+  private CompletionStage<ResponseHeader> change(
+      Answers<?> call, NodeConfig.Node member, Optional<NodeConfig.Node> next, Refusal notNow) {
+    Members present = services.members().get();
+    List<NodeConfig.Node> nodes =
+        present.nodes().stream()
+            .flatMap(node -> node.equals(member) ? next.stream() : Stream.of(node))
+            .toList();
+    return change(call, present, nodes, notNow);
+  }
+
+  private CompletionStage<ResponseHeader> change(
+      Answers<?> call, Members present, List<NodeConfig.Node> nodes, Refusal notNow) {
+    return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
+            services.membership(),
+            replyTo ->
+                new MembersMessage.Change(
+                    present.epoch(), nodes, 0, 0, present.disks(), call.timeout(), replyTo),
+            call.timeout().plusSeconds(2),
+            services.system().scheduler())
+        .thenApplyAsync(changed -> header(changed, notNow), loop);
+  }
+
+  private ResponseHeader header(MembersMessage.Changed changed, Refusal notNow) {
+    return switch (changed.result()) {
+      case DONE -> identity.header(0);
+      case INVALID -> throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, changed.detail());
+      case REFUSED -> throw notNow;
+      case OTHER_EPOCH, UNKNOWN -> throw Refusal.TIMED_OUT;
+    };
+  }
+
+  private synod.etcd.messages.Member member(NodeConfig.Node node) {
+    NodeConfig.Security security = services.config().security();
+    Set<String> told = toldBy(node);
+    // What started by etcd's flags tells the others; the configuration doesn't know it.
+    boolean isKnown = node.httpPort() != 0;
+    List<String> urls = told.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
+    if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
+      urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
+    }
+    return synod.etcd.messages.Member.newBuilder()
+        .setID(Identity.member(node.name()))
+        // Without a name, clients know that a member hasn't started yet.
+        .setName(
+            told.stream()
+                .flatMap(role -> EtcdOptions.nameOf(role).stream())
+                .findFirst()
+                .orElse(isKnown ? node.name() : ""))
+        .setIsLearner(
+            !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER))
+        .addPeerURLs(node.peerUrl(security.tls().isPresent()))
+        .addAllClientURLs(urls)
+        .build();
+  }
+
+  /** The roles of a node in the Akka cluster, sorted; none if it isn't there. */
+  private Set<String> toldBy(NodeConfig.Node node) {
+    Cluster cluster = Cluster.get(services.system());
+    if (node.name().equals(services.config().self().name())) {
+      return new TreeSet<>(cluster.selfMember().getRoles());
+    }
+    String address = node.akkaAddress(services.config().clusterName());
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(member -> member.address().toString().equals(address))
+        .flatMap(member -> member.getRoles().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

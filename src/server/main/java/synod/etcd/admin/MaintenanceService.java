@@ -1,0 +1,190 @@
+package synod.etcd.admin;
+
+import akka.actor.typed.javadsl.AskPattern;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
+import synod.etcd.kv.Identity;
+import synod.etcd.kv.KvService;
+import synod.etcd.kv.RangeReader;
+import synod.etcd.messages.AlarmMember;
+import synod.etcd.messages.AlarmRequest;
+import synod.etcd.messages.AlarmResponse;
+import synod.etcd.messages.AlarmType;
+import synod.etcd.messages.DefragmentResponse;
+import synod.etcd.messages.HashKVRequest;
+import synod.etcd.messages.HashKVResponse;
+import synod.etcd.messages.HashRequest;
+import synod.etcd.messages.HashResponse;
+import synod.etcd.messages.MoveLeaderRequest;
+import synod.etcd.messages.MoveLeaderResponse;
+import synod.etcd.messages.StatusResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.Selection;
+import synod.node.config.NodeConfig;
+import synod.node.message.LeaderMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
+import synod.server.SharedResources;
+
+/** Calls of operators and monitoring to one node. Belongs to the event loop. */
+public final class MaintenanceService {
+  /**
+   * The version of etcd whose interface this is. Clients decide by it what they may use: Kubernetes
+   * takes progress requests from 3.5.13 on.
+   */
+  public static final String VERSION = "3.5.17";
+
+  public static final String CLUSTER_VERSION = "3.5.0";
+
+  private static final byte[] FIRST_KEY = {0};
+  private static final byte[] NO_END = {0};
+
+  private final NodeServices services;
+  private final Executor loop;
+  private final RangeReader ranges;
+  private final Identity identity;
+
+  public MaintenanceService(SharedResources resources, RangeReader ranges, Identity identity) {
+    this.services = resources.services();
+    this.loop = resources.loop();
+    this.ranges = ranges;
+    this.identity = identity;
+  }
+
+  public StatusResponse status() {
+    NodeStatus.View view = services.status().view();
+    long bytes =
+        services.status().diskUse().usedBytes().values().stream().mapToLong(Long::longValue).sum();
+    return StatusResponse.newBuilder()
+        .setHeader(identity.header(view.revision()))
+        .setVersion(VERSION)
+        .setStorageVersion(CLUSTER_VERSION)
+        .setDbSize(bytes)
+        .setDbSizeInUse(bytes)
+        .setDbSizeQuota(services.config().limits().quotaBytes())
+        .setLeader(view.leadership().isHeard() ? Identity.member(view.leader().proposer()) : 0)
+        .setRaftTerm(view.leader().round())
+        .setRaftIndex(view.progress().chosenSlot())
+        .setRaftAppliedIndex(view.appliedSlot())
+        .addAllErrors(
+            services.status().overQuota().stream()
+                .map(node -> "memberID:" + Identity.member(node) + " alarm:NOSPACE ")
+                .toList())
+        .build();
+  }
+
+  /** An alarm ends by itself when there is room again, so that nobody has to end it. */
+  public AlarmResponse alarm(AlarmRequest request) {
+    if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
+      throw new Refusal(Refusal.Code.UNIMPLEMENTED, "alarms can't be set by hand here");
+    }
+    AlarmResponse.Builder answer =
+        AlarmResponse.newBuilder().setHeader(identity.header(services.status().view().revision()));
+    if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+      for (String node : services.status().overQuota()) {
+        answer.addAlarms(
+            AlarmMember.newBuilder()
+                .setMemberID(Identity.member(node))
+                .setAlarm(AlarmType.NOSPACE));
+      }
+    }
+    return answer.build();
+  }
+
+  /** The store makes room for itself, so there is nothing to do. */
+  public DefragmentResponse defragment() {
+    return DefragmentResponse.newBuilder().setHeader(identity.header(0)).build();
+  }
+
+  public CompletionStage<Answer<HashResponse>> hash(HashRequest request, Answers<?> call) {
+    return hashAt(HashKVRequest.getDefaultInstance(), call)
+        .thenApply(
+            answer ->
+                new Answer<>(
+                    HashResponse.newBuilder()
+                        .setHeader(answer.message().getHeader())
+                        .setHash(answer.message().getHash())
+                        .build()));
+  }
+
+  /** A hash of all keys as of a revision, the same on every node. */
+  public CompletionStage<Answer<HashKVResponse>> hashAt(HashKVRequest request, Answers<?> call) {
+    long revision = request.getRevision();
+    CRC32C hash = new CRC32C();
+    // Clients take 0 for none, which would be the hash of an empty store.
+    hash.update(1);
+    return ranges
+        .readParts(
+            new Query.Range(
+                Selection.all(new KeyRange(FIRST_KEY, NO_END)),
+                revision <= 0 ? Query.Range.PRESENT : revision),
+            0,
+            call,
+            (entries, memory) -> {
+              entries.forEach(entry -> add(entry, hash));
+              memory.release();
+              return Requests.DONE;
+            })
+        .thenApply(
+            last ->
+                new Answer<>(
+                    HashKVResponse.newBuilder()
+                        .setHeader(identity.header(last.revision()))
+                        .setHash((int) hash.getValue())
+                        .setHashRevision(last.readAt())
+                        .setCompactRevision(
+                            KvService.compacted(services.status().replica().compacted()))
+                        .build()));
+  }
+
+  private static void add(KeyValue entry, CRC32C hash) {
+    for (byte[] part : List.of(entry.key(), entry.value())) {
+      for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+        hash.update(part.length >> shift);
+      }
+      hash.update(part);
+    }
+    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
+      hash.update((int) (entry.modRevision() >> shift));
+    }
+  }
+
+  private Answer<MoveLeaderResponse> answer(LeaderMessage.Result result) {
+    return switch (result) {
+      case MOVED, LED_ALREADY ->
+          new Answer<>(
+              MoveLeaderResponse.newBuilder()
+                  .setHeader(identity.header(services.status().view().revision()))
+                  .build());
+      case NO_LEADER -> throw Refusal.NO_LEADER;
+      case NOT_IN_TIME -> throw Refusal.TIMED_OUT;
+    };
+  }
+
+  public CompletionStage<Answer<MoveLeaderResponse>> moveLeader(
+      MoveLeaderRequest request, Answers<?> call) {
+    if (!services.status().view().leading()) {
+      throw Refusal.NOT_LEADER;
+    }
+    String target =
+        services.members().get().nodes().stream()
+            .map(NodeConfig.Node::name)
+            .filter(node -> Identity.member(node) == request.getTargetID())
+            .findFirst()
+            .orElseThrow(() -> Refusal.BAD_LEADER);
+    return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
+            services.leadership(),
+            replyTo -> new LeaderMessage.Move(target, call.timeout(), replyTo),
+            call.timeout().plusSeconds(1),
+            services.system().scheduler())
+        .thenApplyAsync(moved -> answer(moved.result()), loop);
+  }
+}

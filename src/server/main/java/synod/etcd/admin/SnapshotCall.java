@@ -1,0 +1,144 @@
+package synod.etcd.admin;
+
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.AskPattern;
+import com.google.protobuf.UnsafeByteOperations;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import synod.etcd.kv.Identity;
+import synod.etcd.kv.Outcomes;
+import synod.etcd.messages.SnapshotRequest;
+import synod.etcd.messages.SnapshotResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+import synod.model.AccessControl;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.node.message.RoleMessage;
+import synod.node.service.NodeServices;
+import synod.paxos.Snapshot;
+import synod.server.SharedResources;
+import synod.storage.snapshot.SnapshotFrame;
+
+/**
+ * Sends a snapshot of the whole store, for backups: the same bytes as {@code GET /v1/snapshot}, in
+ * an {@link SnapshotFrame}. It contains every write that was acknowledged before the call. Reads
+ * the disk as fast as the client takes the answers.
+ */
+public final class SnapshotCall implements Requests<SnapshotRequest> {
+  private static final int PART_BYTES = 64 << 10;
+
+  private final SharedResources resources;
+  private final NodeServices services;
+  private final Executor blocking;
+  private final Identity identity;
+  private final Answers<SnapshotResponse> call;
+  private final MessageDigest digest = SnapshotFrame.digest();
+
+  public SnapshotCall(
+      SharedResources resources, Identity identity, Answers<SnapshotResponse> call) {
+    this.resources = resources;
+    this.services = resources.services();
+    this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
+    this.identity = identity;
+    this.call = call;
+  }
+
+  @Override
+  public CompletionStage<Void> take(SnapshotRequest request) {
+    // Once any key is read, this replica has applied all writes acknowledged before.
+    Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
+    return resources
+        .gateway()
+        .submit(call.principal(), new Operation.LinearizableRead(any), null, call.timeout())
+        .thenCompose(
+            outcome -> {
+              Outcomes.answer(outcome);
+              return AskPattern.<RoleMessage, RoleMessage.SnapshotReply>ask(
+                  services.learner(),
+                  RoleMessage.TakeSnapshot::new,
+                  call.timeout(),
+                  services.system().scheduler());
+            })
+        .thenComposeAsync(this::begin, resources.loop());
+  }
+
+  private CompletionStage<Void> begin(RoleMessage.SnapshotReply taken) {
+    // Users may have been enabled since this node's last state: so it is checked only now.
+    AccessControl access = services.status().access();
+    if (!access.isUnrestricted(call.principal())) {
+      AccessControl.Verdict verdict = access.judge(call.principal());
+      throw verdict == AccessControl.Verdict.ALLOWED
+          ? Refusal.PERMISSION_DENIED
+          : Refusal.of(verdict);
+    }
+    if (taken.snapshot() == null) {
+      throw Refusal.of(Refusal.Code.UNAVAILABLE, taken.problem());
+    }
+    return send(taken.snapshot(), 0);
+  }
+
+  private CompletionStage<Void> send(Snapshot snapshot, long offset) {
+    long left = SnapshotFrame.filled(snapshot.bytes()) - offset;
+    if (call.isOver()) {
+      return DONE;
+    }
+    if (left == 0) {
+      call.end(answer(digest.digest(), 0), null);
+      return DONE;
+    }
+    return resources
+        .answers()
+        .reserve(PART_BYTES)
+        .thenCompose(
+            memory ->
+                CompletableFuture.supplyAsync(() -> read(snapshot, offset), blocking)
+                    .whenComplete(
+                        (part, failure) -> {
+                          if (failure != null) {
+                            memory.release();
+                          }
+                        })
+                    .thenComposeAsync(
+                        part ->
+                            call.send(answer(part, left - part.length), memory)
+                                .thenCompose(sent -> send(snapshot, offset + part.length)),
+                        resources.loop()));
+  }
+
+  /** The next part, with what fills up the last one. */
+  private byte[] read(Snapshot snapshot, long offset) {
+    byte[] part =
+        services
+            .snapshots()
+            .read(snapshot, offset, PART_BYTES)
+            .orElseThrow(
+                () ->
+                    Refusal.of(
+                        Refusal.Code.UNAVAILABLE,
+                        "newer snapshots have replaced the one that was being sent; try again"));
+    if (offset + part.length == snapshot.bytes()) {
+      part = Arrays.copyOf(part, (int) (SnapshotFrame.filled(snapshot.bytes()) - offset));
+    }
+    digest.update(part);
+    return part;
+  }
+
+  private SnapshotResponse answer(byte[] blob, long left) {
+    return SnapshotResponse.newBuilder()
+        .setHeader(identity.header(0))
+        .setRemainingBytes(left)
+        .setBlob(UnsafeByteOperations.unsafeWrap(blob))
+        .build();
+  }
+
+  @Override
+  public void end() {}
+
+  @Override
+  public void close() {}
+}

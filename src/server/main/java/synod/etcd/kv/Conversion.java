@@ -1,0 +1,97 @@
+package synod.etcd.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.rpc.Refusal;
+import synod.model.KeyRange;
+import synod.model.Selection;
+
+/** Turns etcd's messages about keys into the store's own terms, and back. */
+public final class Conversion {
+  private Conversion() {}
+
+  /**
+   * @throws Refusal if the key is missing
+   */
+  static KeyRange range(ByteString key, ByteString end) {
+    if (key.isEmpty()) {
+      throw Refusal.KEY_MISSING;
+    }
+    return new KeyRange(key.toByteArray(), end.toByteArray());
+  }
+
+  /**
+   * @throws Refusal if it isn't valid
+   */
+  static Selection selection(RangeRequest request) {
+    return new Selection(
+        range(request.getKey(), request.getRangeEnd()),
+        (int) Math.max(0, Math.min(request.getLimit(), Integer.MAX_VALUE)),
+        order(request.getSortTarget()),
+        isDescending(request.getSortOrder()),
+        bounds(request.getMinModRevision(), request.getMaxModRevision()),
+        bounds(request.getMinCreateRevision(), request.getMaxCreateRevision()),
+        request.getCountOnly()
+            ? Selection.Content.COUNT
+            : request.getKeysOnly() ? Selection.Content.KEYS : Selection.Content.ALL);
+  }
+
+  private static Selection.Order order(RangeRequest.SortTarget target) {
+    return switch (target) {
+      case KEY -> Selection.Order.KEY;
+      case VERSION -> Selection.Order.VERSION;
+      case CREATE -> Selection.Order.CREATE_REVISION;
+      case MOD -> Selection.Order.MOD_REVISION;
+      case VALUE -> Selection.Order.VALUE;
+      case UNRECOGNIZED -> throw Refusal.INVALID_SORT;
+    };
+  }
+
+  private static boolean isDescending(RangeRequest.SortOrder order) {
+    return switch (order) {
+      case NONE, ASCEND -> false;
+      case DESCEND -> true;
+      case UNRECOGNIZED -> throw Refusal.INVALID_SORT;
+    };
+  }
+
+  private static Selection.Bounds bounds(long min, long max) {
+    // No revision lies below 0.
+    return max < 0
+        ? new Selection.Bounds(Long.MAX_VALUE, 0)
+        : new Selection.Bounds(Math.max(0, min), max);
+  }
+
+  /** An answer without a header. */
+  static RangeResponse.Builder answer(Selection selection, RangeReader.Range found) {
+    RangeResponse.Builder answer =
+        RangeResponse.newBuilder().setMore(found.more()).setCount(found.count());
+    boolean hasValues = selection.content() == Selection.Content.ALL;
+    found.entries().forEach(entry -> answer.addKvs(keyValue(entry, hasValues)));
+    return answer;
+  }
+
+  public static KeyValue keyValue(synod.model.KeyValue entry) {
+    return keyValue(entry, true);
+  }
+
+  private static KeyValue keyValue(synod.model.KeyValue entry, boolean withValue) {
+    KeyValue.Builder message =
+        KeyValue.newBuilder()
+            .setKey(shared(entry.key()))
+            .setCreateRevision(entry.createRevision())
+            .setModRevision(entry.modRevision())
+            .setVersion(entry.version())
+            .setLease(entry.lease());
+    // The store tells values by which keys are sorted, even if only keys are asked for.
+    return withValue ? message.setValue(shared(entry.value())).build() : message.build();
+  }
+
+  /** The same bytes; nobody writes to those of keys and values. */
+  public static ByteString shared(byte[] bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+}

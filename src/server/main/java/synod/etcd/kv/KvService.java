@@ -1,0 +1,343 @@
+package synod.etcd.kv;
+
+import com.google.protobuf.Message;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import synod.etcd.messages.CompactionRequest;
+import synod.etcd.messages.CompactionResponse;
+import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.DeleteRangeResponse;
+import synod.etcd.messages.PutRequest;
+import synod.etcd.messages.PutResponse;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.TxnResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.server.Requirement;
+import synod.server.SharedResources;
+
+/**
+ * Keys: reads, writes, transactions and compaction. A write is carried out once, whatever becomes
+ * of the leader meanwhile. Belongs to the event loop.
+ */
+public final class KvService {
+  /** Only tells the revisions; no change has this number. */
+  private static final Query REVISIONS = new Query.ListChanges(new byte[0], Long.MAX_VALUE, 1);
+
+  private final SharedResources resources;
+  private final RangeReader ranges;
+  private final Identity identity;
+
+  public KvService(SharedResources resources, RangeReader ranges, Identity identity) {
+    this.resources = resources;
+    this.ranges = ranges;
+    this.identity = identity;
+  }
+
+  // Reads
+
+  public CompletionStage<Answer<RangeResponse>> range(RangeRequest request, Answers<?> call) {
+    Selection selection = Conversion.selection(request);
+    if (request.getRevision() > 0 || !isPlainGet(selection)) {
+      return range(request, selection, call);
+    }
+    Query get = new Query.Get(selection.range().key(), RangeReader.SMALL);
+    return read(call.principal(), get, request.getSerializable(), call.timeout())
+        .thenCompose(
+            answer ->
+                answer instanceof Query.KeyAnswer found
+                    ? CompletableFuture.completedFuture(new Answer<>(answer(found)))
+                    : range(request, selection, answer.revision(), call));
+  }
+
+  /** Whether a selection has all of one key. */
+  private static boolean isPlainGet(Selection selection) {
+    return selection.range().isOneKey() && selection.equals(Selection.all(selection.range()));
+  }
+
+  private RangeResponse answer(Query.KeyAnswer answer) {
+    RangeResponse.Builder message =
+        RangeResponse.newBuilder().setHeader(identity.header(answer.revision()));
+    if (answer.found() != null) {
+      message.addKvs(Conversion.keyValue(answer.found())).setCount(1);
+    }
+    return message.build();
+  }
+
+  /**
+   * No memory is reserved while the leader is asked, which may take long: its answer only tells how
+   * far the replica must be.
+   */
+  private CompletionStage<Answer<RangeResponse>> range(
+      RangeRequest request, Selection selection, Answers<?> call) {
+    return request.getSerializable() && request.getRevision() <= 0
+        ? range(request, selection, 0, call)
+        : read(Principal.NODE, REVISIONS, request.getSerializable(), call.timeout())
+            .thenCompose(
+                now -> {
+                  if (request.getRevision() > 0 && request.getRevision() < compacted(now)) {
+                    throw Refusal.COMPACTED;
+                  }
+                  return range(request, selection, now.revision(), call);
+                });
+  }
+
+  /**
+   * The compacted revision as etcd counts: one above the store's, whose own changes are gone. So a
+   * watch can begin there, as clients expect.
+   *
+   * @param last the store's compacted revision
+   */
+  public static long compacted(long last) {
+    return last == 0 ? 0 : last + 1;
+  }
+
+  private static long compacted(Query.Answer now) {
+    return compacted(((Query.ChangesAnswer) now).compacted());
+  }
+
+  private CompletionStage<Answer<RangeResponse>> range(
+      RangeRequest request, Selection selection, long minRevision, Answers<?> call) {
+    long revision = request.getRevision() > 0 ? request.getRevision() : Query.Range.PRESENT;
+    return ranges
+        .read(
+            call.principal(),
+            List.of(new Query.Range(selection, revision)),
+            minRevision,
+            call.timeout())
+        .thenCompose(
+            found -> {
+              if (found != null) {
+                RangeReader.Range range = found.ranges().get(0);
+                return CompletableFuture.completedFuture(
+                    new Answer<>(
+                        Conversion.answer(selection, range)
+                            .setHeader(identity.header(range.revision()))
+                            .build(),
+                        found.memory()));
+              }
+              if (!RangeReader.isByKey(selection) || !call.takesParts()) {
+                throw ranges.tooLarge();
+              }
+              return new LargeRange(ranges, identity, selection, call).send(revision, minRevision);
+            });
+  }
+
+  private CompletionStage<Query.Answer> read(
+      Principal client, Query query, boolean isStale, Duration timeout) {
+    Operation read =
+        isStale ? new Operation.StaleRead(query, 0) : new Operation.LinearizableRead(query);
+    return resources.gateway().submit(client, read, null, timeout).thenApply(Outcomes::answer);
+  }
+
+  // Writes
+
+  public CompletionStage<Answer<PutResponse>> put(PutRequest request, Answers<?> call) {
+    checkSize(request);
+    Transaction.Put put = TransactionRequest.put(request);
+    if (put.value() == null || put.lease() != 0 || put.wantPrevious()) {
+      return transact(RequestOp.newBuilder().setRequestPut(request), call)
+          .thenApply(
+              answer ->
+                  new Answer<>(
+                      answer.message().getResponses(0).getResponsePut().toBuilder()
+                          .setHeader(answer.message().getHeader())
+                          .build(),
+                      answer.memory()));
+    }
+    return write(
+            new Command.Put(put.key(), put.value(), Command.Condition.NONE, false),
+            call.principal(),
+            call.timeout())
+        .thenApply(
+            result -> {
+              if (result instanceof Result.Applied applied) {
+                return new Answer<>(
+                    PutResponse.newBuilder()
+                        .setHeader(identity.header(applied.revision()))
+                        .build());
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  public CompletionStage<Answer<DeleteRangeResponse>> delete(
+      DeleteRangeRequest request, Answers<?> call) {
+    KeyRange range = Conversion.range(request.getKey(), request.getRangeEnd());
+    if (!range.isOneKey() || request.getPrevKv()) {
+      return transact(RequestOp.newBuilder().setRequestDeleteRange(request), call)
+          .thenApply(
+              answer ->
+                  new Answer<>(
+                      answer.message().getResponses(0).getResponseDeleteRange().toBuilder()
+                          .setHeader(answer.message().getHeader())
+                          .build(),
+                      answer.memory()));
+    }
+    return write(
+            new Command.Delete(range.key(), Command.Condition.NONE, false),
+            call.principal(),
+            call.timeout())
+        .thenCompose(
+            result -> {
+              if (result instanceof Result.Applied applied) {
+                return CompletableFuture.completedFuture(deleted(1, applied.revision()));
+              }
+              if (result instanceof Result.NotFound) {
+                // The result has no revision, and the header must name one without the key.
+                return read(Principal.NODE, new Query.Get(range.key(), 0), true, call.timeout())
+                    .thenCompose(
+                        now ->
+                            now instanceof Query.KeyAnswer key && key.found() == null
+                                ? CompletableFuture.completedFuture(deleted(0, now.revision()))
+                                : delete(request, call));
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  private Answer<DeleteRangeResponse> deleted(int keys, long revision) {
+    return new Answer<>(
+        DeleteRangeResponse.newBuilder()
+            .setHeader(identity.header(revision))
+            .setDeleted(keys)
+            .build());
+  }
+
+  public CompletionStage<Answer<CompactionResponse>> compact(
+      CompactionRequest request, Answers<?> call) {
+    return read(Principal.NODE, REVISIONS, false, call.timeout())
+        .thenCompose(
+            now -> {
+              if (request.getRevision() <= compacted(now)) {
+                throw Refusal.COMPACTED;
+              }
+              if (request.getRevision() > now.revision()) {
+                throw Refusal.FUTURE;
+              }
+              Answer<CompactionResponse> done =
+                  new Answer<>(
+                      CompactionResponse.newBuilder()
+                          .setHeader(identity.header(now.revision()))
+                          .build());
+              if (request.getRevision() <= 1) {
+                // Nothing was changed before the first revision.
+                return CompletableFuture.completedFuture(done);
+              }
+              return write(
+                      new Command.Compact(request.getRevision() - 1),
+                      call.principal(),
+                      call.timeout())
+                  .thenApply(
+                      result -> {
+                        if (!(result instanceof Result.Compacted)) {
+                          throw Outcomes.refusal(result);
+                        }
+                        return done;
+                      });
+            });
+  }
+
+  /** A request with a value of the largest size is too large by itself, as with etcd. */
+  private static void checkSize(Message request) {
+    if (request.getSerializedSize() > KvLimits.MAX_VALUE_BYTES) {
+      throw Refusal.TOO_LARGE;
+    }
+  }
+
+  private CompletionStage<Result> write(Command command, Principal client, Duration timeout) {
+    return resources
+        .gateway()
+        .submit(client, new Operation.Write(command), null, timeout)
+        .thenApply(Outcomes::result);
+  }
+
+  // Transactions
+
+  private CompletionStage<Answer<TxnResponse>> transact(
+      RequestOp.Builder operation, Answers<?> call) {
+    return transact(TxnRequest.newBuilder().addSuccess(operation).build(), call);
+  }
+
+  public CompletionStage<Answer<TxnResponse>> transact(TxnRequest request, Answers<?> call) {
+    checkSize(request);
+    TransactionRequest transaction = new TransactionRequest(request);
+    return write(new Command.Transact(transaction.transaction()), call.principal(), call.timeout())
+        .thenCompose(
+            result -> {
+              if (result instanceof Result.Transacted outcome) {
+                return answer(transaction, outcome, call.timeout());
+              }
+              throw result instanceof Result.NotFound
+                  ? Refusal.KEY_NOT_FOUND
+                  : result instanceof Result.Unreadable unreadable
+                      ? transaction.refusal(unreadable)
+                      : Outcomes.refusal(result);
+            });
+  }
+
+  /** Reads what the transaction has read: only that it did is part of its outcome. */
+  private CompletionStage<Answer<TxnResponse>> answer(
+      TransactionRequest transaction, Result.Transacted outcome, Duration timeout) {
+    List<Query.Range> queries = transaction.transaction().reads(outcome);
+    ResponseHeader header = identity.header(outcome.revision());
+    return queries.isEmpty()
+        ? CompletableFuture.completedFuture(
+            new Answer<>(transaction.answer(outcome, List.of(), header)))
+        : ranges
+            // The transaction was allowed to read it.
+            .read(Principal.NODE, queries, outcome.revision(), timeout)
+            .handle(
+                (found, failure) -> {
+                  if (found != null) {
+                    return new Answer<>(
+                        transaction.answer(outcome, found.ranges(), header), found.memory());
+                  }
+                  if (outcome.changes() > 0) {
+                    throw Refusal.TIMED_OUT; // Any other one would say that nothing has changed.
+                  }
+                  throw failure == null ? ranges.tooLarge() : new CompletionException(failure);
+                });
+  }
+
+  /**
+   * Carries a transaction out whose client has left, with as much time as any may have. It only
+   * ends what the client has begun, so it is the node that does it.
+   */
+  public void transactAlone(TxnRequest request) {
+    write(
+        new Command.Transact(new TransactionRequest(request).transaction()),
+        Principal.NODE,
+        resources.services().config().timing().requestTimeoutMax());
+  }
+
+  /** The permission that a transaction needs. */
+  public static Requirement needed(TxnRequest request) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+            .allMatch(
+                operation ->
+                    operation.hasRequestRange()
+                        || (operation.hasRequestTxn()
+                            && needed(operation.getRequestTxn()) == Requirement.READ_KEYS))
+        ? Requirement.READ_KEYS
+        : Requirement.WRITE_KEYS;
+  }
+}

@@ -1,0 +1,286 @@
+package synod.etcd.kv;
+
+import com.google.protobuf.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import synod.etcd.messages.LeaseGrantRequest;
+import synod.etcd.messages.LeaseGrantResponse;
+import synod.etcd.messages.LeaseKeepAliveRequest;
+import synod.etcd.messages.LeaseKeepAliveResponse;
+import synod.etcd.messages.LeaseLeasesRequest;
+import synod.etcd.messages.LeaseLeasesResponse;
+import synod.etcd.messages.LeaseRevokeRequest;
+import synod.etcd.messages.LeaseRevokeResponse;
+import synod.etcd.messages.LeaseStatus;
+import synod.etcd.messages.LeaseTimeToLiveRequest;
+import synod.etcd.messages.LeaseTimeToLiveResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.node.status.NodeStatus;
+import synod.server.SharedResources;
+
+/** Leases: keys that are deleted unless their client renews them. Belongs to the event loop. */
+public final class LeaseService {
+  private static final byte[] FIRST = {};
+  private static final long MAX_TTL_SECONDS = KvLimits.MAX_LEASE_TTL_MILLIS / 1_000;
+
+  /** Above this many unanswered renewals, each call has only one at a time. */
+  private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
+
+  private final SharedResources resources;
+  private final Identity identity;
+  private final Renewals renewals;
+
+  /** The unanswered renewals of all calls. */
+  private int waitingInAll;
+
+  public LeaseService(SharedResources resources, Identity identity) {
+    this.resources = resources;
+    this.identity = identity;
+    renewals =
+        new Renewals(
+            command ->
+                write(
+                    command,
+                    Principal.NODE,
+                    resources.services().config().timing().requestTimeout()),
+            resources.loop()::after);
+  }
+
+  public CompletionStage<Answer<LeaseGrantResponse>> grant(
+      LeaseGrantRequest request, Answers<?> call) {
+    if (request.getTTL() > MAX_TTL_SECONDS) {
+      return CompletableFuture.failedFuture(Refusal.TTL_TOO_LARGE);
+    }
+    long ttlMillis = 1_000 * Math.max(1, request.getTTL());
+    return obtain(request.getID(), ttlMillis, call)
+        .thenApply(
+            granted ->
+                new Answer<>(
+                    LeaseGrantResponse.newBuilder()
+                        .setHeader(identity.header(revision()))
+                        .setID(granted.id())
+                        .setTTL(seconds(granted.ttlMillis()))
+                        .build()));
+  }
+
+  /**
+   * @param id 0 to have one chosen
+   * @param call whose client gets the lease
+   */
+  public CompletionStage<Result.LeaseGranted> obtain(long id, long ttlMillis, Answers<?> call) {
+    return write(new Command.GrantLease(id, ttlMillis, call.client()), call)
+        .thenApply(
+            result -> {
+              if (result instanceof Result.LeaseGranted granted) {
+                return granted;
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  public CompletionStage<Answer<LeaseRevokeResponse>> revoke(
+      LeaseRevokeRequest request, Answers<?> call) {
+    return write(new Command.RevokeLease(request.getID()), call)
+        .thenApply(
+            result -> {
+              if (result instanceof Result.LeaseRevoked revoked) {
+                return new Answer<>(
+                    LeaseRevokeResponse.newBuilder()
+                        .setHeader(identity.header(revoked.revision()))
+                        .build());
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  private CompletionStage<Result> write(Command command, Answers<?> call) {
+    return write(command, call.principal(), call.timeout());
+  }
+
+  private CompletionStage<Result> write(Command command, Principal principal, Duration timeout) {
+    return resources
+        .gateway()
+        .submit(principal, new Operation.Write(command), null, timeout)
+        .thenApply(Outcomes::result);
+  }
+
+  /** Answers the requests in their order. A client renews all its leases in one call. */
+  public Requests<LeaseKeepAliveRequest> renew(Answers<LeaseKeepAliveResponse> answers) {
+    return new Requests<>() {
+      private CompletionStage<Void> last = DONE;
+      private int waiting;
+
+      @Override
+      public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
+        long revision = revision();
+        CompletionStage<Long> renewal = renewed(request.getID(), answers);
+        waiting++;
+        waitingInAll++;
+        // The call itself limits the answers that its client has not read.
+        last =
+            last.thenAcceptBoth(
+                    renewal,
+                    (before, ttlMillis) ->
+                        answers.send(renewed(request, revision, ttlMillis), null))
+                .whenComplete(
+                    (sent, failure) -> {
+                      waiting--;
+                      waitingInAll--;
+                      if (failure != null) {
+                        answers.fail(failure);
+                      }
+                    });
+        // Each call may take a fraction of what is left, so that no call starves the others.
+        return waiting < (MAX_WAITING_RENEWALS - waitingInAll) / 8 ? DONE : last;
+      }
+
+      @Override
+      public void end() {
+        last.thenRun(answers::end);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /** Renews a lease, together with others unless its client must be allowed to. */
+  private CompletionStage<Long> renewed(long lease, Answers<?> call) {
+    NodeStatus status = resources.services().status();
+    if (status.knowsAccess() && status.access().isUnrestricted(call.principal())) {
+      return renewals.renew(lease);
+    }
+    return write(new Command.RenewLeases(List.of(lease)), call)
+        .thenApply(
+            result -> {
+              if (result instanceof Result.LeasesRenewed done) {
+                return done.ttlsMillis().get(0);
+              }
+              throw Outcomes.refusal(result);
+            });
+  }
+
+  private LeaseKeepAliveResponse renewed(
+      LeaseKeepAliveRequest request, long revision, long ttlMillis) {
+    return LeaseKeepAliveResponse.newBuilder()
+        .setHeader(identity.header(revision))
+        .setID(request.getID())
+        .setTTL(seconds(ttlMillis))
+        .build();
+  }
+
+  public CompletionStage<Answer<LeaseTimeToLiveResponse>> timeToLive(
+      LeaseTimeToLiveRequest request, Answers<?> call) {
+    LeaseTimeToLiveResponse.Builder answer =
+        LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
+    return request.getKeys()
+        ? withMemory(
+            new Query.GetLease(request.getID(), FIRST, 0),
+            call,
+            () -> read(request, FIRST, answer, call))
+        : read(request, FIRST, answer, call).thenApply(Answer::new);
+  }
+
+  /**
+   * Reserves memory for an answer with as many keys as a lease has, or with all leases.
+   *
+   * @param small read first, so that no memory is reserved while there is no leader
+   */
+  private <A extends Message> CompletionStage<Answer<A>> withMemory(
+      Query small, Answers<?> call, Supplier<CompletionStage<A>> answer) {
+    return read(small, call)
+        .thenCompose(
+            heard -> RangeReader.reserve(resources, KvLimits.MAX_LEASE_SIZE, call.timeout()))
+        .thenCompose(
+            memory ->
+                answer
+                    .get()
+                    .whenComplete(
+                        (whole, failure) -> {
+                          if (failure == null) {
+                            memory.resize(2L * whole.getSerializedSize());
+                          } else {
+                            memory.release();
+                          }
+                        })
+                    .thenApply(whole -> new Answer<>(whole, memory)));
+  }
+
+  private CompletionStage<LeaseTimeToLiveResponse> read(
+      LeaseTimeToLiveRequest request,
+      byte[] after,
+      LeaseTimeToLiveResponse.Builder answer,
+      Answers<?> call) {
+    int limit = request.getKeys() ? KvLimits.MAX_LIST_LIMIT : 0;
+    return read(new Query.GetLease(request.getID(), after, limit), call)
+        .thenCompose(
+            found -> {
+              Query.LeaseAnswer part = (Query.LeaseAnswer) found;
+              part.keys().forEach(key -> answer.addKeys(Conversion.shared(key)));
+              if (part.more() && request.getKeys()) {
+                return read(request, part.keys().get(part.keys().size() - 1), answer, call);
+              }
+              answer.setHeader(identity.header(part.revision()));
+              if (part.found() == null) {
+                answer.setTTL(-1);
+              } else {
+                answer
+                    .setTTL(seconds(part.found().remainingMillis()))
+                    .setGrantedTTL(seconds(part.found().ttlMillis()));
+              }
+              return CompletableFuture.completedFuture(answer.build());
+            });
+  }
+
+  public CompletionStage<Answer<LeaseLeasesResponse>> list(
+      LeaseLeasesRequest request, Answers<?> call) {
+    return withMemory(
+        new Query.ListLeases(0, 1), call, () -> listBehind(0, new ArrayList<>(), call));
+  }
+
+  private CompletionStage<LeaseLeasesResponse> listBehind(
+      long after, List<LeaseStatus> found, Answers<?> call) {
+    return read(new Query.ListLeases(after, KvLimits.MAX_LIST_LIMIT), call)
+        .thenCompose(
+            answer -> {
+              List<Query.OpenLease> page = ((Query.LeasesAnswer) answer).leases();
+              page.forEach(lease -> found.add(LeaseStatus.newBuilder().setID(lease.id()).build()));
+              return ((Query.LeasesAnswer) answer).more()
+                  ? listBehind(page.get(page.size() - 1).id(), found, call)
+                  : CompletableFuture.completedFuture(
+                      LeaseLeasesResponse.newBuilder()
+                          .setHeader(identity.header(answer.revision()))
+                          .addAllLeases(found)
+                          .build());
+            });
+  }
+
+  private CompletionStage<Query.Answer> read(Query query, Answers<?> call) {
+    return resources
+        .gateway()
+        .submit(call.principal(), new Operation.LinearizableRead(query), null, call.timeout())
+        .thenApply(Outcomes::answer);
+  }
+
+  private long revision() {
+    return resources.services().status().view().revision();
+  }
+
+  /** Rounded up, so that a client never thinks that its lease has ended while it hasn't. */
+  private static long seconds(long millis) {
+    return (millis + 999) / 1_000;
+  }
+}

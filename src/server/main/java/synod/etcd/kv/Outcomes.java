@@ -1,0 +1,93 @@
+package synod.etcd.kv;
+
+import synod.etcd.rpc.Refusal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Outcome;
+
+/** Finds in what the gateway tells either the answer, or why there is none. */
+public final class Outcomes {
+  private Outcomes() {}
+
+  /**
+   * The answer to a query.
+   *
+   * @throws Refusal if there is none
+   */
+  public static Query.Answer answer(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Answered answered)) {
+      throw refusal(outcome);
+    }
+    return answered.answer();
+  }
+
+  /**
+   * The result of a command.
+   *
+   * @throws Refusal if the gateway has none
+   */
+  public static Result result(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Written written)) {
+      throw refusal(outcome);
+    }
+    return written.result();
+  }
+
+  private static Refusal refusal(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      return switch (refused.reason()) {
+        case INVALID -> Refusal.of(Refusal.Code.INVALID_ARGUMENT, refused.detail());
+        case OVERLOADED -> Refusal.TOO_MANY_REQUESTS;
+        case QUOTA_EXCEEDED -> Refusal.NO_SPACE;
+        case UNAVAILABLE -> Refusal.NO_LEADER;
+      };
+    }
+    // The write may or may not be applied: clients know that of this text.
+    return Refusal.TIMED_OUT;
+  }
+
+  /**
+   * Why a revision can't be read.
+   *
+   * @param oldest the oldest one that can be
+   */
+  static Refusal unreadable(long revision, long oldest) {
+    return revision < oldest ? Refusal.COMPACTED : Refusal.FUTURE;
+  }
+
+  /** Why a command changed nothing. */
+  public static Refusal refusal(Result result) {
+    if (result instanceof Result.RangeTooLarge) {
+      return Refusal.of(
+          Refusal.Code.RESOURCE_EXHAUSTED,
+          "the ranges that are compared or deleted have too many keys for one request");
+    }
+    if (result instanceof Result.LeaseNotFound) {
+      return Refusal.LEASE_NOT_FOUND;
+    }
+    if (result instanceof Result.LeaseExists) {
+      return Refusal.LEASE_EXISTS;
+    }
+    if (result instanceof Result.TooManyLeases) {
+      return Refusal.TOO_MANY_REQUESTS;
+    }
+    if (result instanceof Result.LeaseFull) {
+      return Refusal.of(
+          Refusal.Code.RESOURCE_EXHAUSTED,
+          "the lease has too many keys to delete them together; use another one");
+    }
+    if (result instanceof Result.FutureRevision) {
+      return Refusal.FUTURE;
+    }
+    if (result instanceof Result.VersionTooLow low) {
+      return Refusal.of(
+          Refusal.Code.FAILED_PRECONDITION,
+          "not capable: this needs format version "
+              + low.required()
+              + ", and the cluster has version "
+              + low.cluster()
+              + " until all its nodes run a newer program");
+    }
+    return Refusal.TIMED_OUT;
+  }
+}

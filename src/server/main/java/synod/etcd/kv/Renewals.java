@@ -1,0 +1,83 @@
+package synod.etcd.kv;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import synod.etcd.rpc.Refusal;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Result;
+
+/**
+ * Gathers the renewals of all clients' leases, so that many of them take one command. One that
+ * comes after a pause is sent at once: until its first renewal is answered, etcd's client gives a
+ * lease up after a few seconds without its node, whatever the ttl. Belongs to the event loop.
+ */
+final class Renewals {
+  private static final Duration GATHER = Duration.ofMillis(50);
+
+  private final Function<Command, CompletionStage<Result>> store;
+  private final BiConsumer<Duration, Runnable> timer;
+
+  /** By lease. */
+  private Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
+
+  private boolean isGathering;
+
+  /**
+   * @param store has a command applied; fails with a {@link Refusal}
+   * @param timer runs a task on the event loop after a delay
+   */
+  Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
+    this.store = store;
+    this.timer = timer;
+  }
+
+  /**
+   * @return the lease's ttl in milliseconds, 0 if it has ended; fails with a {@link Refusal}
+   */
+  CompletionStage<Long> renew(long lease) {
+    CompletableFuture<Long> renewed =
+        waiting.computeIfAbsent(lease, first -> new CompletableFuture<>());
+    if (!isGathering) {
+      sendAndGather();
+    } else if (waiting.size() == KvLimits.MAX_RENEWALS) {
+      send();
+    }
+    return renewed;
+  }
+
+  private void sendAndGather() {
+    isGathering = !waiting.isEmpty();
+    if (isGathering) {
+      timer.accept(GATHER, this::sendAndGather);
+      send();
+    }
+  }
+
+  private void send() {
+    Map<Long, CompletableFuture<Long>> gathered = waiting;
+    waiting = new LinkedHashMap<>();
+    List<CompletableFuture<Long>> renewed = new ArrayList<>(gathered.values());
+    store
+        .apply(new Command.RenewLeases(List.copyOf(gathered.keySet())))
+        .whenComplete(
+            (result, failure) -> {
+              for (int i = 0; i < renewed.size(); i++) {
+                if (result instanceof Result.LeasesRenewed done) {
+                  renewed.get(i).complete(done.ttlsMillis().get(i));
+                } else {
+                  renewed
+                      .get(i)
+                      .completeExceptionally(failure == null ? Outcomes.refusal(result) : failure);
+                }
+              }
+            });
+  }
+}

@@ -1,0 +1,249 @@
+package synod.etcd.kv;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import synod.etcd.messages.Compare;
+import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.DeleteRangeResponse;
+import synod.etcd.messages.PutRequest;
+import synod.etcd.messages.PutResponse;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.ResponseOp;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.TxnResponse;
+import synod.etcd.rpc.Refusal;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Result;
+import synod.model.Transaction;
+
+/**
+ * A transaction as etcd's clients ask for it, with the store's own form of it: step stands for
+ * operation, in the same order, so that the outcome can be told in etcd's terms.
+ */
+final class TransactionRequest {
+  private static final byte[] NO_VALUE = {};
+
+  private final TxnRequest request;
+  private final Transaction transaction;
+
+  /**
+   * @throws Refusal if it isn't valid, whatever the store holds
+   */
+  TransactionRequest(TxnRequest request) {
+    this.request = request;
+    transaction = transaction(request, KvLimits.MAX_TRANSACTION_STEPS);
+    if (transaction.size() > KvLimits.MAX_NESTED_STEPS) {
+      throw Refusal.TOO_MANY_OPERATIONS;
+    }
+    if (transaction.changesKeyTwice()) {
+      throw Refusal.DUPLICATE_KEY;
+    }
+  }
+
+  Transaction transaction() {
+    return transaction;
+  }
+
+  /**
+   * @param max the most operations of a kind
+   */
+  private static Transaction transaction(TxnRequest request, int max) {
+    int most =
+        Math.max(
+            request.getCompareCount(),
+            Math.max(request.getSuccessCount(), request.getFailureCount()));
+    if (most > max) {
+      throw Refusal.TOO_MANY_OPERATIONS;
+    }
+    return new Transaction(
+        request.getCompareList().stream().map(TransactionRequest::comparison).toList(),
+        steps(request.getSuccessList(), max - most),
+        steps(request.getFailureList(), max - most));
+  }
+
+  // Comparisons
+
+  private static Transaction.Comparison comparison(Compare compare) {
+    KeyRange range = Conversion.range(compare.getKey(), compare.getRangeEnd());
+    Transaction.Relation relation = relation(compare.getResult());
+    return switch (compare.getTarget()) {
+      case VERSION -> number(range, Transaction.Target.VERSION, relation, compare.getVersion());
+      case CREATE ->
+          number(range, Transaction.Target.CREATE_REVISION, relation, compare.getCreateRevision());
+      case MOD ->
+          number(range, Transaction.Target.MOD_REVISION, relation, compare.getModRevision());
+      case VALUE ->
+          new Transaction.Comparison(
+              range, Transaction.Target.VALUE, relation, 0, compare.getValue().toByteArray());
+      case LEASE -> number(range, Transaction.Target.LEASE, relation, compare.getLease());
+      case UNRECOGNIZED -> throw unknown("target");
+    };
+  }
+
+  private static Transaction.Comparison number(
+      KeyRange range, Transaction.Target target, Transaction.Relation relation, long number) {
+    return new Transaction.Comparison(range, target, relation, number, NO_VALUE);
+  }
+
+  private static Transaction.Relation relation(Compare.CompareResult result) {
+    return switch (result) {
+      case EQUAL -> Transaction.Relation.EQUAL;
+      case GREATER -> Transaction.Relation.GREATER;
+      case LESS -> Transaction.Relation.LESS;
+      case NOT_EQUAL -> Transaction.Relation.NOT_EQUAL;
+      case UNRECOGNIZED -> throw unknown("result");
+    };
+  }
+
+  private static Refusal unknown(String what) {
+    return Refusal.of(Refusal.Code.INVALID_ARGUMENT, "unknown " + what + " of a comparison");
+  }
+
+  // Operations
+
+  private static List<Transaction.Step> steps(List<RequestOp> operations, int maxNested) {
+    return operations.stream().map(operation -> step(operation, maxNested)).toList();
+  }
+
+  private static Transaction.Step step(RequestOp operation, int maxNested) {
+    return switch (operation.getRequestCase()) {
+      case REQUEST_RANGE -> {
+        RangeRequest range = operation.getRequestRange();
+        yield new Transaction.Read(Conversion.selection(range), Math.max(0, range.getRevision()));
+      }
+      case REQUEST_PUT -> put(operation.getRequestPut());
+      case REQUEST_DELETE_RANGE -> {
+        DeleteRangeRequest delete = operation.getRequestDeleteRange();
+        yield new Transaction.Delete(
+            Conversion.range(delete.getKey(), delete.getRangeEnd()), delete.getPrevKv());
+      }
+      case REQUEST_TXN -> new Transaction.Nested(transaction(operation.getRequestTxn(), maxNested));
+      case REQUEST_NOT_SET -> throw Refusal.KEY_NOT_FOUND;
+    };
+  }
+
+  /**
+   * @throws Refusal if it isn't valid, whatever the store holds
+   */
+  static Transaction.Put put(PutRequest put) {
+    if (put.getKey().isEmpty()) {
+      throw Refusal.KEY_MISSING;
+    }
+    if (put.getIgnoreValue() && !put.getValue().isEmpty()) {
+      throw Refusal.VALUE_GIVEN;
+    }
+    if (put.getIgnoreLease() && put.getLease() != 0) {
+      throw Refusal.LEASE_GIVEN;
+    }
+    if (put.getLease() < 0) {
+      throw Refusal.LEASE_NOT_FOUND;
+    }
+    return new Transaction.Put(
+        put.getKey().toByteArray(),
+        put.getIgnoreValue() ? null : put.getValue().toByteArray(),
+        put.getIgnoreLease() ? Transaction.Put.PRESENT_LEASE : put.getLease(),
+        put.getPrevKv());
+  }
+
+  // Answers
+
+  /** Why a transaction that was to read this revision changed nothing. */
+  Refusal refusal(Result.Unreadable unreadable) {
+    return hasRead(request, unreadable.oldest()) ? Refusal.COMPACTED : Refusal.FUTURE;
+  }
+
+  /** Whether it may read a revision below this one. */
+  private static boolean hasRead(TxnRequest request, long below) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+        .anyMatch(
+            operation ->
+                operation.hasRequestTxn()
+                    ? hasRead(operation.getRequestTxn(), below)
+                    : operation.getRequestRange().getRevision() > 0
+                        && operation.getRequestRange().getRevision() < below);
+  }
+
+  /**
+   * @param outcome of the transaction
+   * @param found the answers to {@link Transaction#reads}
+   */
+  TxnResponse answer(
+      Result.Transacted outcome, List<RangeReader.Range> found, ResponseHeader header) {
+    return new Telling(outcome, found).answer(request, header);
+  }
+
+  /** Goes the way that the transaction has taken. */
+  private static final class Telling {
+    private final ResponseHeader afterChanges;
+    private final Iterator<Boolean> succeeded;
+    private final Iterator<Integer> deleted;
+    private final Iterator<RangeReader.Range> found;
+
+    /** As in etcd, operations before the first change report the revision that they saw. */
+    private ResponseHeader revision;
+
+    Telling(Result.Transacted outcome, List<RangeReader.Range> found) {
+      afterChanges = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
+      long before = outcome.changes() == 0 ? outcome.revision() : outcome.revision() - 1;
+      revision = ResponseHeader.newBuilder().setRevision(before).build();
+      succeeded = outcome.succeeded().iterator();
+      deleted = outcome.deleted().iterator();
+      this.found = found.iterator();
+    }
+
+    TxnResponse answer(TxnRequest request, ResponseHeader header) {
+      boolean holds = succeeded.next();
+      TxnResponse.Builder answer = TxnResponse.newBuilder().setHeader(header).setSucceeded(holds);
+      for (RequestOp operation : holds ? request.getSuccessList() : request.getFailureList()) {
+        answer.addResponses(answer(operation));
+      }
+      return answer.build();
+    }
+
+    private ResponseOp answer(RequestOp operation) {
+      ResponseOp.Builder answer = ResponseOp.newBuilder();
+      return switch (operation.getRequestCase()) {
+        case REQUEST_RANGE ->
+            answer
+                .setResponseRange(
+                    Conversion.answer(
+                            Conversion.selection(operation.getRequestRange()), found.next())
+                        .setHeader(revision))
+                .build();
+        case REQUEST_PUT -> answer.setResponsePut(put(operation.getRequestPut())).build();
+        case REQUEST_DELETE_RANGE ->
+            answer.setResponseDeleteRange(delete(operation.getRequestDeleteRange())).build();
+        case REQUEST_TXN ->
+            answer
+                .setResponseTxn(
+                    answer(operation.getRequestTxn(), ResponseHeader.getDefaultInstance()))
+                .build();
+        case REQUEST_NOT_SET -> throw new IllegalStateException("it was refused");
+      };
+    }
+
+    private PutResponse put(PutRequest request) {
+      revision = afterChanges;
+      PutResponse.Builder answer = PutResponse.newBuilder().setHeader(revision);
+      if (request.getPrevKv()) {
+        found.next().entries().forEach(entry -> answer.setPrevKv(Conversion.keyValue(entry)));
+      }
+      return answer.build();
+    }
+
+    private DeleteRangeResponse delete(DeleteRangeRequest request) {
+      int keys = deleted.next();
+      revision = keys > 0 ? afterChanges : revision;
+      DeleteRangeResponse.Builder answer =
+          DeleteRangeResponse.newBuilder().setHeader(revision).setDeleted(keys);
+      if (request.getPrevKv()) {
+        found.next().entries().forEach(entry -> answer.addPrevKvs(Conversion.keyValue(entry)));
+      }
+      return answer.build();
+    }
+  }
+}

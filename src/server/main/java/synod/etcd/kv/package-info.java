@@ -1,0 +1,2 @@
+/** The KV and Lease services of etcd's interface. */
+package synod.etcd.kv;

@@ -1,0 +1,161 @@
+package synod.etcd.lock;
+
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.Conversion;
+import synod.etcd.kv.KvService;
+import synod.etcd.kv.LeaseService;
+import synod.etcd.messages.CampaignRequest;
+import synod.etcd.messages.CampaignResponse;
+import synod.etcd.messages.LeaderKey;
+import synod.etcd.messages.LeaderRequest;
+import synod.etcd.messages.LeaderResponse;
+import synod.etcd.messages.ProclaimRequest;
+import synod.etcd.messages.ProclaimResponse;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.ResignRequest;
+import synod.etcd.messages.ResignResponse;
+import synod.etcd.messages.TxnResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+import synod.model.KeyRange;
+
+/** Elections, each won by the first one in a line: see {@link Contender}. */
+public final class ElectionService {
+  private static final Refusal NOT_LEADER =
+      new Refusal(Refusal.Code.UNKNOWN, "election: not leader");
+  private static final Refusal NO_LEADER = new Refusal(Refusal.Code.UNKNOWN, "election: no leader");
+  private static final Refusal NO_LEADER_GIVEN =
+      new Refusal(Refusal.Code.UNKNOWN, "\"leader\" field must be provided");
+
+  private final KvService keys;
+  private final LeaseService leases;
+  private final Contender.Watching watching;
+
+  public ElectionService(KvService keys, LeaseService leases, Contender.Watching watching) {
+    this.keys = keys;
+    this.leases = leases;
+    this.watching = watching;
+  }
+
+  /** Waits until the client is elected, for as long as it does. */
+  public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
+    Contender contender = new Contender(keys, watching, answers);
+    return new Requests<>() {
+      @Override
+      public CompletionStage<Void> take(CampaignRequest request) {
+        return LockService.leaseOf(request.getLease(), leases, answers)
+            .thenCompose(
+                lease ->
+                    contender
+                        .enter(request.getName(), lease, request.getValue(), NOT_LEADER)
+                        .thenAccept(
+                            elected ->
+                                answers.end(
+                                    CampaignResponse.newBuilder()
+                                        .setHeader(elected.header())
+                                        .setLeader(
+                                            LeaderKey.newBuilder()
+                                                .setName(request.getName())
+                                                .setKey(elected.key())
+                                                .setRev(elected.revision())
+                                                .setLease(lease))
+                                        .build(),
+                                    null)));
+      }
+
+      @Override
+      public void end() {}
+
+      @Override
+      public void close() {
+        contender.close();
+      }
+    };
+  }
+
+  public CompletionStage<Answer<ProclaimResponse>> proclaim(
+      ProclaimRequest request, Answers<?> call) {
+    if (!request.hasLeader()) {
+      return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
+    }
+    LeaderKey leader = request.getLeader();
+    // Without a lease the key would never expire.
+    return LockService.leaseOf(leader.getLease(), leases, call)
+        .thenApply(lease -> Contender.put(leader.getKey(), request.getValue(), lease))
+        .thenCompose(
+            put -> keys.transact(Contender.ifCreated(leader.getKey(), leader.getRev(), put), call))
+        .thenApply(
+            answer -> {
+              TxnResponse done = answer.message();
+              if (!done.getSucceeded()) {
+                throw NOT_LEADER;
+              }
+              return new Answer<>(
+                  ProclaimResponse.newBuilder().setHeader(done.getHeader()).build());
+            });
+  }
+
+  public CompletionStage<Answer<ResignResponse>> resign(ResignRequest request, Answers<?> call) {
+    if (!request.hasLeader()) {
+      return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
+    }
+    LeaderKey leader = request.getLeader();
+    return keys.transact(
+            Contender.ifCreated(
+                leader.getKey(), leader.getRev(), Contender.delete(leader.getKey())),
+            call)
+        .thenApply(
+            answer ->
+                new Answer<>(
+                    ResignResponse.newBuilder().setHeader(answer.message().getHeader()).build()));
+  }
+
+  public CompletionStage<Answer<LeaderResponse>> leader(LeaderRequest request, Answers<?> call) {
+    return first(request.getName(), call)
+        .thenApply(
+            found -> {
+              if (found.message().getKvsCount() == 0) {
+                release(found);
+                throw NO_LEADER;
+              }
+              return response(found);
+            });
+  }
+
+  /** The first one in a line, if there is any. */
+  CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
+    KeyRange line = Contender.line(name);
+    return keys.range(
+        RangeRequest.newBuilder()
+            .setKey(Conversion.shared(line.key()))
+            .setRangeEnd(Conversion.shared(line.end()))
+            .setSortTarget(RangeRequest.SortTarget.CREATE)
+            .setLimit(1)
+            .build(),
+        call);
+  }
+
+  static void release(Answer<?> unsent) {
+    if (unsent.memory() != null) {
+      unsent.memory().release();
+    }
+  }
+
+  /** With the memory that was reserved for the leader's value, which may be large. */
+  static Answer<LeaderResponse> response(Answer<RangeResponse> found) {
+    RangeResponse range = found.message();
+    return new Answer<>(
+        LeaderResponse.newBuilder().setHeader(range.getHeader()).setKv(range.getKvs(0)).build(),
+        found.memory());
+  }
+
+  /** Tells who is elected, and then each change. */
+  public Requests<LeaderRequest> observe(Answers<LeaderResponse> answers) {
+    return new Observer(this, watching, answers);
+  }
+}

@@ -1,0 +1,76 @@
+package synod.etcd.lock;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.KvService;
+import synod.etcd.kv.LeaseService;
+import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.LockRequest;
+import synod.etcd.messages.LockResponse;
+import synod.etcd.messages.UnlockRequest;
+import synod.etcd.messages.UnlockResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+
+/** Locks, each held by the first one in a line: see {@link Contender}. */
+public final class LockService {
+  /** For a client that names no lease; nobody renews it. */
+  static final long DEFAULT_TTL_MILLIS = 60_000;
+
+  private static final Refusal EXPIRED =
+      new Refusal(Refusal.Code.UNKNOWN, "mutex: session is expired");
+
+  private final KvService keys;
+  private final LeaseService leases;
+  private final Contender.Watching watching;
+
+  public LockService(KvService keys, LeaseService leases, Contender.Watching watching) {
+    this.keys = keys;
+    this.leases = leases;
+    this.watching = watching;
+  }
+
+  /** Waits for the lock for as long as the client does. */
+  public Requests<LockRequest> lock(Answers<LockResponse> answers) {
+    Contender contender = new Contender(keys, watching, answers);
+    return new Requests<>() {
+      @Override
+      public CompletionStage<Void> take(LockRequest request) {
+        return leaseOf(request.getLease(), leases, answers)
+            .thenCompose(lease -> contender.enter(request.getName(), lease, null, EXPIRED))
+            .thenAccept(
+                first ->
+                    answers.end(
+                        LockResponse.newBuilder()
+                            .setHeader(first.header())
+                            .setKey(first.key())
+                            .build(),
+                        null));
+      }
+
+      @Override
+      public void end() {}
+
+      @Override
+      public void close() {
+        contender.close();
+      }
+    };
+  }
+
+  static CompletionStage<Long> leaseOf(long given, LeaseService leases, Answers<?> call) {
+    return given == 0
+        ? leases.obtain(0, DEFAULT_TTL_MILLIS, call).thenApply(granted -> granted.id())
+        : CompletableFuture.completedFuture(given);
+  }
+
+  public CompletionStage<Answer<UnlockResponse>> unlock(UnlockRequest request, Answers<?> call) {
+    return keys.delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), call)
+        .thenApply(
+            deleted ->
+                new Answer<>(
+                    UnlockResponse.newBuilder().setHeader(deleted.message().getHeader()).build()));
+  }
+}

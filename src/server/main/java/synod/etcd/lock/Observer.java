@@ -1,0 +1,155 @@
+package synod.etcd.lock;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.Conversion;
+import synod.etcd.messages.LeaderRequest;
+import synod.etcd.messages.LeaderResponse;
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.Requests;
+import synod.etcd.watch.WatchCall;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.server.MemoryBudget;
+
+/**
+ * Tells a client who is elected: looks again whenever something has changed in the line, once the
+ * client has taken the last answer. Belongs to the event loop.
+ */
+final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> {
+  private final ElectionService elections;
+  private final Contender.Watching watching;
+  private final Answers<LeaderResponse> answers;
+  private LeaderRequest election;
+  private WatchCall watch;
+  private boolean isLooking;
+  private boolean hasChanged;
+
+  /** The mod revision of what the client was told last; 0 before that. */
+  private long told;
+
+  Observer(
+      ElectionService elections, Contender.Watching watching, Answers<LeaderResponse> answers) {
+    this.elections = elections;
+    this.watching = watching;
+    this.answers = answers;
+  }
+
+  // The client's request
+
+  @Override
+  public CompletionStage<Void> take(LeaderRequest request) {
+    if (election != null) {
+      return DONE; // There is only one in a call.
+    }
+    election = request;
+    KeyRange line = Contender.line(request.getName());
+    watch = watching.begin(this);
+    return watch
+        .take(
+            WatchRequest.newBuilder()
+                .setCreateRequest(
+                    WatchCreateRequest.newBuilder()
+                        .setKey(Conversion.shared(line.key()))
+                        .setRangeEnd(Conversion.shared(line.end())))
+                .build())
+        .thenRun(this::look);
+  }
+
+  /** The client will ask for no more, or the watch is over; it goes on with what it has. */
+  @Override
+  public void end() {}
+
+  @Override
+  public void close() {
+    if (watch != null) {
+      watch.close();
+    }
+  }
+
+  private void look() {
+    if (isLooking) {
+      hasChanged = true;
+      return;
+    }
+    isLooking = true;
+    elections
+        .first(election.getName(), answers)
+        .thenCompose(this::tell)
+        .whenComplete(
+            (told, failure) -> {
+              isLooking = false;
+              if (failure != null) {
+                answers.fail(failure);
+              } else if (hasChanged && !answers.isOver()) {
+                hasChanged = false;
+                look();
+              }
+            });
+  }
+
+  private CompletionStage<Void> tell(Answer<RangeResponse> found) {
+    RangeResponse line = found.message();
+    if (line.getKvsCount() == 0 || line.getKvs(0).getModRevision() == told) {
+      ElectionService.release(found);
+      return DONE;
+    }
+    told = line.getKvs(0).getModRevision();
+    Answer<LeaderResponse> answer = ElectionService.response(found);
+    return answers.send(answer.message(), answer.memory());
+  }
+
+  // Answers to the watch
+
+  @Override
+  public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation memory) {
+    if (memory != null) {
+      memory.release();
+    }
+    if (answer.getCancelReason().equals(Refusal.TOO_MANY_REQUESTS.getMessage())) {
+      answers.fail(Refusal.TOO_MANY_REQUESTS);
+    } else if (answer.getEventsCount() > 0 || !answer.getCancelReason().isEmpty()) {
+      look(); // which also fails if the client may not read the line any more
+    } else if (answer.getCanceled()) {
+      answers.fail(Refusal.COMPACTED);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void end(WatchResponse last, MemoryBudget.Reservation memory) {
+    send(last, memory);
+  }
+
+  @Override
+  public void fail(Throwable failure) {
+    answers.fail(failure);
+  }
+
+  @Override
+  public boolean isOver() {
+    return answers.isOver();
+  }
+
+  @Override
+  public Principal principal() {
+    return answers.principal();
+  }
+
+  @Override
+  public String client() {
+    return answers.client();
+  }
+
+  @Override
+  public Duration timeout() {
+    return answers.timeout();
+  }
+}

@@ -1,0 +1,270 @@
+package synod.etcd.rpc;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.impl.HttpServerConnection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import synod.server.Sockets;
+
+/**
+ * Limits the connections and the streams of all clients. Every request is a stream, whatever its
+ * path, and counts until HTTP/2 has closed it, which can be long after its response was written.
+ * Streams without valid credentials have a separate limit, so they never displace streams that have
+ * them. Belongs to the event loop.
+ */
+public final class Clients {
+  private static final int MAX_CONNECTIONS = 1024;
+
+  /** Most of these streams are watches, which hold little while there are no changes. */
+  public static final int MAX_STREAMS = 4_000;
+
+  /** For logins, health checks, and refusals that the client has not read. */
+  public static final int MAX_STRANGERS_STREAMS = 512;
+
+  /** Measured heap size of a stream with usual headers, most of it in Vert.x and Netty. */
+  private static final int STREAM_BYTES = 5 << 10;
+
+  /** A stream counts once more for each multiple of this that its headers take on the heap. */
+  private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
+
+  /** Heap size of a header without its text. */
+  private static final int HEADER_OVERHEAD_BYTES = 128;
+
+  /** Limit on the flushes of one turn of the event loop that become a single one. */
+  private static final int MAX_FLUSHES_JOINED = 256;
+
+  /** Vert.x's name of the handler that closes a connection on which nothing is sent. */
+  private static final String IDLE = "idle";
+
+  /** Least recently used first. */
+  private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Shares<String> connections = new Shares<>();
+  private final Pool known = new Pool(MAX_STREAMS);
+  private final Pool strangers = new Pool(MAX_STRANGERS_STREAMS);
+
+  /** One connection. */
+  private final class Client {
+    private final HttpConnection connection;
+    private final ChannelHandlerContext channel;
+    private final String address;
+
+    /** By stream ID, oldest first. */
+    private final Map<Integer, OpenStream> streams = new LinkedHashMap<>(2);
+
+    /** Whether any of its requests had valid credentials. */
+    private boolean isKnown;
+
+    Client(HttpConnection connection) {
+      this.connection = connection;
+      channel = ((HttpServerConnection) connection).channelHandlerContext();
+      address = connection.remoteAddress().hostAddress();
+    }
+
+    void close() {
+      forget();
+      Sockets.abort(connection);
+    }
+
+    void forget() {
+      if (clients.remove(connection) != null) {
+        connections.add(address, -1);
+        List.copyOf(streams.values()).forEach(OpenStream::closed);
+      }
+    }
+  }
+
+  /** The streams that share one limit. */
+  private static final class Pool {
+    private final int limit;
+    private final Shares<String> ofAddresses = new Shares<>();
+    private final Shares<Client> ofClients = new Shares<>();
+
+    Pool(int limit) {
+      this.limit = limit;
+    }
+
+    void add(Client client, int weight) {
+      ofAddresses.add(client.address, weight);
+      ofClients.add(client, weight);
+    }
+
+    /** Displaces the oldest streams of the busiest connection of the busiest address. */
+    boolean makeRoom(Client client, int weight) {
+      while (ofClients.total() + weight > limit) {
+        String address = ofAddresses.giverTo(client.address).orElse(client.address);
+        Client giver = ofClients.largest(other -> other.address.equals(address)).orElse(client);
+        if (giver == client) {
+          return false;
+        }
+        giver.streams.values().stream()
+            .filter(stream -> stream.pool == this)
+            .findFirst()
+            .orElseThrow()
+            .abort();
+      }
+      return true;
+    }
+  }
+
+  /** A request and its response. */
+  public final class OpenStream {
+    private final Client client;
+    private final int id;
+    private final Pool pool;
+    private final int weight;
+    private boolean isOpen;
+    private boolean isRepeatable = true;
+
+    private OpenStream(Client client, HttpServerRequest request, Pool pool) {
+      this.client = client;
+      this.pool = pool;
+      id = (int) request.streamId();
+      int bytes = String.valueOf(request.uri()).length();
+      for (Map.Entry<String, String> header : request.headers()) {
+        bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
+      }
+      // A response at /v1 may have one part in memory that is not reserved elsewhere.
+      boolean holdsPart =
+          pool == known && id > 0 && String.valueOf(request.path()).startsWith("/v1");
+      weight = (holdsPart ? 4 : 1) + bytes / HEADER_BYTES_PER_STREAM;
+    }
+
+    /** Whether the request has valid credentials, or needs none. */
+    boolean isKnown() {
+      return pool == known;
+    }
+
+    /** An estimate of the heap that the stream takes without its messages, in bytes. */
+    long bytes() {
+      return (long) STREAM_BYTES * weight;
+    }
+
+    /** Sets whether the client may send the request again without applying a write twice. */
+    void setRepeatable(boolean isRepeatable) {
+      this.isRepeatable = isRepeatable;
+    }
+
+    /**
+     * Ends the stream at once and drops its unsent data. A gRPC client sees UNAVAILABLE and
+     * retries, or INTERNAL if a write may have been applied. It never sees CANCELLED, after which
+     * etcd's clients abandon a watch.
+     */
+    void abort() {
+      closed();
+      if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
+        // Vert.x cannot reset a stream whose end is still waiting for the flow control window.
+        Http2Error error = isRepeatable ? Http2Error.REFUSED_STREAM : Http2Error.INTERNAL_ERROR;
+        Http2Stream stream = http2.connection().stream(id);
+        if (stream != null) {
+          http2.resetStream(client.channel, id, error.code(), client.channel.newPromise());
+          stream.close(); // Netty would wait until the client has read the reset.
+          client.channel.flush();
+        }
+      } else {
+        client.close();
+      }
+    }
+
+    private void closed() {
+      if (isOpen) {
+        isOpen = false;
+        client.streams.remove(id, this);
+        pool.add(client, -weight);
+      }
+    }
+  }
+
+  /** Called once the client has begun to speak. */
+  public void opened(HttpConnection connection) {
+    Client client = new Client(connection);
+    Sockets.established(connection);
+    ChannelPipeline pipeline = client.channel.pipeline();
+    if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
+      FrameCorrections.install(http2.decoder(), client.channel);
+      // Vert.x flushes headers and body of every answer, with a system call each.
+      pipeline.addBefore(
+          client.channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
+      http2
+          .connection()
+          .addListener(
+              new Http2ConnectionAdapter() {
+                @Override
+                public void onStreamClosed(Http2Stream stream) {
+                  Optional.ofNullable(client.streams.get(stream.id()))
+                      .ifPresent(OpenStream::closed);
+                }
+              });
+    }
+    if (pipeline.get(IDLE) != null) {
+      // From now on it may be silent for any time, as watches are.
+      pipeline.remove(IDLE);
+    }
+    Client leaving = clients.size() < MAX_CONNECTIONS ? null : leavingFor(client);
+    clients.put(connection, client);
+    connections.add(client.address, 1);
+    connection.closeHandler(closed -> client.forget());
+    if (leaving != null) {
+      leaving.close();
+    }
+  }
+
+  /**
+   * The connection that a new one replaces: one that never had valid credentials, else an idle one,
+   * else one of the address with the most.
+   */
+  private Client leavingFor(Client client) {
+    Optional<String> giver = connections.giverTo(client.address);
+    Predicate<Client> isOfGiver = other -> other.address.equals(giver.orElse(null));
+    return leastRecent(isOfGiver.and(other -> !other.isKnown))
+        .or(() -> leastRecent(other -> !other.isKnown))
+        .or(() -> leastRecent(other -> other.streams.isEmpty()))
+        .or(() -> leastRecent(isOfGiver))
+        .orElse(client);
+  }
+
+  private Optional<Client> leastRecent(Predicate<Client> isCandidate) {
+    return clients.values().stream().filter(isCandidate).findFirst();
+  }
+
+  /**
+   * Counts a new request, or aborts it if there is no room.
+   *
+   * @param isKnown whether it has valid credentials, or needs none
+   * @return empty if it must not be answered
+   */
+  public Optional<OpenStream> admit(HttpServerRequest request, boolean isKnown) {
+    Client client = clients.get(request.connection());
+    if (client == null) {
+      return Optional.empty(); // The connection was closed after the request had been read.
+    }
+    if (isKnown && !client.isKnown) {
+      client.isKnown = true;
+      Sockets.authenticated(request.connection());
+    }
+    OpenStream stream = new OpenStream(client, request, isKnown ? known : strangers);
+    if (!stream.pool.makeRoom(client, stream.weight)) {
+      stream.abort();
+      return Optional.empty();
+    }
+    stream.isOpen = true;
+    stream.isRepeatable = false;
+    stream.pool.add(client, stream.weight);
+    Optional.ofNullable(client.streams.put(stream.id, stream)).ifPresent(OpenStream::closed);
+    if (!(client.channel.handler() instanceof Http2ConnectionHandler)) {
+      request.response().endHandler(ended -> stream.closed());
+    }
+    return Optional.of(stream);
+  }
+}

@@ -1,0 +1,179 @@
+package synod.etcd.rpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * gRPC over HTTP/2: each message has a byte that tells whether it is compressed, and its length in
+ * front. The status comes last, in the trailers. Messages aren't compressed; a client that
+ * compresses its own is told so, as gRPC demands.
+ */
+public final class GrpcFormat implements Format {
+  public static final String CONTENT_TYPE = "application/grpc";
+
+  /** Limit on the length of a request; etcd's own. */
+  private static final long MAX_REQUEST_BYTES = 2 << 20;
+
+  private static final int PREFIX_BYTES = 5;
+
+  @Override
+  public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
+    if (arrived.length() < PREFIX_BYTES) {
+      return NONE;
+    }
+    if (arrived.getByte(0) != 0) {
+      throw new Refusal(
+          Refusal.Code.UNIMPLEMENTED, "grpc: compressed requests aren't understood here");
+    }
+    long length = arrived.getUnsignedInt(1);
+    if (length > MAX_REQUEST_BYTES) {
+      throw new Refusal(
+          Refusal.Code.RESOURCE_EXHAUSTED,
+          "grpc: received message larger than max (" + length + " vs. " + MAX_REQUEST_BYTES + ")");
+    }
+    int whole = PREFIX_BYTES + (int) length;
+    return arrived.length() < whole ? NONE : whole;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // a message's parser makes messages of its own class
+  public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
+    byte[] bytes = arrived.getBytes(PREFIX_BYTES, length);
+    try {
+      measure(
+          CodedInputStream.newInstance(bytes),
+          example.getDescriptorForType(),
+          new ParseBudget(example),
+          0);
+      return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
+    } catch (IOException e) {
+      throw new Refusal(Refusal.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
+    }
+  }
+
+  /** Counts what parsing a message would allocate, without allocating it. */
+  private static void measure(CodedInputStream in, Descriptor type, ParseBudget budget, int depth)
+      throws IOException {
+    if (depth > ParseBudget.MAX_DEPTH) {
+      throw new IOException("messages are nested more than " + ParseBudget.MAX_DEPTH + " deep");
+    }
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      boolean hasLength = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+      if (field != null && hasLength && field.getType() == FieldDescriptor.Type.MESSAGE) {
+        budget.spend(1);
+        int outer = in.pushLimit(in.readRawVarint32());
+        measure(in, field.getMessageType(), budget, depth + 1);
+        in.popLimit(outer);
+      } else {
+        int start = in.getTotalBytesRead();
+        if (!in.skipField(tag)) {
+          throw new IOException("a group ends that has not begun");
+        }
+        if (field != null && field.isRepeated()) {
+          // Each byte of a packed list can be an element.
+          budget.spend(field.isPackable() ? in.getTotalBytesRead() - start : 1);
+        }
+      }
+    }
+  }
+
+  @Override
+  public byte[] write(Message answer, boolean isStream) {
+    int length = answer.getSerializedSize();
+    byte[] bytes = Arrays.copyOf(prefix(length), PREFIX_BYTES + length);
+    try {
+      answer.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, length));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes;
+  }
+
+  /**
+   * Messages that have some fields in common, one behind the other. These are encoded only once: in
+   * protobuf, fields may come in any order.
+   */
+  static byte[] writeEach(Message common, List<? extends Message> own) {
+    byte[] shared = common.toByteArray();
+    int length = 0;
+    for (Message each : own) {
+      length += PREFIX_BYTES + each.getSerializedSize() + shared.length;
+    }
+    byte[] bytes = new byte[length];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    try {
+      for (Message each : own) {
+        out.writeRawBytes(prefix(each.getSerializedSize() + shared.length));
+        each.writeTo(out);
+        out.writeRawBytes(shared);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes;
+  }
+
+  /** The prefix of a message of this length. */
+  public static byte[] prefix(long length) {
+    byte[] prefix = new byte[PREFIX_BYTES];
+    for (int i = 1; i < PREFIX_BYTES; i++) {
+      prefix[i] = (byte) (length >>> 8 * (PREFIX_BYTES - 1 - i));
+    }
+    return prefix;
+  }
+
+  @Override
+  public void begin(HttpServerResponse response, boolean isStream, int length) {
+    response.putHeader("content-type", CONTENT_TYPE);
+  }
+
+  @Override
+  public void end(HttpServerResponse response) {
+    response.putTrailer("grpc-status", "0");
+  }
+
+  @Override
+  public void fail(HttpServerResponse response, boolean hasBegun, Refusal refusal) {
+    String status = Integer.toString(refusal.code().number());
+    String text = encoded(refusal.getMessage());
+    if (hasBegun) {
+      response.putTrailer("grpc-status", status).putTrailer("grpc-message", text);
+    } else {
+      response
+          .putHeader("content-type", CONTENT_TYPE)
+          .putHeader("grpc-status", status)
+          .putHeader("grpc-message", text);
+    }
+    response.end();
+  }
+
+  /** Percent-encodes what can't stand in a header. */
+  private static String encoded(String text) {
+    StringBuilder encoded = new StringBuilder(text.length());
+    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+      if (each >= ' ' && each <= '~' && each != '%') {
+        encoded.append((char) each);
+      } else {
+        encoded.append('%').append(hexDigit(each >> 4)).append(hexDigit(each));
+      }
+    }
+    return encoded.toString();
+  }
+
+  private static char hexDigit(int of) {
+    return "0123456789ABCDEF".charAt(of & 0xf);
+  }
+}

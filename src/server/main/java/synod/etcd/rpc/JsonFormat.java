@@ -1,0 +1,70 @@
+package synod.etcd.rpc;
+
+import com.google.protobuf.Message;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * JSON as etcd has it: the request is the body, whole; each answer of a stream is a line with the
+ * message as its "result".
+ */
+public final class JsonFormat implements Format {
+  private static final String CONTENT_TYPE = "application/json";
+
+  /** Limit on the length of a request, which is longer in base64. */
+  private static final int MAX_REQUEST_BYTES = 3 << 20;
+
+  @Override
+  public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
+    if (arrived.length() > MAX_REQUEST_BYTES) {
+      throw Refusal.TOO_LARGE;
+    }
+    return isAll && isFirst ? arrived.length() : NONE;
+  }
+
+  @Override
+  public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
+    return JsonMessages.read(arrived.getBytes(0, length), example);
+  }
+
+  @Override
+  public byte[] write(Message answer, boolean isStream) {
+    return JsonMessages.write(answer, isStream);
+  }
+
+  @Override
+  public void begin(HttpServerResponse response, boolean isStream, int length) {
+    response.putHeader("Content-Type", CONTENT_TYPE);
+    if (isStream) {
+      response.setChunked(true);
+    } else {
+      response.putHeader("Content-Length", Integer.toString(length));
+    }
+  }
+
+  @Override
+  public void end(HttpServerResponse response) {}
+
+  @Override
+  public void fail(HttpServerResponse response, boolean hasBegun, Refusal refusal) {
+    int status = refusal.code().httpStatus();
+    if (!hasBegun) {
+      response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE);
+    }
+    Map<String, Object> error = new LinkedHashMap<>();
+    if (hasBegun) {
+      error.put("grpc_code", refusal.code().number());
+      error.put("http_code", status);
+      error.put("message", refusal.getMessage());
+      response.end(Buffer.buffer(JsonMessages.line(Map.of("error", error))));
+    } else {
+      // Some clients read the one, some the other.
+      error.put("error", refusal.getMessage());
+      error.put("message", refusal.getMessage());
+      error.put("code", refusal.code().number());
+      response.end(Buffer.buffer(JsonMessages.line(error)));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package synod.etcd.rpc;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Messages in protobuf's JSON form, as far as etcd's messages need it. Answers have the fields'
+ * names as in the .proto files, 64-bit numbers as strings, and no field that is zero or empty.
+ * Requests may also have names in camelCase, and numbers and enums in either form; what isn't known
+ * is ignored.
+ */
+public final class JsonMessages {
+  /** Limit on the length of a parser's message, which may quote the request. */
+  private static final int MAX_SHOWN = 200;
+
+  /** Jackson would otherwise keep the field names of all requests in a shared table. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              // Every other level of a transaction is in an array as well.
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
+                  .build())
+          .build();
+
+  private JsonMessages() {}
+
+  /**
+   * @param isResult whether it is one of a stream's
+   */
+  static byte[] write(Message message, boolean isResult) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator to = JSON.createGenerator(bytes)) {
+      if (isResult) {
+        to.writeStartObject();
+        to.writeFieldName("result");
+      }
+      write(to, message);
+      if (isResult) {
+        to.writeEndObject();
+        to.writeRaw('\n');
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(JsonGenerator to, Message message) throws IOException {
+    to.writeStartObject();
+    for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+      FieldDescriptor field = entry.getKey();
+      to.writeFieldName(field.getName());
+      if (field.isRepeated()) {
+        to.writeStartArray();
+        for (Object element : (List<?>) entry.getValue()) {
+          write(to, field, element);
+        }
+        to.writeEndArray();
+      } else {
+        write(to, field, entry.getValue());
+      }
+    }
+    to.writeEndObject();
+  }
+
+  private static void write(JsonGenerator to, FieldDescriptor field, Object value)
+      throws IOException {
+    switch (field.getType()) {
+      case MESSAGE -> write(to, (Message) value);
+      case BYTES -> to.writeBinary(((ByteString) value).toByteArray());
+      case ENUM -> to.writeString(((EnumValueDescriptor) value).getName());
+      case STRING -> to.writeString((String) value);
+      case BOOL -> to.writeBoolean((Boolean) value);
+      case INT64 -> to.writeString(Long.toString((Long) value));
+      case UINT64 -> to.writeString(Long.toUnsignedString((Long) value));
+      case UINT32 -> to.writeNumber(Integer.toUnsignedLong((Integer) value));
+      default -> throw new IllegalStateException("no message has such a field: " + field);
+    }
+  }
+
+  /** An object with texts, numbers and further objects, on a line of its own. */
+  public static byte[] line(Map<String, ?> object) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator to = JSON.createGenerator(bytes)) {
+      write(to, object);
+      to.writeRaw('\n');
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(JsonGenerator to, Map<?, ?> object) throws IOException {
+    to.writeStartObject();
+    for (Map.Entry<?, ?> entry : object.entrySet()) {
+      to.writeFieldName((String) entry.getKey());
+      if (entry.getValue() instanceof Map<?, ?> inner) {
+        write(to, inner);
+      } else if (entry.getValue() instanceof Integer number) {
+        to.writeNumber(number);
+      } else {
+        to.writeString((String) entry.getValue());
+      }
+    }
+    to.writeEndObject();
+  }
+
+  /**
+   * @param json nothing at all for an empty message
+   * @throws Refusal if it isn't valid
+   */
+  @SuppressWarnings("unchecked") // a builder makes messages of its own class
+  static <Q extends Message> Q read(byte[] json, Q example) {
+    Message.Builder message = example.newBuilderForType();
+    try (JsonParser from = JSON.createParser(json)) {
+      if (from.nextToken() != null) {
+        read(from, message, new ParseBudget(example));
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      throw new Refusal(Refusal.Code.INVALID_ARGUMENT, "the request is no valid JSON: " + shown(e));
+    }
+    return (Q) message.build();
+  }
+
+  /** Without the place in the source, which Jackson writes on lines of its own. */
+  private static String shown(Exception e) {
+    String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    return line.length() > MAX_SHOWN ? line.substring(0, MAX_SHOWN) + "..." : line;
+  }
+
+  private static void read(JsonParser from, Message.Builder to, ParseBudget budget)
+      throws IOException {
+    if (!from.isExpectedStartObjectToken()) {
+      throw new IllegalArgumentException("an object is expected, not " + from.currentToken());
+    }
+    while (from.nextToken() != JsonToken.END_OBJECT) {
+      FieldDescriptor field = field(to, from.currentName());
+      JsonToken value = from.nextToken();
+      if (field == null) {
+        from.skipChildren();
+      } else if (value != JsonToken.VALUE_NULL) {
+        if (field.isRepeated()) {
+          readAll(from, to, field, budget);
+        } else {
+          to.setField(field, value(from, to, field, budget));
+        }
+      }
+    }
+  }
+
+  private static FieldDescriptor field(Message.Builder of, String name) {
+    Descriptor type = of.getDescriptorForType();
+    for (int i = 0; i < type.getFieldCount(); i++) {
+      FieldDescriptor field = type.getField(i);
+      if (field.getName().equals(name) || field.getJsonName().equals(name)) {
+        return field;
+      }
+    }
+    return null;
+  }
+
+  private static void readAll(
+      JsonParser from, Message.Builder to, FieldDescriptor field, ParseBudget budget)
+      throws IOException {
+    if (!from.isExpectedStartArrayToken()) {
+      throw new IllegalArgumentException(field.getName() + " is a list");
+    }
+    while (from.nextToken() != JsonToken.END_ARRAY) {
+      to.addRepeatedField(field, value(from, to, field, budget));
+    }
+  }
+
+  private static Object value(
+      JsonParser from, Message.Builder of, FieldDescriptor field, ParseBudget budget)
+      throws IOException {
+    if (field.isRepeated() || field.getType() == FieldDescriptor.Type.MESSAGE) {
+      budget.spend(1);
+    }
+    if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+      Message.Builder inner = of.newBuilderForField(field);
+      read(from, inner, budget);
+      return inner.build();
+    }
+    String text = from.getValueAsString();
+    if (text == null) {
+      throw new IllegalArgumentException(field.getName() + " is a single value");
+    }
+    return switch (field.getType()) {
+      case BYTES -> UnsafeByteOperations.unsafeWrap(bytes(text));
+      case ENUM -> enumValue(field, text);
+      case STRING -> text;
+      case BOOL -> flag(field, text);
+      case INT64 -> Long.parseLong(text);
+      case UINT64 -> Long.parseUnsignedLong(text);
+      case UINT32 -> Integer.parseUnsignedInt(text);
+      default -> throw new IllegalStateException("no message has such a field: " + field);
+    };
+  }
+
+  /** Base64 in either alphabet. */
+  private static byte[] bytes(String text) {
+    return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
+  }
+
+  private static boolean flag(FieldDescriptor field, String text) {
+    if (!text.equals("true") && !text.equals("false")) {
+      throw new IllegalArgumentException(field.getName() + " is true or false");
+    }
+    return text.equals("true");
+  }
+
+  private static EnumValueDescriptor enumValue(FieldDescriptor field, String text) {
+    EnumValueDescriptor named = field.getEnumType().findValueByName(text);
+    return named != null
+        ? named
+        : field.getEnumType().findValueByNumberCreatingIfUnknown(Integer.parseInt(text));
+  }
+}

@@ -1,0 +1,35 @@
+package synod.etcd.rpc;
+
+import java.net.URI;
+import java.util.Set;
+
+/**
+ * An address at which a node accepts clients, and the services that it offers there. A request for
+ * any other service gets 404.
+ *
+ * @param url {@code http} or {@code https}, with host and port
+ */
+public record Listener(URI url, Set<Service> services) {
+  /** Everything that a client URL offers unless HTTP has URLs of its own. */
+  public static final Set<Service> ALL = Set.of(Service.GRPC, Service.JSON, Service.SYNOD_HTTP);
+
+  /** A group of requests that a listener may serve. */
+  public enum Service {
+    /** etcd's API over gRPC. */
+    GRPC,
+    /** etcd's API as JSON below {@code /v3}, with {@code /version} and {@code /health}. */
+    JSON,
+    /** Synod's own HTTP interface: {@code /v1}, the live page, its probes and its metrics. */
+    SYNOD_HTTP,
+    /** {@code /metrics} and the health probes, without a token or password. */
+    MONITORING
+  }
+
+  public Listener {
+    services = Set.copyOf(services);
+  }
+
+  public boolean hasTls() {
+    return url.getScheme().equals("https");
+  }
+}

@@ -1,0 +1,60 @@
+package synod.etcd.rpc;
+
+import com.google.protobuf.Message;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.TxnRequest;
+import synod.model.KvLimits;
+
+/**
+ * Limits the objects that one request becomes when it is parsed. A nested message or a list element
+ * takes two bytes on the wire and about a hundred on the heap, so the length of a request does not
+ * bound its memory. An instance counts for one request.
+ */
+final class ParseBudget {
+  /** Maximum nesting of messages, which is also the protobuf library's limit. */
+  static final int MAX_DEPTH = 100;
+
+  /** Twice what the largest valid transaction has, whose operations are two messages each. */
+  private static final int MAX_ELEMENTS = 4 * KvLimits.MAX_NESTED_STEPS;
+
+  /** Heap size of a transaction's step without keys and values: its messages and its command. */
+  private static final int STEP_BYTES = 400;
+
+  private final Refusal exceeded;
+  private int left = MAX_ELEMENTS;
+
+  ParseBudget(Message example) {
+    exceeded = example instanceof TxnRequest ? Refusal.TOO_MANY_OPERATIONS : Refusal.TOO_LARGE;
+  }
+
+  /**
+   * Counts nested messages or list elements before they are allocated.
+   *
+   * @throws Refusal if the request has too many
+   */
+  void spend(int elements) {
+    left -= elements;
+    if (left < 0) {
+      throw exceeded;
+    }
+  }
+
+  /** The bytes that a parsed request retains until it is answered. */
+  static long retainedBy(Message request) {
+    // A transaction is kept as a message for its response, and as a command for the log.
+    return request instanceof TxnRequest transaction
+        ? 2L * request.getSerializedSize() + (long) STEP_BYTES * steps(transaction)
+        : request.getSerializedSize();
+  }
+
+  private static int steps(TxnRequest request) {
+    int steps = request.getCompareCount();
+    for (RequestOp operation : request.getSuccessList()) {
+      steps += 1 + steps(operation.getRequestTxn());
+    }
+    for (RequestOp operation : request.getFailureList()) {
+      steps += 1 + steps(operation.getRequestTxn());
+    }
+    return steps;
+  }
+}

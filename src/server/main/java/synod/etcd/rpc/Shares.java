@@ -1,0 +1,39 @@
+package synod.etcd.rpc;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Counts how much of a limited resource each holder has, so that no holder can keep all of it.
+ * Belongs to one thread.
+ */
+final class Shares<K> {
+  private final Map<K, Integer> held = new LinkedHashMap<>();
+  private int total;
+
+  /** Adds to a holder's share; a negative amount returns some of it. */
+  void add(K holder, int amount) {
+    total += amount;
+    held.merge(holder, amount, (before, more) -> before + more == 0 ? null : before + more);
+  }
+
+  int total() {
+    return total;
+  }
+
+  /** The holder with the largest share, if that exceeds the other holder's by at least two. */
+  Optional<K> giverTo(K holder) {
+    int least = held.getOrDefault(holder, 0) + 2;
+    return largest(any -> true).filter(most -> held.get(most) >= least);
+  }
+
+  /** The candidate with the largest share; of several, the earliest. */
+  Optional<K> largest(Predicate<K> isCandidate) {
+    return held.entrySet().stream()
+        .filter(share -> isCandidate.test(share.getKey()))
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey);
+  }
+}

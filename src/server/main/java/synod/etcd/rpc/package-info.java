@@ -1,0 +1,2 @@
+/** Calls over gRPC and JSON, with flow control. */
+package synod.etcd.rpc;

@@ -1,0 +1,163 @@
+package synod.etcd.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import synod.etcd.kv.Conversion;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.CommonFields;
+import synod.model.KeyChange;
+
+/**
+ * Changes for watches of one interest, in their order. The changes of a revision are all there, or
+ * none.
+ */
+final class Events {
+  /** The least that an event takes in memory. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private final List<Event> list = new ArrayList<>();
+  private long bytes;
+
+  /** Made for the first call that is sent them; no event is added after that. */
+  private List<Events> byRevision;
+
+  private CommonFields<WatchResponse> answer;
+
+  /**
+   * A change, whose messages are made once for all watches.
+   *
+   * @param previous the version that it has ended; null if there was none, or if nobody asks for it
+   */
+  static final class Change {
+    private final KeyChange change;
+    private final synod.model.KeyValue previous;
+    private Event plain;
+    private Event withPrevious;
+
+    Change(KeyChange change, synod.model.KeyValue previous) {
+      this.change = change;
+      this.previous = previous;
+    }
+
+    long revision() {
+      return change.revision();
+    }
+
+    byte[] key() {
+      return change.key();
+    }
+
+    Event.EventType type() {
+      return change.isDelete() ? Event.EventType.DELETE : Event.EventType.PUT;
+    }
+
+    private Event event(boolean hasPrevious) {
+      if (plain == null) {
+        KeyValue.Builder after =
+            KeyValue.newBuilder()
+                .setKey(Conversion.shared(change.key()))
+                .setModRevision(change.revision());
+        if (!change.isDelete()) {
+          after
+              .setValue(Conversion.shared(change.value()))
+              .setCreateRevision(change.createRevision())
+              .setVersion(change.version())
+              .setLease(change.lease());
+        }
+        plain = Event.newBuilder().setType(type()).setKv(after).build();
+      }
+      if (!hasPrevious || previous == null) {
+        return plain;
+      }
+      if (withPrevious == null) {
+        withPrevious = plain.toBuilder().setPrevKv(Conversion.keyValue(previous)).build();
+      }
+      return withPrevious;
+    }
+  }
+
+  void add(Change change, Interest interest) {
+    add(change.event(interest.previous()));
+  }
+
+  private void add(Event event) {
+    list.add(event);
+    bytes += size(event);
+  }
+
+  /** The same events, those of each revision by themselves. */
+  List<Events> byRevision() {
+    if (byRevision == null) {
+      byRevision = firstRevision() == lastRevision() ? List.of(this) : split();
+    }
+    return byRevision;
+  }
+
+  private List<Events> split() {
+    List<Events> parts = new ArrayList<>();
+    Events part = null;
+    for (Event event : list) {
+      if (part == null || part.lastRevision() != event.getKv().getModRevision()) {
+        part = new Events();
+        parts.add(part);
+      }
+      part.add(event);
+    }
+    return parts;
+  }
+
+  /**
+   * An answer with these events, but for its watch's id. There must be an event.
+   *
+   * @param headers makes the header for a revision, the same for all calls
+   */
+  CommonFields<WatchResponse> asAnswer(LongFunction<ResponseHeader> headers) {
+    if (answer == null) {
+      ResponseHeader header = headers.apply(lastRevision());
+      answer =
+          new CommonFields<>(
+              WatchResponse.newBuilder().setHeader(header).addAllEvents(list).build());
+    }
+    return answer;
+  }
+
+  /** Those from this revision on. There must be an event. */
+  Events from(long revision) {
+    if (revision <= firstRevision()) {
+      return this;
+    }
+    Events later = new Events();
+    list.stream().filter(event -> event.getKv().getModRevision() >= revision).forEach(later::add);
+    return later;
+  }
+
+  /** There must be an event. */
+  long firstRevision() {
+    return list.get(0).getKv().getModRevision();
+  }
+
+  /** There must be an event. */
+  long lastRevision() {
+    return list.get(list.size() - 1).getKv().getModRevision();
+  }
+
+  static long size(Event event) {
+    return OVERHEAD_BYTES + event.getSerializedSize();
+  }
+
+  List<Event> list() {
+    return list;
+  }
+
+  boolean isEmpty() {
+    return list.isEmpty();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,39 @@
+package synod.etcd.watch;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.kv.Outcomes;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.server.SharedResources;
+
+/** Reads changes through the node's gateway. */
+public record ReplicaChanges(SharedResources resources) implements ChangeSource {
+  @Override
+  public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
+    return resources
+        .gateway()
+        .submit(
+            // For all watches together: each is checked when it is told something.
+            Principal.NODE,
+            new Operation.StaleRead(query, 0),
+            null,
+            resources.services().config().timing().requestTimeout())
+        .thenApply(outcome -> (Query.ChangesAnswer) Outcomes.answer(outcome));
+  }
+
+  @Override
+  public CompletionStage<?> reached(long revision) {
+    return resources
+        .services()
+        .status()
+        .reached(revision)
+        .thenApplyAsync(isThere -> isThere, resources.loop());
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    resources.loop().after(delay, task);
+  }
+}

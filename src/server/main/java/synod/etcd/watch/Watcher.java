@@ -1,0 +1,108 @@
+package synod.etcd.watch;
+
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.model.KeyRange;
+
+/** One watch of a client: which changes it wants, and how far it is. Belongs to the event loop. */
+final class Watcher {
+  /** Heap size of a watch without its keys. */
+  private static final int OVERHEAD_BYTES = 850;
+
+  private final WatchResponse id;
+  private final WatchCall call;
+  private final long start;
+  private final boolean wantsProgress;
+  private final boolean allowsFragments;
+  private final Interest interest;
+  private final KeyRange range;
+
+  /** Invariant: every change that it wants below this revision was sent to it. */
+  private long next;
+
+  /** Whether it was sent something since the last look. */
+  private boolean isActive;
+
+  private boolean isClosed;
+
+  /**
+   * @param next the first revision whose changes it wants
+   */
+  Watcher(long id, WatchCall call, WatchCreateRequest request, long next) {
+    this.id = WatchResponse.newBuilder().setWatchId(id).build();
+    this.call = call;
+    start = request.getStartRevision();
+    wantsProgress = request.getProgressNotify();
+    allowsFragments = request.getFragment();
+    this.next = next;
+    interest = Interest.of(request);
+    range = interest.range();
+  }
+
+  /** The heap that it retains: its keys are both in its interest and in its range. */
+  long bytes() {
+    return OVERHEAD_BYTES + 2L * (range.key().length + range.end().length);
+  }
+
+  long id() {
+    return id.getWatchId();
+  }
+
+  /** The part of its answers that those of other watches don't have. */
+  WatchResponse idAlone() {
+    return id;
+  }
+
+  WatchCall call() {
+    return call;
+  }
+
+  Interest interest() {
+    return interest;
+  }
+
+  KeyRange range() {
+    return range;
+  }
+
+  long next() {
+    return next;
+  }
+
+  /** Everything below this revision was sent. */
+  void advance(long to) {
+    next = Math.max(next, to);
+  }
+
+  boolean wantsProgress() {
+    return wantsProgress;
+  }
+
+  /**
+   * Whether progress at this revision may be reported. A client resumes after the reported
+   * revision, so it must not be below the watch's start or an event that was already sent.
+   */
+  boolean allowsProgress(long revision) {
+    return revision >= Math.max(start, next - 1);
+  }
+
+  boolean allowsFragments() {
+    return allowsFragments;
+  }
+
+  void setActive(boolean active) {
+    isActive = active;
+  }
+
+  boolean isActive() {
+    return isActive;
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+}

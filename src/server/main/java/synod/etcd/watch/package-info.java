@@ -1,0 +1,2 @@
+/** The Watch service of etcd's interface. */
+package synod.etcd.watch;

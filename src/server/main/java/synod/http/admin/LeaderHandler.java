@@ -1,0 +1,102 @@
+package synod.http.admin;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import synod.http.io.Actors;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.Problem;
+import synod.http.io.RequestOptions;
+import synod.http.io.Target;
+import synod.node.config.NodeConfig;
+import synod.node.message.LeaderMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+
+/** Moves leadership to a node: {@code POST /v1/leader}. */
+public final class LeaderHandler {
+  public static final Set<String> PARAMETERS = Set.of("node", "timeout");
+
+  /** Time for which the answer is awaited beyond the deadline of the move. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  private final NodeServices services;
+  private final RequestOptions options;
+
+  public LeaderHandler(NodeServices services, RequestOptions options) {
+    this.services = services;
+    this.options = options;
+  }
+
+  /**
+   * @param moved false if the node was the leader already
+   */
+  record Leader(String leader, long round, boolean moved) {}
+
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+    String node = candidate(target.text("node"));
+    Duration timeout = options.timeout(request, target);
+    return Actors.<LeaderMessage, LeaderMessage.Moved>ask(
+            services.system(),
+            "mover of leadership",
+            services.leadership(),
+            timeout.plus(GRACE),
+            replyTo -> new LeaderMessage.Move(node, timeout, replyTo))
+        .thenApply(moved -> answer(node, timeout, moved));
+  }
+
+  private String candidate(String name) {
+    if (name == null) {
+      throw Problem.invalid("query parameter node is missing: which one shall lead?");
+    }
+    Optional<NodeConfig.Node> node = services.members().get().node(name);
+    if (node.isEmpty()) {
+      throw Problem.invalid(
+          "query parameter node: no node is named "
+              + name
+              + "; nodes that may lead are "
+              + services.members().get().nodesWith(Role.PROPOSER).stream()
+                  .sorted()
+                  .collect(Collectors.joining(", ")));
+    }
+    if (!node.get().roles().contains(Role.PROPOSER)) {
+      throw Problem.invalid("query parameter node: " + name + " runs no proposer and can't lead");
+    }
+    return name;
+  }
+
+  private HttpResponse answer(String node, Duration timeout, LeaderMessage.Moved moved) {
+    return switch (moved.result()) {
+      case MOVED -> Json.response(200, new Leader(node, moved.leader().round(), true));
+      case LED_ALREADY -> Json.response(200, new Leader(node, moved.leader().round(), false));
+      case NO_LEADER ->
+          throw new Problem(
+              Problem.Type.UNAVAILABLE,
+              "no leader with a quorum is heard: there is nobody who could hand over");
+      case NOT_IN_TIME ->
+          throw new Problem(
+              Problem.Type.OUTCOME_UNKNOWN,
+              String.format(
+                  Locale.ROOT,
+                  "%s did not take over within %d ms%s; the last leader heard of is %s",
+                  node,
+                  timeout.toMillis(),
+                  hint(node),
+                  moved.leader().proposer()));
+    };
+  }
+
+  /** Membership is only a hint, so the move is attempted in any case. */
+  private String hint(String node) {
+    NodeStatus.View view = services.status().view();
+    return view.unreachable().contains(node)
+        ? ", it can't be reached"
+        : view.members().contains(node) ? "" : ", it is not up";
+  }
+}

@@ -1,0 +1,224 @@
+package synod.http.admin;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.http.io.Actors;
+import synod.http.io.Bodies;
+import synod.http.io.Conditions;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.Problem;
+import synod.http.io.RequestOptions;
+import synod.http.io.Target;
+import synod.http.live.StatusJson;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.MemberStates;
+import synod.paxos.Role;
+
+/** The members of the cluster: {@code /v1/members}. The entity tag is the epoch. */
+public final class MembersHandler {
+  public static final Set<String> PARAMETERS = Set.of("timeout");
+
+  private static final String WHO = "membership";
+
+  /** A node asks the others for at most a second. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private final NodeServices services;
+  private final Bodies bodies;
+  private final RequestOptions options;
+
+  public MembersHandler(NodeServices services, Bodies bodies, RequestOptions options) {
+    this.services = services;
+    this.bodies = bodies;
+    this.options = options;
+  }
+
+  /**
+   * All members, as shown and set.
+   *
+   * @param cluster its name; like the next two not read
+   * @param joins the value of {@code synod.cluster.joins} for a new node
+   * @param epoch how often they were replaced
+   * @param quorums null for majorities
+   */
+  public record MembersJson(
+      String cluster,
+      String joins,
+      Long epoch,
+      StatusJson.QuorumsJson quorums,
+      List<MemberJson> members) {}
+
+  /**
+   * @param disk of an acceptor: the id of the disk that has the vote. Null in a request for the one
+   *     that the node has now
+   * @param state null if the node doesn't answer; not read
+   */
+  record MemberJson(
+      String name,
+      String host,
+      int akkaPort,
+      int httpPort,
+      int etcdPort,
+      List<String> roles,
+      String disk,
+      StateJson state) {}
+
+  /**
+   * @param disk that the node has
+   * @param votes whether its acceptor has a vote with that disk
+   * @param failed whether it has a vote, but its acceptor or learner has stopped for good
+   * @param slotsBehind the one that is furthest
+   */
+  record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
+
+  public CompletionStage<HttpResponse> get(HttpRequest request, Target target) {
+    return Actors.<MembersMessage, MembersMessage.Seen>ask(
+            services.system(), WHO, services.membership(), PATIENCE, MembersMessage.Look::new)
+        .thenApply(this::present);
+  }
+
+  /** A command would take earlier members for the present ones, and skip what is still to do. */
+  private HttpResponse present(MembersMessage.Seen seen) {
+    if (seen.isOutdated(services.config())) {
+      throw new Problem(
+          Problem.Type.UNAVAILABLE,
+          "this node hasn't caught up with the latest change of members; ask another one");
+    }
+    return response(seen.members(), seen.reports());
+  }
+
+  public CompletionStage<HttpResponse> put(HttpRequest request, Target target) {
+    long epoch = Conditions.epoch(request);
+    Duration timeout = options.longTimeout(request, target);
+    return bodies.read(
+        request,
+        Bodies.MAX_JSON_BYTES,
+        "the body",
+        body -> change(epoch, Json.read(request, body, MembersJson.class), timeout));
+  }
+
+  private CompletionStage<HttpResponse> change(long epoch, MembersJson wanted, Duration timeout) {
+    if (wanted.members == null) {
+      throw Problem.invalid("field members is missing: all members are replaced by those in it");
+    }
+    Map<String, String> disks = new HashMap<>();
+    wanted.members.stream()
+        .filter(member -> member != null && member.disk != null)
+        .forEach(member -> disks.put(member.name, member.disk));
+    StatusJson.QuorumsJson quorums =
+        wanted.quorums == null ? new StatusJson.QuorumsJson(0, 0) : wanted.quorums;
+    return Actors.<MembersMessage, MembersMessage.Changed>ask(
+            services.system(),
+            WHO,
+            services.membership(),
+            timeout.plus(PATIENCE),
+            replyTo ->
+                new MembersMessage.Change(
+                    epoch,
+                    wanted.members.stream().map(MembersHandler::node).toList(),
+                    quorums.phase1(),
+                    quorums.phase2(),
+                    disks,
+                    timeout,
+                    replyTo))
+        .thenApply(this::answer);
+  }
+
+  private HttpResponse answer(MembersMessage.Changed done) {
+    long epoch = done.members().epoch();
+    return switch (done.result()) {
+      case DONE -> response(done.members(), Map.of());
+      case INVALID -> throw Problem.invalid(done.detail());
+      case OTHER_EPOCH ->
+          throw new Problem(Problem.Type.CONDITION_FAILED, done.detail())
+              .with("epoch", epoch)
+              .with("members", shown(done.members(), Map.of()))
+              .withHeader("ETag", Conditions.tag(epoch));
+      case REFUSED -> throw new Problem(Problem.Type.CONFLICT, done.detail());
+      case UNKNOWN -> throw new Problem(Problem.Type.OUTCOME_UNKNOWN, done.detail());
+    };
+  }
+
+  private static List<MemberJson> shown(
+      Members members, Map<String, MembersMessage.Report> reports) {
+    long highest =
+        reports.values().stream().mapToLong(MembersMessage.Report::applied).max().orElse(0);
+    return members.nodes().stream()
+        .map(node -> shown(node, members, reports.get(node.name()), highest))
+        .toList();
+  }
+
+  private HttpResponse response(Members members, Map<String, MembersMessage.Report> reports) {
+    StatusJson.QuorumsJson quorums =
+        new StatusJson.QuorumsJson(members.quorums().phase1(), members.quorums().phase2());
+    NodeConfig config = services.config();
+    MembersJson all =
+        new MembersJson(
+            config.clusterName(),
+            config.fingerprint(),
+            members.epoch(),
+            quorums,
+            shown(members, reports));
+    return Json.response(200, all).addHeader("ETag", Conditions.tag(members.epoch()));
+  }
+
+  private static MemberJson shown(
+      NodeConfig.Node node, Members members, MembersMessage.Report report, long highest) {
+    return new MemberJson(
+        node.name(),
+        node.host(),
+        node.akkaPort(),
+        node.httpPort(),
+        node.etcdPort().number(),
+        node.roles().stream().sorted().map(Role::label).toList(),
+        members.disks().get(node.name()),
+        report == null
+            ? null
+            : new StateJson(
+                report.disk(),
+                report.hasVote(),
+                MemberStates.State.of(node, members, report) == MemberStates.State.FAILED,
+                report.epoch(),
+                highest - report.applied()));
+  }
+
+  private static NodeConfig.Node node(MemberJson member) {
+    if (member == null || member.name == null || member.host == null || member.roles == null) {
+      throw Problem.invalid("a member needs name, host, akkaPort, httpPort, etcdPort and roles");
+    }
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    for (String label : member.roles) {
+      roles.add(
+          Stream.of(Role.values())
+              .filter(role -> role.label().equals(label))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      Problem.invalid(
+                          label
+                              + " is no role: the roles are "
+                              + Stream.of(Role.values())
+                                  .map(Role::label)
+                                  .collect(Collectors.joining(", ")))));
+    }
+    return new NodeConfig.Node(
+        member.name,
+        member.host,
+        member.akkaPort,
+        member.httpPort,
+        new NodeConfig.EtcdPort(member.etcdPort, true),
+        Set.copyOf(roles));
+  }
+}

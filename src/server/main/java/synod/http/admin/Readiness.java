@@ -1,0 +1,80 @@
+package synod.http.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import synod.http.io.Problems;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.status.NodeStatus;
+
+/**
+ * Whether this node can serve linearizable requests now. The node's own state isn't enough to tell:
+ * it may hear a leader that doesn't hear it. So a linearizable read tests it, at most once a second
+ * and only when somebody asks; all callers in that second share the result. Any thread may call.
+ */
+public final class Readiness {
+  /** Time for which a read's result is reused, from the start of the read. */
+  static final Duration FRESH = Duration.ofSeconds(1);
+
+  /** Time limit for the read. */
+  static final Duration DEADLINE = Duration.ofSeconds(1);
+
+  /** Sends requests to the node's gateway. */
+  public interface Requests {
+    CompletionStage<Outcome> submit(Operation operation, Duration timeout);
+  }
+
+  /** Reads an arbitrary key, which most likely doesn't exist. */
+  private static final Operation READ =
+      new Operation.LinearizableRead(new Query.Get(new byte[] {0}));
+
+  private final NodeStatus status;
+  private final Requests requests;
+  private final LongSupplier nanoTime;
+
+  /** Why the latest read failed, empty if it succeeded; null before the first. */
+  private CompletableFuture<Optional<String>> latest;
+
+  private long startedAt;
+
+  public Readiness(NodeStatus status, Requests requests, LongSupplier nanoTime) {
+    this.status = status;
+    this.requests = requests;
+    this.nanoTime = nanoTime;
+  }
+
+  /** The reason why the node isn't ready; empty if it is. */
+  public CompletionStage<Optional<String>> whyNot() {
+    String known = Problems.whyNotReady(status.view());
+    return known == null ? whyNotServed() : CompletableFuture.completedFuture(Optional.of(known));
+  }
+
+  private synchronized CompletionStage<Optional<String>> whyNotServed() {
+    long now = nanoTime.getAsLong();
+    boolean isCurrent = latest != null && (!latest.isDone() || now - startedAt < FRESH.toNanos());
+    if (!isCurrent) {
+      startedAt = now;
+      latest = requests.submit(READ, DEADLINE).thenApply(Readiness::why).toCompletableFuture();
+    }
+    return latest;
+  }
+
+  private static Optional<String> why(Outcome outcome) {
+    // An overloaded node is ready: it serves the requests that it accepts.
+    boolean isServing =
+        outcome instanceof Outcome.Answered
+            || outcome instanceof Outcome.Refused refused
+                && refused.reason() == Outcome.Reason.OVERLOADED;
+    return isServing
+        ? Optional.empty()
+        : Optional.of(
+            "a linearizable read was not served within "
+                + DEADLINE.toMillis()
+                + " ms"
+                + (outcome instanceof Outcome.Refused refused ? ": " + refused.detail() : ""));
+  }
+}

@@ -1,0 +1,145 @@
+package synod.http.admin;
+
+import akka.actor.typed.DispatcherSelector;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.http.io.Actors;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Problem;
+import synod.http.io.Problems;
+import synod.http.io.RequestOptions;
+import synod.http.io.ResponseStream;
+import synod.http.io.Target;
+import synod.model.Query;
+import synod.model.request.Outcome;
+import synod.node.message.RoleMessage;
+import synod.node.service.LocalGateway;
+import synod.node.service.NodeServices;
+import synod.paxos.Snapshot;
+import synod.server.MemoryBudget;
+
+/**
+ * Streams a snapshot of the whole store, for backups: {@code GET /v1/snapshot}. It contains every
+ * write that was acknowledged before the request, unless the request asks for a stale one. Reads
+ * the disk as fast as the client reads the response.
+ */
+public final class SnapshotHandler {
+  public static final Set<String> PARAMETERS = Set.of("consistency", "timeout");
+
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotHandler.class);
+
+  private static final int PART_BYTES = 64 << 10;
+
+  private final NodeServices services;
+  private final LocalGateway gateway;
+  private final MemoryBudget budget;
+  private final RequestOptions options;
+  private final Executor blocking;
+
+  public SnapshotHandler(
+      NodeServices services, LocalGateway gateway, MemoryBudget budget, RequestOptions options) {
+    this.budget = budget;
+    this.services = services;
+    this.gateway = gateway;
+    this.options = options;
+    this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+    Duration timeout = options.longTimeout(request, target);
+    // A read of any key: once it is answered, this replica has applied all writes acknowledged
+    // before.
+    Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
+    return gateway
+        .submit(options.read(target, any), null, timeout)
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered)) {
+                throw Problems.of(outcome);
+              }
+              return Actors.<RoleMessage, RoleMessage.SnapshotReply>ask(
+                  services.system(),
+                  "learner",
+                  services.learner(),
+                  timeout,
+                  RoleMessage.TakeSnapshot::new);
+            })
+        .thenApply(
+            answer -> {
+              if (answer.snapshot() == null) {
+                throw new Problem(Problem.Type.UNAVAILABLE, answer.problem());
+              }
+              return response(answer.snapshot());
+            });
+  }
+
+  private HttpResponse response(Snapshot snapshot) {
+    return HttpResponse.create()
+        .addHeader("Cache-Control", "no-store")
+        .addHeader("Synod-Slot", snapshot.slot())
+        .addHeader("Synod-Snapshot", snapshot.name())
+        .withStream(HttpResponse.BYTES, snapshot.bytes(), new Download(snapshot));
+  }
+
+  /** Reads the snapshot's bytes from the disk, each part when it is requested. */
+  private final class Download implements ResponseStream {
+    private final Snapshot snapshot;
+
+    /** Offset and length of the current part. */
+    private long offset;
+
+    private int length;
+
+    Download(Snapshot snapshot) {
+      this.snapshot = snapshot;
+    }
+
+    @Override
+    public CompletionStage<Piece> next() {
+      offset += length;
+      length = 0;
+      return again();
+    }
+
+    @Override
+    public CompletionStage<Piece> again() {
+      if (offset == snapshot.bytes()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      return budget
+          .reserve(PART_BYTES)
+          .thenCompose(
+              reservation ->
+                  CompletableFuture.supplyAsync(() -> new Piece(read(), reservation), blocking)
+                      .whenComplete(
+                          (piece, failure) -> {
+                            if (failure != null) {
+                              reservation.release();
+                            }
+                          }));
+    }
+
+    private byte[] read() {
+      Optional<byte[]> part = services.snapshots().read(snapshot, offset, PART_BYTES);
+      if (part.isEmpty()) {
+        LOG.warn(
+            "a download of {} is broken off after {} bytes: newer snapshots have replaced it, or"
+                + " it can't be read",
+            snapshot,
+            offset);
+        throw new CompletionException(new IOException("broken off"));
+      }
+      length = part.get().length;
+      return part.get();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** HTTP handlers for chaos, members, backups, health and metrics. */
+package synod.http.admin;

@@ -1,0 +1,174 @@
+package synod.http.io;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import synod.node.config.NodeConfig;
+import synod.node.security.Permission;
+import synod.node.service.NotPermittedException;
+import synod.node.status.NodeStatus;
+import synod.server.Caller;
+import synod.server.Callers;
+import synod.server.Requirement;
+
+/**
+ * Enforces the {@link Requirement} of each request to the HTTP interface. Callers present a bearer
+ * token (RFC 6750). Where no token is needed, pages of other web sites are refused. Tokens never
+ * appear in responses or logs.
+ */
+public final class Authorization {
+  private static final String SCHEME = "Bearer ";
+  private static final String CHALLENGE = "Bearer realm=\"synod\"";
+  private static final String PASSWORD_SCHEME = "Basic ";
+
+  private final NodeConfig.Security security;
+  private final Origins origins;
+  private final Callers callers;
+  private final NodeStatus status;
+
+  public Authorization(
+      NodeConfig.Security security, Origins origins, Callers callers, NodeStatus status) {
+    this.status = status;
+    this.origins = origins;
+    this.security = security;
+    this.callers = callers;
+  }
+
+  /**
+   * Identifies the sender, if that has not happened yet, and checks the requirement.
+   *
+   * @throws Problem if the request does not meet it
+   */
+  public void require(Requirement needed, HttpRequest request) {
+    if (needed == Requirement.NONE) {
+      return;
+    }
+    Caller caller = caller(request);
+    Caller.Decision decision = caller.check(needed);
+    if (decision != Caller.Decision.ALLOWED) {
+      throw problem(decision, needed, request);
+    }
+    if (caller.isAnonymous()) {
+      origins.refuseForeignPages(request);
+    }
+    if (needed == Requirement.CHAOS && !security.chaosOverHttp()) {
+      throw chaosOff();
+    }
+  }
+
+  private Caller caller(HttpRequest request) {
+    if (request.caller() == null) {
+      request.setCaller(callers.identify(credentials(request, SCHEME), () -> ""));
+    }
+    return request.caller();
+  }
+
+  /** The value of the header Authorization after this scheme; empty for any other scheme. */
+  private static String credentials(HttpRequest request, String scheme) {
+    String header = request.getHeader("Authorization").orElse("");
+    return header.regionMatches(true, 0, scheme, 0, scheme.length())
+        ? header.substring(scheme.length()).strip()
+        : "";
+  }
+
+  private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
+    if (decision == Caller.Decision.NOT_KNOWN) {
+      String why = Problems.whyNotReady(status.view());
+      return new Problem(
+          Problem.Type.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN + (why == null ? "" : ": " + why));
+    }
+    if (decision == Caller.Decision.DENIED) {
+      String missing =
+          request.principal().user().isEmpty()
+              ? "a token with the permission "
+                  + needed.permissions().stream()
+                      .map(Permission::label)
+                      .collect(Collectors.joining(","))
+                  + ", which this one lacks"
+              : "a user with the role root";
+      return new Problem(Problem.Type.FORBIDDEN, "this needs " + missing)
+          .withHeader("WWW-Authenticate", error("insufficient_scope"));
+    }
+    return credentials(request, SCHEME).isEmpty()
+        ? unauthorized("this node asks for a token, as in Authorization: Bearer TOKEN", CHALLENGE)
+        : unauthorized("this node doesn't know the token", error("invalid_token"));
+  }
+
+  /** Records a refusal in the audit log. */
+  public void refused(HttpRequest request, String reason) {
+    callers
+        .audit()
+        .refused(
+            request.caller(),
+            request.client(),
+            request.method() + " " + Target.path(request),
+            reason);
+  }
+
+  /** The permissions of a caller who may read the status, for the live page. */
+  public Set<Permission> permissions(HttpRequest request) {
+    Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+    permissions.addAll(request.caller().permissions());
+    if (!security.chaosOverHttp()) {
+      permissions.remove(Permission.CHAOS);
+    }
+    return permissions;
+  }
+
+  /**
+   * A user's name and password, as sent to get a token: by HTTP's Basic authentication (RFC 7617).
+   *
+   * @throws Problem if the request has none, or comes from a foreign page
+   */
+  public Credentials credentials(HttpRequest request) {
+    if (caller(request).isAnonymous()) {
+      origins.refuseForeignPages(request);
+    }
+    String[] parts = decoded(credentials(request, PASSWORD_SCHEME)).split(":", 2);
+    if (parts.length == 2) {
+      return new Credentials(parts[0], parts[1]);
+    }
+    throw wrongPassword("this needs a user's name and password, as curl -u NAME sends them");
+  }
+
+  public record Credentials(String user, String password) {}
+
+  /** Text in Base64; empty if it is none. */
+  private static String decoded(String base64) {
+    try {
+      return new String(Base64.getDecoder().decode(base64), UTF_8);
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
+  }
+
+  public static Problem wrongPassword(String detail) {
+    return unauthorized(detail, "Basic realm=\"synod\", charset=\"UTF-8\"");
+  }
+
+  public static Problem chaosOff() {
+    return new Problem(
+        Problem.Type.CHAOS_OFF,
+        "chaos over HTTP is off; synod.chaos.http = on in the node's configuration allows it");
+  }
+
+  /** The problem of somebody whom users and roles don't allow something. */
+  public static Problem notPermitted(NotPermittedException refusal) {
+    return switch (refusal.verdict()) {
+      case NO_USER -> unauthorized(refusal.getMessage(), CHALLENGE);
+      case OUTDATED -> unauthorized(refusal.getMessage(), error("invalid_token"));
+      default -> new Problem(Problem.Type.FORBIDDEN, refusal.getMessage());
+    };
+  }
+
+  private static Problem unauthorized(String detail, String challenge) {
+    return new Problem(Problem.Type.UNAUTHORIZED, detail).withHeader("WWW-Authenticate", challenge);
+  }
+
+  private static String error(String code) {
+    return CHALLENGE + ", error=\"" + code + "\"";
+  }
+}

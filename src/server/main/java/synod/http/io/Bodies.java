@@ -1,0 +1,233 @@
+package synod.http.io;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import synod.server.EventLoop;
+import synod.server.RequestMemory;
+
+/**
+ * Reads request bodies within three limits: the size of one body, the size of all together, and the
+ * time to arrive. The rest of a body beyond a limit is read and discarded, so that the client gets
+ * the answer, and after some more bytes the connection is closed. Belongs to the event loop.
+ */
+public final class Bodies {
+  /** Limit on the bytes read from a body that is too large; beyond it the connection is closed. */
+  public static final long MAX_DISCARDED_BYTES = 8 << 20;
+
+  /** Limit on a JSON document. */
+  public static final int MAX_JSON_BYTES = 64 << 10;
+
+  /** Approximate memory for a parsed step of a transaction, in addition to its keys and value. */
+  public static final int STEP_MEMORY = 256;
+
+  /** Smaller chunks are joined, since each array costs memory in addition to its bytes. */
+  private static final int SMALL_CHUNK_BYTES = 512;
+
+  /** Interval of the checks for bodies that are overdue; none run while no body is awaited. */
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  private final EventLoop loop;
+  private final RequestMemory memory;
+  private final Duration readWithin;
+
+  /** Incomplete bodies, in the order of their deadlines. */
+  private final Set<Incoming> incoming = new LinkedHashSet<>();
+
+  private boolean isTicking;
+
+  /**
+   * @param memory for the bodies whose requests aren't answered yet
+   * @param readWithin time limit for a body to arrive
+   */
+  public Bodies(EventLoop loop, RequestMemory memory, Duration readWithin) {
+    this.loop = loop;
+    this.memory = memory;
+    this.readWithin = readWithin;
+  }
+
+  /** Reads the body and passes it on. Its bytes count as held until the response is complete. */
+  public CompletionStage<HttpResponse> read(
+      HttpRequest request,
+      int limit,
+      String what,
+      Function<byte[], CompletionStage<HttpResponse>> use) {
+    return read(request, limit, what, bytes -> bytes, bytes -> 0, use);
+  }
+
+  /**
+   * Reads and parses the body, and passes the result on.
+   *
+   * @param overhead the bytes that the parsed request and its small replies need in addition to the
+   *     body's size; they also count as held
+   */
+  public <T> CompletionStage<HttpResponse> read(
+      HttpRequest request,
+      int limit,
+      String what,
+      Function<byte[], T> parse,
+      ToLongFunction<T> overhead,
+      Function<T, CompletionStage<HttpResponse>> use) {
+    if (request.body().announced() > MAX_DISCARDED_BYTES) {
+      throw farTooLarge(limit);
+    }
+    Incoming body = new Incoming(request.client(), limit, what);
+    request.body().read(body);
+    if (!body.whole.isDone()) {
+      await(body);
+    }
+    return body.whole
+        .thenCompose(
+            arrived -> {
+              T parsed = parse.apply(body.takeAll());
+              if (!body.hold(overhead.applyAsLong(parsed))) {
+                throw noRoom();
+              }
+              return use.apply(parsed);
+            })
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null && response.stream() != null) {
+                response.afterStream(body::release); // It may still hold what the body asked for.
+              } else {
+                loop.execute(body::release);
+              }
+            });
+  }
+
+  private void await(Incoming body) {
+    incoming.add(body);
+    body.whole.whenComplete((arrived, failure) -> incoming.remove(body));
+    if (!isTicking) {
+      tick();
+    }
+  }
+
+  private void tick() {
+    long now = System.nanoTime();
+    incoming.stream().takeWhile(body -> body.deadline - now <= 0).toList().forEach(Incoming::late);
+    isTicking = !incoming.isEmpty();
+    if (isTicking) {
+      loop.after(TICK, this::tick);
+    }
+  }
+
+  private static Problem noRoom() {
+    return new Problem(
+        Problem.Type.OVERLOADED, "this node has no room for more requests of this client now");
+  }
+
+  private static Problem farTooLarge(int limit) {
+    return new Problem(
+            Problem.Type.TOO_LARGE,
+            "the body is far larger than the " + limit + " bytes that are allowed")
+        .with("limit", limit)
+        .withHeader("Connection", "close");
+  }
+
+  /** A body that is arriving. */
+  private final class Incoming implements HttpRequest.Reader {
+    private final String client;
+    private final int limit;
+    private final String what;
+    private final long deadline = System.nanoTime() + readWithin.toNanos();
+    private final CompletableFuture<Void> whole = new CompletableFuture<>();
+    private List<byte[]> parts = new ArrayList<>(1);
+    private long size;
+    private long holds;
+    private boolean dropped;
+
+    Incoming(String client, int limit, String what) {
+      this.client = client;
+      this.limit = limit;
+      this.what = what;
+    }
+
+    @Override
+    public void take(byte[] bytes) {
+      if (whole.isDone()) {
+        return;
+      }
+      size += bytes.length;
+      if (size > MAX_DISCARDED_BYTES) {
+        fail(farTooLarge(limit));
+      } else if (!dropped && size <= limit && hold(bytes.length)) {
+        int last = parts.size() - 1;
+        boolean joins = last >= 0 && parts.get(last).length < SMALL_CHUNK_BYTES;
+        parts.add(joins ? join(List.of(parts.remove(last), bytes)) : bytes);
+      } else {
+        dropped = true;
+        release();
+      }
+    }
+
+    @Override
+    public void end() {
+      if (size > limit) {
+        fail(
+            new Problem(
+                    Problem.Type.TOO_LARGE,
+                    what + " is larger than the " + limit + " bytes that are allowed")
+                .with("limit", limit));
+      } else if (dropped) {
+        fail(noRoom());
+      } else {
+        whole.complete(null);
+      }
+    }
+
+    private boolean hold(long bytes) {
+      boolean hasRoom = bytes == 0 || memory.hold(client, bytes);
+      holds += hasRoom ? bytes : 0;
+      return hasRoom;
+    }
+
+    /** Returns the body without keeping a reference, so that only its parsed form stays. */
+    private byte[] takeAll() {
+      List<byte[]> all = parts;
+      parts = List.of();
+      return all.size() == 1 ? all.get(0) : join(all);
+    }
+
+    @Override
+    public void broken() {
+      fail(
+          Problem.invalid("the body is malformed or was cut off")
+              .withHeader("Connection", "close"));
+    }
+
+    private void late() {
+      fail(
+          new Problem(
+                  Problem.Type.REQUEST_TIMEOUT,
+                  "the body did not arrive within " + readWithin.toMillis() + " ms")
+              .withHeader("Connection", "close"));
+    }
+
+    private void fail(Problem problem) {
+      whole.completeExceptionally(problem);
+    }
+
+    private void release() {
+      memory.release(client, holds);
+      holds = 0;
+      parts = List.of();
+    }
+
+    private static byte[] join(List<byte[]> all) {
+      byte[] joined = new byte[all.stream().mapToInt(part -> part.length).sum()];
+      int at = 0;
+      for (byte[] part : all) {
+        System.arraycopy(part, 0, joined, at, part.length);
+        at += part.length;
+      }
+      return joined;
+    }
+  }
+}

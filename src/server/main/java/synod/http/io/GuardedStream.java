@@ -1,0 +1,41 @@
+package synod.http.io;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Ends a stream when its caller loses the permission for it. The check runs after each piece is
+ * built, so that no data is sent that is newer than the withdrawal.
+ *
+ * @param hasLength whether the response announced its length; the connection is then closed
+ */
+record GuardedStream(ResponseStream source, BooleanSupplier isAllowed, boolean hasLength)
+    implements ResponseStream {
+  @Override
+  public CompletionStage<Piece> next() {
+    return source.next().thenApply(this::checked);
+  }
+
+  @Override
+  public CompletionStage<Piece> again() {
+    return source.again().thenApply(this::checked);
+  }
+
+  private Piece checked(Piece piece) {
+    if (piece == null || isAllowed.getAsBoolean()) {
+      return piece;
+    }
+    if (piece.reservation() != null) {
+      piece.reservation().release();
+    }
+    if (hasLength) {
+      throw new Problem(Problem.Type.FORBIDDEN, "the permission was withdrawn");
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    source.close();
+  }
+}

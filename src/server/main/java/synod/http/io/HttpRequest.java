@@ -1,0 +1,112 @@
+package synod.http.io;
+
+import io.vertx.core.MultiMap;
+import java.util.Optional;
+import synod.model.Principal;
+import synod.server.Caller;
+
+/** A request, as handlers see it. Belongs to the event loop. */
+public final class HttpRequest {
+  /** The body of a request. It can be read once, and only directly when the request arrives. */
+  interface Body {
+    /** The length announced by the client; -1 if unknown. */
+    long announced();
+
+    void read(Reader reader);
+  }
+
+  /** Receives a body as it arrives. */
+  interface Reader {
+    void take(byte[] bytes);
+
+    void end();
+
+    /** The rest is missing or invalid. */
+    void broken();
+  }
+
+  private final String method;
+  private final String target;
+  private final MultiMap headers;
+  private final Body body;
+  private final String client;
+
+  private volatile boolean waits;
+
+  /** Null until the credentials have been read. */
+  private Caller caller;
+
+  /** Runs if the client disconnects before the response. */
+  private Runnable whenDisconnected = () -> {};
+
+  /**
+   * @param target path and query as sent, percent-encoded
+   * @param client the client's IP address
+   */
+  HttpRequest(String method, String target, MultiMap headers, Body body, String client) {
+    this.method = method;
+    this.target = target;
+    this.headers = headers;
+    this.body = body;
+    this.client = client;
+  }
+
+  public String method() {
+    return method;
+  }
+
+  /** Path and query as sent, percent-encoded. */
+  String target() {
+    return target;
+  }
+
+  /** The client's IP address. */
+  public String client() {
+    return client;
+  }
+
+  /** The sender, whom users and roles may restrict. */
+  public Principal principal() {
+    return caller == null ? Principal.NOBODY : caller.principal();
+  }
+
+  /** Null until the credentials have been read. */
+  public Caller caller() {
+    return caller;
+  }
+
+  void setCaller(Caller sender) {
+    caller = sender;
+  }
+
+  public Optional<String> getHeader(String name) {
+    return Optional.ofNullable(headers.get(name));
+  }
+
+  /** Whether the method only reads. */
+  public boolean isRead() {
+    return method.equals("GET") || method.equals("HEAD");
+  }
+
+  Body body() {
+    return body;
+  }
+
+  /** Sets a task to run if the client disconnects before the response; replaces an earlier one. */
+  public void onDisconnect(Runnable task) {
+    whenDisconnected = task;
+  }
+
+  /** Sets whether the request only waits; then its connection may be closed for a new one. */
+  public void setWaiting(boolean waiting) {
+    waits = waiting;
+  }
+
+  boolean isWaiting() {
+    return waits;
+  }
+
+  void disconnected() {
+    whenDisconnected.run();
+  }
+}

@@ -1,0 +1,162 @@
+package synod.http.io;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import synod.server.MemoryBudget;
+
+/** A response under construction. Belongs to one thread at a time, and is sent once. */
+public final class HttpResponse {
+  static final String JSON = "application/json";
+  public static final String BYTES = "application/octet-stream";
+
+  /** Length of a stream whose length isn't known in advance. */
+  public static final long UNKNOWN = -1;
+
+  private static final byte[] NOTHING = {};
+
+  private int status = 200;
+
+  /** Names and values alternate. */
+  private final List<String> headers = new ArrayList<>(16);
+
+  private byte[] body = NOTHING;
+  private ResponseStream stream;
+  private Runnable afterStream = () -> {};
+  private MemoryBudget.Reservation reservation;
+  private long length;
+
+  private HttpResponse() {}
+
+  /** A response with status 200 and no body. */
+  public static HttpResponse create() {
+    return new HttpResponse();
+  }
+
+  public HttpResponse withStatus(int code) {
+    status = code;
+    return this;
+  }
+
+  public HttpResponse addHeader(String name, String value) {
+    headers.add(name);
+    headers.add(value);
+    return this;
+  }
+
+  public HttpResponse addHeader(String name, long value) {
+    return addHeader(name, Long.toString(value));
+  }
+
+  /**
+   * @param bytes not copied; must not change afterwards
+   */
+  public HttpResponse withEntity(String contentType, byte[] bytes) {
+    body = bytes;
+    length = bytes.length;
+    return addHeader("Content-Type", contentType);
+  }
+
+  /**
+   * @param bytes the length, or {@link #UNKNOWN}
+   */
+  public HttpResponse withStream(String contentType, long bytes, ResponseStream source) {
+    stream = source;
+    length = bytes;
+    return addHeader("Content-Type", contentType);
+  }
+
+  /** Makes the stream, if there is one, end as soon as the condition no longer holds. */
+  public HttpResponse guardedBy(BooleanSupplier isAllowed) {
+    if (stream != null) {
+      stream = new GuardedStream(stream, isAllowed, length != UNKNOWN);
+    }
+    return this;
+  }
+
+  /** Attaches the memory reserved for the response, which is released once the response is sent. */
+  HttpResponse withReservation(MemoryBudget.Reservation memory) {
+    reservation = memory;
+    return this;
+  }
+
+  /** Sets a task for the event loop, for when the stream is closed. */
+  void afterStream(Runnable task) {
+    afterStream = task;
+  }
+
+  Runnable afterStream() {
+    return afterStream;
+  }
+
+  public int status() {
+    return status;
+  }
+
+  /** Names and values alternate. */
+  List<String> headers() {
+    return headers;
+  }
+
+  public byte[] body() {
+    return body;
+  }
+
+  /** Null if the body is complete. */
+  ResponseStream stream() {
+    return stream;
+  }
+
+  /** Null if no memory is reserved. */
+  public MemoryBudget.Reservation reservation() {
+    return reservation;
+  }
+
+  long length() {
+    return length;
+  }
+
+  /**
+   * Builds a response once memory is available for it, and releases the memory when the response
+   * has been sent.
+   *
+   * @param bytes needed for the response and the data that it is built from
+   * @param timeout limit on the wait for memory
+   */
+  public static CompletionStage<HttpResponse> within(
+      MemoryBudget budget,
+      HttpRequest request,
+      long bytes,
+      Duration timeout,
+      Supplier<CompletionStage<HttpResponse>> make) {
+    CompletableFuture<MemoryBudget.Reservation> reservation = budget.reserve(bytes);
+    if (!reservation.isDone()) {
+      request.onDisconnect(() -> reservation.completeExceptionally(full()));
+      budget.loop().after(timeout, () -> reservation.completeExceptionally(full()));
+      request.setWaiting(true);
+      reservation.whenComplete((reserved, failure) -> request.setWaiting(false));
+    }
+    return reservation.thenCompose(
+        reserved ->
+            // As a stage of its own, so that the memory is released if it throws, too.
+            reservation
+                .thenCompose(same -> make.get())
+                .whenComplete(
+                    (response, failure) -> {
+                      if (failure == null) {
+                        response.withReservation(reserved);
+                      } else {
+                        reserved.release();
+                      }
+                    }));
+  }
+
+  private static Problem full() {
+    return new Problem(
+        Problem.Type.OVERLOADED, "this node sends as many large answers as it has room for");
+  }
+}

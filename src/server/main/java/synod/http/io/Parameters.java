@@ -1,0 +1,62 @@
+package synod.http.io;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.Map;
+
+/** Parses numbers and durations of requests; errors name the parameter. */
+public final class Parameters {
+  /** Limit on durations, far from any overflow. */
+  private static final Duration MAX_DURATION = Duration.ofDays(1000);
+
+  private Parameters() {}
+
+  /**
+   * @param what the parameter's name in messages
+   * @throws Problem if the text isn't a whole number between the two bounds
+   */
+  public static long number(String what, String text, long smallest, long largest) {
+    try {
+      long number = Long.parseLong(text);
+      if (number >= smallest && number <= largest) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      throw Problem.invalid(what + " must be a whole number, not " + text);
+    }
+    throw Problem.invalid(
+        what
+            + (largest == Long.MAX_VALUE
+                ? " must be at least " + smallest
+                : " must lie between " + smallest + " and " + largest)
+            + ", not "
+            + text);
+  }
+
+  /**
+   * Parses a duration as in the configuration files ({@code 500ms}, {@code 2s}, {@code 5 minutes})
+   * or in ISO 8601 ({@code PT2S}), always with a unit and at most 1000 days.
+   *
+   * @throws Problem if the text has another form
+   */
+  public static Duration duration(String what, String text) {
+    Duration duration;
+    try {
+      if (text.isEmpty() || Character.isDigit(text.charAt(text.length() - 1))) {
+        throw new DateTimeException("unit missing");
+      }
+      duration =
+          text.startsWith("P")
+              ? Duration.parse(text)
+              : ConfigFactory.parseMap(Map.of("duration", text)).getDuration("duration");
+    } catch (DateTimeException | ConfigException e) {
+      throw Problem.invalid(what + " must be a duration such as 500ms, 2s or 10m, not " + text);
+    }
+    if (duration.isNegative() || duration.compareTo(MAX_DURATION) > 0) {
+      throw Problem.invalid(what + " must lie between 0 and 1000 days, not " + text);
+    }
+    return duration;
+  }
+}

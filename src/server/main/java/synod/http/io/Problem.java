@@ -1,0 +1,132 @@
+package synod.http.io;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Why a request failed, in the form of RFC 9457. Programs should decide by {@code type} and {@code
+ * status}, never by the text of {@code detail}. Has no stack trace, because the cause is the client
+ * or the cluster's state, not an error in this program.
+ */
+public final class Problem extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** The types of problems. They are part of the HTTP interface: never rename one. */
+  public enum Type {
+    INVALID_REQUEST(400, "The request is not valid"),
+    UNAUTHORIZED(401, "A token is needed"),
+    FORBIDDEN(403, "The token does not allow this"),
+    CHAOS_OFF(403, "Chaos over HTTP is off at this node"),
+    NOT_FOUND(404, "There is no such resource"),
+    KEY_NOT_FOUND(404, "The key does not exist"),
+    LEASE_NOT_FOUND(404, "The lease is unknown or has ended"),
+    METHOD_NOT_ALLOWED(405, "The resource does not take this method"),
+    REQUEST_TIMEOUT(408, "The request did not arrive in time"),
+    CONFLICT(409, "The request does not fit the present state"),
+    ALREADY_ACKNOWLEDGED(409, "The result was acknowledged and is gone"),
+    SESSION_EXPIRED(410, "The session is unknown or expired: outcome unknown"),
+    COMPACTED(410, "The changes asked for were compacted"),
+    CONDITION_FAILED(412, "The condition does not hold"),
+    TOO_LARGE(413, "The request is too large"),
+    KEY_TOO_LONG(414, "The key is too long"),
+    UNSUPPORTED_MEDIA_TYPE(415, "The body must be JSON"),
+    INTERNAL(500, "Internal error"),
+    OVERLOADED(503, "Too many requests: certainly not applied"),
+    UNAVAILABLE(503, "Not available now: certainly not applied"),
+    NOT_LIVE(503, "A role of this node has stopped for good"),
+    NOT_READY(503, "This node can't serve linearizable requests now"),
+    TOO_MANY_SESSIONS(503, "Too many sessions are open"),
+    TOO_MANY_LEASES(503, "Too many leases are open"),
+    OUTCOME_UNKNOWN(504, "Outcome unknown: may or may not be applied"),
+    QUOTA_EXCEEDED(507, "A disk quota is used up: certainly not applied");
+
+    private final int status;
+    private final String title;
+
+    Type(int status, String title) {
+      this.status = status;
+      this.title = title;
+    }
+
+    int status() {
+      return status;
+    }
+
+    private String uri() {
+      return "urn:synod:" + name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** A detail may quote the request, and no memory is reserved for the response. */
+  private static final int MAX_DETAIL_LENGTH = 2_000;
+
+  private final Type type;
+  private final transient Map<String, Object> fields = new LinkedHashMap<>();
+
+  /** Names and values alternate. */
+  private final transient List<String> headers = new ArrayList<>();
+
+  public Problem(Type type, String detail) {
+    super(detail, null, false, false);
+    this.type = type;
+    if (type.status == 503) {
+      withHeader("Retry-After", "1");
+    }
+  }
+
+  public static Problem invalid(String detail) {
+    return new Problem(Type.INVALID_REQUEST, detail);
+  }
+
+  public Type type() {
+    return type;
+  }
+
+  /** Adds a field to the JSON; null becomes a JSON null. */
+  public Problem with(String field, Object value) {
+    fields.put(field, value);
+    return this;
+  }
+
+  public Problem withHeader(String name, String value) {
+    headers.add(name);
+    headers.add(value);
+    return this;
+  }
+
+  public HttpResponse toResponse() {
+    HttpResponse response = render(type.status, type.uri(), type.title, getMessage(), fields);
+    for (int i = 0; i < headers.size(); i += 2) {
+      response.addHeader(headers.get(i), headers.get(i + 1));
+    }
+    return response;
+  }
+
+  /**
+   * A problem without a type of its own, because HTTP has a status for it.
+   *
+   * @param status any error status
+   */
+  public static HttpResponse plain(int status, String title, String detail) {
+    return render(status, "about:blank", title, detail, Map.of());
+  }
+
+  private static HttpResponse render(
+      int status, String type, String title, String detail, Map<String, Object> fields) {
+    Map<String, Object> body = new LinkedHashMap<>();
+    body.put("type", type);
+    body.put("title", title);
+    body.put("status", status);
+    body.put(
+        "detail",
+        detail.length() <= MAX_DETAIL_LENGTH
+            ? detail
+            : detail.substring(0, MAX_DETAIL_LENGTH) + "... (shortened)");
+    body.putAll(fields);
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity("application/problem+json", Json.bytes(body));
+  }
+}

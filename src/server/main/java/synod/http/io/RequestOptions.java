@@ -1,0 +1,140 @@
+package synod.http.io;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.SessionId;
+import synod.model.request.Operation;
+import synod.model.request.Request;
+import synod.node.config.NodeConfig;
+
+/**
+ * The options of requests for keys: the timeout, the consistency of a read, and a write's place in
+ * its client's session. Invalid options are refused with a message that names them.
+ */
+public final class RequestOptions {
+  /** The query parameters of every read. */
+  static final Set<String> READ = Set.of("consistency", "min-revision", "timeout");
+
+  /**
+   * Default limit on the results that a session keeps if its client doesn't acknowledge any: enough
+   * for as many concurrent writes.
+   */
+  static final int DEFAULT_OUTSTANDING = 16;
+
+  private final NodeConfig.Timing timing;
+
+  public RequestOptions(NodeConfig.Timing timing) {
+    this.timing = timing;
+  }
+
+  public static Set<String> readAnd(Set<String> more) {
+    Set<String> all = new HashSet<>(READ);
+    all.addAll(more);
+    return Set.copyOf(all);
+  }
+
+  /** Refuses the request if there is a fault; the text tells the client what is wrong. */
+  public static void check(Optional<String> fault) {
+    fault.ifPresent(
+        sentence -> {
+          throw Problem.invalid(sentence);
+        });
+  }
+
+  /** The timeout from the query parameter, the header or the configuration, in this order. */
+  public Duration timeout(HttpRequest request, Target target) {
+    return timeout(request, target, timing.requestTimeout());
+  }
+
+  /**
+   * Like {@link #timeout}, but by default the longest timeout that is allowed, for requests that
+   * take long.
+   */
+  public Duration longTimeout(HttpRequest request, Target target) {
+    return timeout(request, target, timing.requestTimeoutMax());
+  }
+
+  private Duration timeout(HttpRequest request, Target target, Duration otherwise) {
+    Duration timeout = target.duration("timeout");
+    String what = "query parameter timeout";
+    if (timeout == null) {
+      what = "header Synod-Timeout";
+      String text = header(request, "Synod-Timeout");
+      timeout = text == null ? otherwise : Parameters.duration(what, text);
+    }
+    Duration longest = timing.requestTimeoutMax();
+    if (timeout.toMillis() < 1 || timeout.compareTo(longest) > 0) {
+      throw Problem.invalid(
+          what + " must lie between 1ms and " + longest.toMillis() + "ms, not " + timeout);
+    }
+    return timeout;
+  }
+
+  public Operation read(Target target, Query query) {
+    check(KvLimits.check(query));
+    String consistency = target.text("consistency");
+    boolean stale = "stale".equals(consistency);
+    if (!stale && consistency != null && !consistency.equals("linearizable")) {
+      throw Problem.invalid(
+          "query parameter consistency must be linearizable or stale, not " + consistency);
+    }
+    if (!stale && target.has("min-revision")) {
+      throw Problem.invalid("query parameter min-revision needs consistency=stale");
+    }
+    return stale
+        ? new Operation.StaleRead(query, target.number("min-revision", 0, Long.MAX_VALUE, 0))
+        : new Operation.LinearizableRead(query);
+  }
+
+  /** The write's place in its client's session; null without a session. */
+  public Request.Stamp session(HttpRequest request) {
+    String id = header(request, "Synod-Session");
+    if (id == null) {
+      if (header(request, "Synod-Sequence") != null) {
+        throw Problem.invalid("header Synod-Sequence needs Synod-Session");
+      }
+      if (header(request, "Synod-Acknowledged") != null) {
+        throw Problem.invalid("header Synod-Acknowledged needs Synod-Session");
+      }
+      return null;
+    }
+    return session(request, sessionId("header Synod-Session", id));
+  }
+
+  /** A command's place in the session with this id. */
+  public Request.Stamp session(HttpRequest request, SessionId id) {
+    String text = header(request, "Synod-Sequence");
+    if (text == null) {
+      throw Problem.invalid(
+          "header Synod-Sequence is missing: number the session's commands from 1, and repeat a"
+              + " command with its number");
+    }
+    long sequence = Parameters.number("header Synod-Sequence", text, 1, Long.MAX_VALUE);
+    String seen = header(request, "Synod-Acknowledged");
+    long acknowledged =
+        seen == null
+            ? Math.max(0, sequence - DEFAULT_OUTSTANDING)
+            : Parameters.number("header Synod-Acknowledged", seen, 0, Long.MAX_VALUE);
+    check(KvLimits.checkPlace(sequence, acknowledged));
+    return new Request.Stamp(id, sequence, acknowledged);
+  }
+
+  /**
+   * @param what the parameter's name in messages
+   */
+  public static SessionId sessionId(String what, String text) {
+    try {
+      return SessionId.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw Problem.invalid(what + ": " + e.getMessage());
+    }
+  }
+
+  private static String header(HttpRequest request, String name) {
+    return request.getHeader(name).map(String::trim).orElse(null);
+  }
+}

@@ -1,0 +1,2 @@
+/** HTTP requests, responses, parameters and errors. */
+package synod.http.io;

@@ -1,0 +1,356 @@
+package synod.http.kv;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import synod.bytes.CodecException;
+import synod.http.io.Authorization;
+import synod.http.io.Bodies;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Problem;
+import synod.http.io.ResponseStream;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Outcome.Reason;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.config.Hosts;
+import synod.node.config.Members;
+import synod.node.service.ClientGateway;
+import synod.node.service.NotPermittedException;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+import synod.server.MemoryBudgets;
+import synod.server.Requirement;
+import synod.store.expiry.Sessions;
+
+/**
+ * Many requests of a Java client in one: {@code POST /v1/batch}. Small answers that are ready soon
+ * are sent together. The others follow one at a time, each once the client has read the previous
+ * one and the memory budget admits the next.
+ */
+public final class BatchHandler {
+  /** The client sends more than 256 KiB only if a single value is larger. */
+  private static final int MAX_BYTES =
+      KvLimits.MAX_TRANSACTION_BYTES + KvLimits.MAX_NESTED_STEPS * ClientCodec.STEP_BYTES + 1024;
+
+  /** Approximate memory for a request while it is served, and for a small reply. */
+  private static final int REQUEST_MEMORY = 1024;
+
+  private static final Outcome SEQUENCE_REUSED =
+      new Outcome.Refused(
+          Reason.INVALID, "the session used this sequence for another command: use a new sequence");
+
+  /** A client that sends this header is told the nodes to which it may go. */
+  private static final String NODES = "Synod-Nodes";
+
+  private final ClientGateway gateway;
+  private final Reads reads;
+  private final MemoryBudgets budgets;
+  private final Bodies bodies;
+  private final Authorization authorization;
+  private final NodeStatus status;
+  private final Supplier<Members> members;
+  private final Duration maxTimeout;
+
+  /**
+   * @param maxTimeout upper limit on the timeout that a request asks for
+   */
+  public BatchHandler(
+      ClientGateway gateway,
+      Reads reads,
+      MemoryBudgets budgets,
+      Bodies bodies,
+      Authorization authorization,
+      NodeStatus status,
+      Supplier<Members> members,
+      Duration maxTimeout) {
+    this.gateway = gateway;
+    this.reads = reads;
+    this.budgets = budgets;
+    this.bodies = bodies;
+    this.authorization = authorization;
+    this.status = status;
+    this.members = members;
+    this.maxTimeout = maxTimeout;
+  }
+
+  /** The route has checked the permission to read; writes are checked here. */
+  public CompletionStage<HttpResponse> handle(HttpRequest request) {
+
+    return bodies.read(
+        request,
+        MAX_BYTES,
+        "the batch",
+        BatchHandler::decode,
+        BatchHandler::memory,
+        requests -> answer(request, requests));
+  }
+
+  private static long memory(List<Request> requests) {
+    return requests.stream()
+        .mapToLong(
+            each -> REQUEST_MEMORY + ClientCodec.parts(each.operation()) * Bodies.STEP_MEMORY)
+        .sum();
+  }
+
+  private static List<Request> decode(byte[] body) {
+    try {
+      return ClientCodec.decodeRequests(body);
+    } catch (CodecException e) {
+      throw Problem.invalid("the body is no batch of requests: " + e.getMessage());
+    }
+  }
+
+  private CompletionStage<HttpResponse> answer(HttpRequest request, List<Request> requests) {
+    if (requests.stream().anyMatch(each -> each.operation() instanceof Operation.Write)) {
+      authorization.require(Requirement.WRITE_KEYS, request);
+    }
+    long gets = requests.stream().filter(each -> query(each.operation()) != null).count();
+    return gets <= 1
+        ? answerSoon(request, requests)
+        : HttpResponse.within(
+            budgets.answers(),
+            request,
+            gets * Reads.SMALL,
+            maxTimeout,
+            () -> answerSoon(request, requests));
+  }
+
+  private CompletionStage<HttpResponse> answerSoon(HttpRequest request, List<Request> requests) {
+    Queue<Request> later = new ArrayDeque<>();
+    List<Reply> replies = new ArrayList<>();
+    List<CompletableFuture<?>> soon = new ArrayList<>();
+    for (Request each : requests) {
+      if (each.operation() instanceof Operation.Write write
+          && (write.command() instanceof Command.Upkeep
+              || write.command() instanceof Command.Authorized)) {
+        String why = "this command is for the cluster's nodes alone";
+        replies.add(new Reply(each.id(), new Outcome.Refused(Reason.INVALID, why)));
+        continue;
+      }
+      if (isForLater(each.operation())) {
+        later.add(each);
+        continue;
+      }
+      soon.add(
+          gateway
+              .submit(
+                  request.principal(),
+                  small(each.operation(), request),
+                  each.session(),
+                  timeout(each))
+              .exceptionally(failure -> refused(request, each, failure))
+              .thenAccept(
+                  outcome -> {
+                    if (isTooLarge(outcome)) {
+                      later.add(each);
+                    } else {
+                      replies.add(
+                          new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED));
+                    }
+                  })
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done -> {
+              HttpResponse response =
+                  HttpResponse.create()
+                      .addHeader("Synod-Leader", status.view().leader().proposer());
+              if (request.getHeader(NODES).isPresent()) {
+                response.addHeader(NODES, nodes());
+              }
+              return later.isEmpty()
+                  ? response.withEntity(HttpResponse.BYTES, encode(replies))
+                  : response.withStream(
+                      HttpResponse.BYTES, HttpResponse.UNKNOWN, new Rest(request, replies, later));
+            });
+  }
+
+  /** The nodes that serve clients. */
+  private String nodes() {
+    return members.get().nodes().stream()
+        .filter(node -> node.roles().contains(Role.GATEWAY))
+        .map(node -> node.name() + "=" + Hosts.withPort(node.host(), node.httpPort()))
+        .collect(Collectors.joining(","));
+  }
+
+  /** Whether the answer may be large, or has to wait for a revision. */
+  private boolean isForLater(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return write.command() instanceof Command.Put put && put.wantPrevious()
+          || write.command() instanceof Command.Delete delete && delete.wantPrevious();
+    }
+    return !isOneKey(query(operation))
+        || operation instanceof Operation.StaleRead stale
+            && stale.minRevision() > status.view().revision();
+  }
+
+  private static boolean isOneKey(Query query) {
+    return query instanceof Query.Get
+        || query instanceof Query.Range range && range.selection().range().isOneKey();
+  }
+
+  private static Query query(Operation operation) {
+    if (operation instanceof Operation.LinearizableRead read) {
+      return read.query();
+    }
+    return operation instanceof Operation.StaleRead read ? read.query() : null;
+  }
+
+  /**
+   * The operation to submit: large values are left out of its answer, and a new session or lease
+   * gets the client's address.
+   */
+  private static Operation small(Operation operation, HttpRequest request) {
+    Query query = query(operation);
+    if (isOneKey(query)) {
+      Query small =
+          query instanceof Query.Range range
+              ? new Query.Range(range.selection(), range.revision(), range.changes(), Reads.SMALL)
+              : new Query.Get(((Query.Get) query).key(), Reads.SMALL);
+      return operation instanceof Operation.StaleRead stale
+          ? new Operation.StaleRead(small, stale.minRevision())
+          : new Operation.LinearizableRead(small);
+    }
+    if (!(operation instanceof Operation.Write write)) {
+      return operation;
+    }
+    if (write.command() instanceof Command.GrantLease grant) {
+      return new Operation.Write(
+          new Command.GrantLease(grant.id(), grant.ttlMillis(), request.client()));
+    }
+    return write.command() instanceof Command.OpenSession open
+        ? new Operation.Write(new Command.OpenSession(open.ttlMillis(), request.client()))
+        : operation;
+  }
+
+  private static boolean isTooLarge(Outcome outcome) {
+    return outcome instanceof Outcome.Answered answered
+        && answered.answer() instanceof Query.LargeValue;
+  }
+
+  /**
+   * Whether a result is no larger than the request can have caused. A repeated sequence gets the
+   * result of the first command with that sequence, and no memory is reserved here for a large one.
+   */
+  private static boolean fits(Request request, Outcome outcome) {
+    return !(outcome instanceof Outcome.Written written)
+        || Sessions.expectedSize(written.result()) <= ClientCodec.sizeOf(request.operation());
+  }
+
+  private Duration timeout(Request request) {
+    return Duration.ofMillis(Math.max(1, Math.min(request.timeoutMillis(), maxTimeout.toMillis())));
+  }
+
+  /** Encodes a list of replies, prefixed with its length in four bytes. */
+  private static byte[] encode(List<Reply> replies) {
+    byte[] list = ClientCodec.encodeReplies(replies);
+    return ByteBuffer.allocate(Integer.BYTES + list.length).putInt(list.length).put(list).array();
+  }
+
+  /**
+   * The outcome of an operation that failed: users and roles don't allow it, or the memory budget
+   * was used up until the timeout.
+   */
+  private Outcome refused(HttpRequest request, Request each, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof NotPermittedException refusal) {
+      authorization.refused(request, cause.getMessage());
+      // The users have changed while this read waited. The client logs in when it retries, so that
+      // its watches survive.
+      boolean mayRetry =
+          refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
+      return new Outcome.Refused(
+          mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, cause.getMessage());
+    }
+    if (cause instanceof Problem) {
+      return new Outcome.Refused(Reason.OVERLOADED, cause.getMessage());
+    }
+    throw new CompletionException(cause);
+  }
+
+  private static HttpResponse response(Request request, Outcome outcome) {
+    return HttpResponse.create()
+        .withEntity(HttpResponse.BYTES, encode(List.of(new Reply(request.id(), outcome))));
+  }
+
+  /** Sends the first replies, then carries out the remaining requests one by one. */
+  private final class Rest implements ResponseStream {
+    private final HttpRequest request;
+    private final Queue<Request> later;
+    private final long begunAt = System.nanoTime();
+
+    /** Empty once sent. */
+    private List<Reply> first;
+
+    Rest(HttpRequest request, List<Reply> first, Queue<Request> later) {
+      this.request = request;
+      this.first = first;
+      this.later = later;
+    }
+
+    @Override
+    public CompletionStage<Piece> next() {
+      if (!first.isEmpty()) {
+        Piece piece = new Piece(encode(first), null);
+        first = List.of();
+        return CompletableFuture.completedFuture(piece);
+      }
+      Request each = later.poll();
+      return each == null
+          ? CompletableFuture.completedFuture(null)
+          : answer(each)
+              .exceptionally(failure -> response(each, refused(request, each, failure)))
+              .thenApply(response -> new Piece(response.body(), response.reservation()));
+    }
+
+    private CompletionStage<HttpResponse> answer(Request each) {
+      // All count from the same start: one after the other, they could hold the body's memory for
+      // hours.
+      long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
+      Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
+      Operation operation = each.operation();
+      if (operation instanceof Operation.Write) {
+        return HttpResponse.within(
+            budgets.previous(),
+            request,
+            KvLimits.MAX_VALUE_BYTES,
+            timeout,
+            () ->
+                gateway
+                    .submit(request.principal(), operation, each.session(), timeout)
+                    .thenApply(outcome -> response(each, outcome)));
+      }
+      return reads.large(
+          request,
+          operation,
+          query(operation) instanceof Query.Get
+              ? KvLimits.MAX_VALUE_BYTES
+              : ListHandler.PAGE_MEMORY,
+          timeout,
+          outcome -> CompletableFuture.completedFuture(response(each, outcome)));
+    }
+
+    /** An answer evicted from memory isn't read again: the client retries the request. */
+    @Override
+    public CompletionStage<Piece> again() {
+      return CompletableFuture.failedFuture(new IllegalStateException("the client was too slow"));
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package synod.http.kv;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import synod.http.io.PercentEncoding;
+import synod.model.KeyChange;
+
+/**
+ * A change of a key in JSON. Keys and values are bytes, so they are in base64.
+ *
+ * @param type {@code put} or {@code delete}
+ * @param key the key as text; omitted if it isn't UTF-8
+ * @param value64 omitted for a delete, as are the two after the revision
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record ChangeJson(
+    String type,
+    long revision,
+    String key,
+    byte[] key64,
+    byte[] value64,
+    Long createRevision,
+    Long version) {
+  static ChangeJson of(KeyChange change) {
+    boolean isPut = !change.isDelete();
+    return new ChangeJson(
+        isPut ? "put" : "delete",
+        change.revision(),
+        PercentEncoding.text(change.key()),
+        change.key(),
+        change.value(),
+        isPut ? change.createRevision() : null,
+        isPut ? change.version() : null);
+  }
+}

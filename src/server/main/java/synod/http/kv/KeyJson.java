@@ -1,0 +1,41 @@
+package synod.http.kv;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import synod.http.io.PercentEncoding;
+import synod.model.KeyValue;
+
+/**
+ * A key with its value and metadata in JSON. Keys and values are bytes, so they are in base64.
+ *
+ * @param key the key as text; omitted if it isn't UTF-8
+ * @param value64 omitted if only keys were asked for
+ * @param lease omitted if it belongs to none
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record KeyJson(
+    String key,
+    byte[] key64,
+    byte[] value64,
+    long createRevision,
+    long modRevision,
+    long version,
+    String lease) {
+  static KeyJson of(KeyValue found) {
+    return of(found, found.value());
+  }
+
+  static KeyJson withoutValue(KeyValue found) {
+    return of(found, null);
+  }
+
+  private static KeyJson of(KeyValue found, byte[] value) {
+    return new KeyJson(
+        PercentEncoding.text(found.key()),
+        found.key(),
+        value,
+        found.createRevision(),
+        found.modRevision(),
+        found.version(),
+        found.lease() == 0 ? null : LeaseId.text(found.lease()));
+  }
+}

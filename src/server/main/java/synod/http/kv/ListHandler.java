@@ -1,0 +1,222 @@
+package synod.http.kv;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.PercentEncoding;
+import synod.http.io.Problem;
+import synod.http.io.Problems;
+import synod.http.io.RequestOptions;
+import synod.http.io.Target;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.service.ClientGateway;
+
+/**
+ * The keys with a prefix or of a range: {@code GET /v1/kv} counts them, or lists them in pages,
+ * each of one state of the store, and {@code DELETE} deletes them all in one revision.
+ */
+public final class ListHandler {
+  public static final Set<String> PARAMETERS =
+      RequestOptions.readAnd(
+          Set.of("prefix", "from", "to", "after", "limit", "revision", "keys-only", "count"));
+
+  public static final Set<String> DELETE_PARAMETERS = Set.of("prefix", "from", "to", "timeout");
+
+  private static final byte[] NO_BOUND = {0};
+
+  private static final int DEFAULT_LIMIT = 100;
+
+  /** Memory for a page of entries and its response in base64. */
+  static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
+
+  private final ClientGateway gateway;
+  private final Reads reads;
+  private final RequestOptions options;
+  private final Executor executor;
+
+  /**
+   * @param executor encodes pages, which takes a while for large ones
+   */
+  public ListHandler(
+      ClientGateway gateway, Reads reads, RequestOptions options, Executor executor) {
+    this.gateway = gateway;
+    this.reads = reads;
+    this.options = options;
+    this.executor = executor;
+  }
+
+  /**
+   * @param more whether further keys follow
+   * @param next the {@code after} of the next page, percent-encoded; null if there is none
+   */
+  record Page(List<KeyJson> entries, boolean more, String next, long revision) {
+    static Page of(Query.PageAnswer answer, boolean keysOnly) {
+      List<KeyValue> entries = answer.entries();
+      return new Page(
+          entries.stream().map(keysOnly ? KeyJson::withoutValue : KeyJson::of).toList(),
+          answer.more(),
+          answer.more() ? PercentEncoding.encode(entries.get(entries.size() - 1).key()) : null,
+          answer.readAt());
+    }
+  }
+
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+    long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
+    KeyRange range = range(target);
+    if (target.flag("count")) {
+      return count(request, target, new Query.Range(numberOf(range), revision));
+    }
+    int limit = (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
+    boolean keysOnly = target.flag("keys-only");
+    Query query =
+        new Query.ListKeys(
+            target.bytes("prefix"), target.bytes("after"), limit, revision, keysOnly, range);
+    return reads.large(
+        request,
+        options.read(target, query),
+        PAGE_MEMORY,
+        options.timeout(request, target),
+        outcome ->
+            CompletableFuture.supplyAsync(() -> answer(outcome, revision, keysOnly), executor));
+  }
+
+  private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
+    if (outcome instanceof Outcome.Answered answered
+        && answered.answer() instanceof Query.PageAnswer page) {
+      return Json.response(200, Page.of(page, keysOnly))
+          .addHeader("Synod-Store-Revision", page.readAt());
+    }
+    throw Problems.of(outcome, revision);
+  }
+
+  /** The keys that the request names, by a prefix or by the bounds of a range. */
+  private static KeyRange range(Target target) {
+    if (!target.has("from") && !target.has("to")) {
+      return KeyRange.withPrefix(target.bytes("prefix"));
+    }
+    if (target.has("prefix")) {
+      throw Problem.invalid("give the query parameter prefix, or from and to, not both");
+    }
+    return new KeyRange(bound(target, "from"), bound(target, "to"));
+  }
+
+  private static byte[] bound(Target target, String name) {
+    byte[] bound = target.bytes(name);
+    return bound.length == 0 ? NO_BOUND : bound;
+  }
+
+  private static Selection numberOf(KeyRange range) {
+    return new Selection(
+        range,
+        0,
+        Selection.Order.KEY,
+        false,
+        Selection.Bounds.NONE,
+        Selection.Bounds.NONE,
+        Selection.Content.COUNT);
+  }
+
+  /**
+   * @param count how many keys there are
+   */
+  record Counted(long count, long revision) {}
+
+  private CompletionStage<HttpResponse> count(
+      HttpRequest request, Target target, Query.Range query) {
+    Duration timeout = options.timeout(request, target);
+    Counting counting =
+        new Counting(request.principal(), query, System.nanoTime() + timeout.toNanos());
+    request.onDisconnect(() -> counting.isOver = true);
+    return gateway
+        .submit(request.principal(), options.read(target, query), null, timeout)
+        .thenCompose(outcome -> counting.take(outcome, 0));
+  }
+
+  /** Counts the keys of a range of any length, part by part at one revision. */
+  private final class Counting {
+    private final Principal client;
+    private final Query.Range query;
+    private final long deadline;
+    private boolean isOver;
+
+    Counting(Principal client, Query.Range query, long deadline) {
+      this.client = client;
+      this.query = query;
+      this.deadline = deadline;
+    }
+
+    CompletionStage<HttpResponse> take(Outcome outcome, long before) {
+      if (!(outcome instanceof Outcome.Answered answered
+          && answered.answer() instanceof Query.RangeAnswer part)) {
+        throw Problems.of(outcome, query.revision());
+      }
+      long count = before + part.count();
+      if (part.next() == null) {
+        return CompletableFuture.completedFuture(
+            Json.response(200, new Counted(count, part.readAt()))
+                .addHeader("Synod-Store-Revision", part.readAt()));
+      }
+      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      if (isOver || left.toMillis() < 1) {
+        throw new Problem(
+            Problem.Type.UNAVAILABLE,
+            "there are more than " + count + " keys, too many to count within the timeout");
+      }
+      KeyRange rest = new KeyRange(part.next(), query.selection().range().end());
+      Query next = new Query.Range(numberOf(rest), part.readAt());
+      return gateway
+          .submit(client, new Operation.StaleRead(next, part.revision()), null, left)
+          .thenCompose(following -> take(following, count));
+    }
+  }
+
+  /** The keys must be named, if only by an empty prefix, so that nobody deletes all by mistake. */
+  public CompletionStage<HttpResponse> delete(HttpRequest request, Target target) {
+    if (!target.has("prefix") && !target.has("from") && !target.has("to")) {
+      throw Problem.invalid("query parameter prefix is missing: it says which keys to delete");
+    }
+    Transaction delete =
+        new Transaction(
+            List.of(), List.of(new Transaction.Delete(range(target), false)), List.of());
+    Command command = new Command.Transact(delete);
+    RequestOptions.check(KvLimits.check(command));
+    return gateway
+        .submit(
+            request.principal(),
+            new Operation.Write(command),
+            options.session(request),
+            options.timeout(request, target))
+        .thenApply(ListHandler::deleted);
+  }
+
+  /**
+   * @param deleted how many keys there were
+   */
+  record Deleted(long revision, int deleted) {}
+
+  private static HttpResponse deleted(Outcome outcome) {
+    Outcome.Written written = Problems.written(outcome);
+    if (!(written.result() instanceof Result.Transacted done)) {
+      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
+    }
+    return Json.response(200, new Deleted(done.revision(), done.changes()))
+        .addHeader("Synod-Revision", done.revision())
+        .addHeader("Synod-Slot", written.slot());
+  }
+}

@@ -1,0 +1,77 @@
+package synod.http.kv;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import synod.http.io.Authorization;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Problem;
+import synod.http.io.Problems;
+import synod.http.io.RequestOptions;
+import synod.http.io.Target;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.service.ClientGateway;
+import synod.server.Callers;
+
+/** Tokens for users who show their password: {@code /v1/token}. */
+public final class LoginHandler {
+  public static final String PATH = "/v1/token";
+  public static final Set<String> PARAMETERS = Set.of("timeout");
+
+  /** Only tells how far the replica must be. */
+  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
+
+  private final ClientGateway gateway;
+  private final Authorization authorization;
+  private final Callers callers;
+  private final RequestOptions options;
+
+  public LoginHandler(
+      ClientGateway gateway, Authorization authorization, Callers callers, RequestOptions options) {
+    this.gateway = gateway;
+    this.authorization = authorization;
+    this.callers = callers;
+    this.options = options;
+  }
+
+  /** Reads first, so that this node knows every user and password that others know. */
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+    Authorization.Credentials shown = authorization.credentials(request);
+    return gateway
+        .submit(
+            Principal.NODE,
+            new Operation.LinearizableRead(ANY),
+            null,
+            options.timeout(request, target))
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered)) {
+                throw Problems.of(outcome);
+              }
+              return callers.login(shown.user(), shown.password(), request.client());
+            })
+        .thenApply(LoginHandler::answer);
+  }
+
+  private static HttpResponse answer(Callers.Login login) {
+    return switch (login.result()) {
+      case WELCOME ->
+          HttpResponse.create()
+              .addHeader("Cache-Control", "no-store")
+              .withEntity("text/plain", login.token().getBytes(US_ASCII));
+      case WRONG ->
+          throw Authorization.wrongPassword("there is no such user, or the password is wrong");
+      case BUSY ->
+          throw new Problem(
+              Problem.Type.OVERLOADED, "too many passwords are being compared at this node");
+      case NO_USERS ->
+          throw new Problem(
+              Problem.Type.CONFLICT, "users and roles are not enabled: see etcdctl auth");
+    };
+  }
+}

@@ -1,0 +1,143 @@
+package synod.http.kv;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.service.ClientGateway;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+import synod.server.MemoryBudget;
+
+/**
+ * Reads for HTTP clients. While a read waits for a revision it takes no place in the gateway, and
+ * it ends when its client disconnects. A read whose answer may be large reserves memory first, and
+ * waits for the leader before that, so that no memory is reserved while other nodes are silent.
+ * Belongs to the event loop.
+ */
+public final class Reads {
+  /** Limit on a value's size for a read without reserved memory. */
+  static final int SMALL = 8 << 10;
+
+  /** Only tells the replica's revision; the key most likely doesn't exist. */
+  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
+
+  /** Time for which a read waits in the gateway for a revision that is about to be applied. */
+  private static final Duration EARLY_TIMEOUT = Duration.ofMillis(10);
+
+  /** Limit on reads that wait there. */
+  private static final int MAX_EARLY_READS = 64;
+
+  private final ClientGateway gateway;
+  private final NodeStatus status;
+  private final MemoryBudget budget;
+  private int earlyReads;
+
+  public Reads(ClientGateway gateway, NodeStatus status, MemoryBudget budget) {
+    this.gateway = gateway;
+    this.status = status;
+    this.budget = budget;
+  }
+
+  /** Carries out a read whose answer is small. */
+  CompletionStage<Outcome> small(HttpRequest request, Operation read, Duration timeout) {
+    return small(request, request.principal(), read, timeout);
+  }
+
+  private CompletionStage<Outcome> small(
+      HttpRequest request, Principal client, Operation read, Duration timeout) {
+    if (!(read instanceof Operation.StaleRead stale)
+        || status.view().revision() >= stale.minRevision()) {
+      return gateway.submit(client, read, null, timeout);
+    }
+    if (earlyReads >= MAX_EARLY_READS) {
+      return awaitRevision(request, client, stale, timeout);
+    }
+    earlyReads++;
+    return gateway
+        .submit(client, read, null, timeout.compareTo(EARLY_TIMEOUT) < 0 ? timeout : EARLY_TIMEOUT)
+        .whenComplete((outcome, failure) -> earlyReads--)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.Refused && isServing()
+                    ? awaitRevision(request, client, stale, timeout)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  /** Waits for the revision outside the gateway. */
+  private CompletionStage<Outcome> awaitRevision(
+      HttpRequest request, Principal client, Operation.StaleRead read, Duration timeout) {
+    CompletableFuture<Boolean> reached = status.reached(read.minRevision());
+    request.onDisconnect(() -> reached.complete(false));
+    request.setWaiting(true);
+    return reached
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            isThere -> {
+              request.setWaiting(false);
+              return isThere
+                  ? gateway.submit(client, read, null, timeout)
+                  : CompletableFuture.completedFuture(
+                      new Outcome.Refused(
+                          Outcome.Reason.UNAVAILABLE,
+                          "this replica has not come to revision " + read.minRevision() + " yet"));
+            });
+  }
+
+  private boolean isServing() {
+    NodeStatus.View view = status.view();
+    return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
+  }
+
+  /**
+   * Builds a response that may be large.
+   *
+   * @param read its query runs once the replica has applied everything that the read must see
+   * @param bytes needed for the response and the data that it is built from
+   */
+  CompletionStage<HttpResponse> large(
+      HttpRequest request,
+      Operation read,
+      long bytes,
+      Duration timeout,
+      Function<Outcome, CompletionStage<HttpResponse>> answer) {
+    Query query =
+        read instanceof Operation.StaleRead stale
+            ? stale.query()
+            : ((Operation.LinearizableRead) read).query();
+    Operation first =
+        read instanceof Operation.StaleRead stale
+            ? new Operation.StaleRead(ANY, stale.minRevision())
+            : new Operation.LinearizableRead(ANY);
+    return small(request, Principal.NODE, first, timeout)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.Answered answered
+                    ? from(request, query, answered.answer().revision(), bytes, timeout, answer)
+                    : answer.apply(outcome));
+  }
+
+  /** Like {@link #large}, for a read that only needs the replica to have applied this revision. */
+  CompletionStage<HttpResponse> from(
+      HttpRequest request,
+      Query query,
+      long revision,
+      long bytes,
+      Duration timeout,
+      Function<Outcome, CompletionStage<HttpResponse>> answer) {
+    Operation read = new Operation.StaleRead(query, revision);
+    return HttpResponse.within(
+        budget,
+        request,
+        bytes,
+        timeout,
+        () -> gateway.submit(request.principal(), read, null, timeout).thenCompose(answer));
+  }
+}

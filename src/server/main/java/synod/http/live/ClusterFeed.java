@@ -1,0 +1,222 @@
+package synod.http.live;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The recent events of all nodes, in one numbered stream for any number of readers. Nothing is
+ * queued for a reader: it takes the events that are there when it is ready, so a slow reader costs
+ * nothing, and learns how many events it missed. Urgent events are delivered at once, the others
+ * together with the next urgent one or after a pause. Any thread may call.
+ */
+final class ClusterFeed {
+  private static final int KEPT = 4096;
+  private static final int KEPT_BYTES = 2 << 20;
+  private static final int RARE_KEPT = 400;
+
+  /** Approximate limit on the events that a reader gets at a time. */
+  private static final int CHUNK_BYTES = 32 << 10;
+
+  /**
+   * @param from number at which the next read begins
+   * @param lost events that were dropped before they were read
+   */
+  record Chunk(long from, long lost, List<Entry> events) {}
+
+  /** An event with its number in the stream. */
+  record Entry(long id, StreamEvent event) {}
+
+  private record Waiting(
+      long from, Predicate<StreamEvent> filter, CompletableFuture<Chunk> chunk, long since) {
+    boolean hasWaited(long nanos) {
+      return System.nanoTime() - since >= nanos;
+    }
+  }
+
+  private final long paceNanos;
+  private final Deque<Entry> entries = new ArrayDeque<>();
+
+  /** Rare events that were dropped from {@link #entries}; all older than those. */
+  private final Deque<Entry> rare = new ArrayDeque<>();
+
+  private final Map<String, Long> numbers = new HashMap<>();
+  private final List<Waiting> waiting = new ArrayList<>();
+  private String name = newName();
+  private long bytes;
+  private long next = 1;
+  private boolean ended;
+
+  /**
+   * @param paceNanos minimum time between deliveries of events that aren't urgent
+   */
+  ClusterFeed(long paceNanos) {
+    this.paceNanos = paceNanos;
+  }
+
+  /** The stream's name, which tells it from earlier streams and those of other nodes. */
+  synchronized String name() {
+    return name;
+  }
+
+  /** Begins a new stream, because the nodes' next events don't continue the earlier ones. */
+  synchronized void restart() {
+    name = newName();
+    entries.clear();
+    rare.clear();
+    numbers.clear();
+    bytes = 0;
+    next = 1;
+  }
+
+  /** A restarted node numbers its events from 1 again. */
+  synchronized void forgetNumbers(String node) {
+    numbers.remove(node);
+  }
+
+  synchronized void publish(List<StreamEvent> news) {
+    List<StreamEvent> urgent = new ArrayList<>();
+    for (StreamEvent event : news) {
+      if (isNew(event)) {
+        add(event);
+        if (event.isUrgent()) {
+          urgent.add(event);
+        }
+      }
+    }
+    answer(urgent);
+  }
+
+  /** Delivers the available events to the readers that have waited for the pace. */
+  synchronized void answerDue() {
+    answer(List.of());
+  }
+
+  private boolean isNew(StreamEvent event) {
+    if (event.number() == 0) {
+      return true;
+    }
+    Long last = numbers.get(event.node());
+    if (last != null && event.number() <= last) {
+      return false;
+    }
+    numbers.put(event.node(), event.number());
+    return true;
+  }
+
+  private void add(StreamEvent event) {
+    entries.addLast(new Entry(next++, event));
+    bytes += event.bytes();
+    while (entries.size() > KEPT || bytes > KEPT_BYTES) {
+      Entry oldest = entries.removeFirst();
+      bytes -= oldest.event.bytes();
+      if (oldest.event.isRare()) {
+        rare.addLast(oldest);
+      }
+    }
+    while (rare.size() > RARE_KEPT) {
+      rare.removeFirst();
+    }
+  }
+
+  /**
+   * The events from this number on that pass the filter, once there are any; an empty chunk if
+   * there are none for a while.
+   *
+   * @return null once the stream has ended
+   */
+  synchronized CompletionStage<Chunk> read(long from, Predicate<StreamEvent> filter) {
+    CompletableFuture<Chunk> chunk = new CompletableFuture<>();
+    if (ended) {
+      chunk.complete(null);
+      return chunk;
+    }
+    Chunk now = chunk(from, filter);
+    if (now.events.isEmpty() && now.lost == 0) {
+      waiting.add(new Waiting(now.from, filter, chunk, System.nanoTime()));
+    } else {
+      chunk.complete(now);
+    }
+    return chunk;
+  }
+
+  /** Delivers an empty chunk to readers that have waited for this long. */
+  synchronized void release(long nanos) {
+    waiting.removeIf(
+        reader ->
+            reader.hasWaited(nanos) && reader.chunk.complete(new Chunk(reader.from, 0, List.of())));
+  }
+
+  /** Ends the stream for all readers. */
+  synchronized void end() {
+    ended = true;
+    waiting.forEach(reader -> reader.chunk.complete(null));
+    waiting.clear();
+  }
+
+  private void answer(List<StreamEvent> urgent) {
+    List<Waiting> all = new ArrayList<>(waiting);
+    waiting.clear();
+    for (Waiting reader : all) {
+      if (!reader.hasWaited(paceNanos) && urgent.stream().noneMatch(reader.filter)) {
+        waiting.add(reader);
+        continue;
+      }
+      Chunk chunk = chunk(reader.from, reader.filter);
+      if (chunk.events.isEmpty() && chunk.lost == 0) {
+        waiting.add(new Waiting(chunk.from, reader.filter, reader.chunk, reader.since));
+      } else {
+        reader.chunk.complete(chunk);
+      }
+    }
+  }
+
+  private Chunk chunk(long from, Predicate<StreamEvent> filter) {
+    List<Entry> events = new ArrayList<>();
+    long oldest = entries.isEmpty() ? next : entries.peekFirst().id;
+    long gone = Math.max(0, oldest - from);
+    for (Entry entry : rare) {
+      if (entry.id >= from) {
+        gone--;
+        if (filter.test(entry.event)) {
+          events.add(entry);
+        }
+      }
+    }
+    // Readers are almost always near the end, so the search begins there.
+    List<Entry> behind = new ArrayList<>();
+    var backwards = entries.descendingIterator();
+    while (backwards.hasNext()) {
+      Entry entry = backwards.next();
+      if (entry.id < from) {
+        break;
+      }
+      behind.add(entry);
+    }
+    int size = 0;
+    long upTo = Math.max(from, next);
+    for (int i = behind.size() - 1; i >= 0; i--) {
+      Entry entry = behind.get(i);
+      if (size > CHUNK_BYTES) {
+        upTo = entry.id;
+        break;
+      }
+      if (filter.test(entry.event)) {
+        events.add(entry);
+        size += entry.event.bytes();
+      }
+    }
+    return new Chunk(upTo, gone, events);
+  }
+
+  private static String newName() {
+    return UUID.randomUUID().toString().substring(0, 8);
+  }
+}

@@ -1,0 +1,259 @@
+package synod.http.live;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.http.io.Json;
+import synod.node.message.LiveView;
+import synod.node.message.RelayMessage;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
+
+/**
+ * A live view of the whole cluster for the readers at this node: reports this node's events to the
+ * others, and merges the reports of all nodes. Nothing is collected, sent or kept while nobody
+ * reads, except the latest rare events.
+ */
+public final class ClusterView implements LiveView, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
+
+  /**
+   * Time for which events are still collected after the last reader has left; it may return and
+   * resume.
+   */
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /**
+   * Interval at which the status is repeated, so that a new reader finds it among the recent
+   * events.
+   */
+  private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long RATES_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * Minimum interval between deliveries of events that don't report a failure: one delivery costs
+   * as much as many events.
+   */
+  private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Time without a report after which a node is silent: twice the interval of keep-alives. */
+  private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
+
+  private final NodeServices services;
+  private final EventCollector collector;
+  private final ClusterFeed feed = new ClusterFeed(PACE_NANOS);
+  private final Function<byte[], CompletionStage<byte[]>> orders;
+
+  // Only on the relay's thread
+
+  private final Map<String, Long> heard = new HashMap<>();
+  private final Set<String> silent = new HashSet<>();
+  private final Set<String> unreadable = new HashSet<>();
+  private final List<StreamEvent> progress = new ArrayList<>();
+  private NodeStatus.View lastStatus;
+  private long lastStatusAt;
+  private long ratesAt;
+  private boolean watchedHere;
+
+  // For the readers
+
+  private int readers;
+  private boolean watching;
+  private long idleSince;
+
+  /**
+   * @param orders carries out other nodes' requests
+   */
+  public ClusterView(NodeServices services, Function<byte[], CompletionStage<byte[]>> orders) {
+    this.services = services;
+    this.orders = orders;
+    collector = new EventCollector(services.events());
+    services.relay().tell(new RelayMessage.Open(this));
+  }
+
+  ClusterFeed feed() {
+    return feed;
+  }
+
+  /** Counts an answered request for a key. */
+  public void answered(long nanos) {
+    collector.answered(nanos);
+  }
+
+  /** Adds a reader. */
+  synchronized void join() {
+    readers++;
+    if (!watching) {
+      watching = true;
+      feed.restart();
+      services.relay().tell(new RelayMessage.WatchingHere(true));
+    }
+  }
+
+  /** Removes a reader. */
+  synchronized void leave() {
+    if (--readers == 0) {
+      idleSince = System.nanoTime();
+    }
+  }
+
+  synchronized int readers() {
+    return readers;
+  }
+
+  /**
+   * Sends a request to another node.
+   *
+   * @return fails if there is no answer within this time
+   */
+  public CompletionStage<byte[]> ask(String node, byte[] request, long millis) {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    services.relay().tell(new RelayMessage.Ask(node, request, answer));
+    return answer.orTimeout(millis, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void watched(boolean anywhere, boolean here) {
+    long now = System.nanoTime();
+    if (here && !watchedHere) {
+      heard.clear();
+      silent.clear();
+      services.members().get().nodes().forEach(node -> heard.put(node.name(), now));
+    }
+    watchedHere = here;
+    lastStatus = null;
+    ratesAt = now;
+    progress.clear();
+    collector.watched(anywhere, here);
+  }
+
+  @Override
+  public void askedForProgress(long moment) {
+    NodeStatus.View view = services.status().view();
+    ObjectNode json = EventJson.head("progress", name(), EventJson.nowMicros());
+    json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
+    progress.add(event(name(), "progress", json.put("moment", moment)));
+  }
+
+  @Override
+  public byte[] report() {
+    List<StreamEvent> news = collector.drain();
+    long now = System.nanoTime();
+    NodeStatus.View view = services.status().view();
+    if (lastStatus == null
+        || !view.isLikeButForProgress(lastStatus)
+        || now - lastStatusAt >= STATUS_NANOS) {
+      lastStatus = view;
+      lastStatusAt = now;
+      news.add(status());
+    }
+    news.addAll(progress);
+    progress.clear();
+    if (now - ratesAt >= RATES_NANOS) {
+      news.add(collector.rates(name(), TimeUnit.NANOSECONDS.toMillis(now - ratesAt)));
+      ratesAt = now;
+    }
+    return StreamEvent.encode(news);
+  }
+
+  @Override
+  public byte[] past() {
+    List<StreamEvent> past = new ArrayList<>(collector.rare());
+    past.add(status());
+    return StreamEvent.encode(past);
+  }
+
+  @Override
+  public void received(String from, byte[] report) {
+    heard.put(from, System.nanoTime());
+    if (silent.remove(from)) {
+      feed.forgetNumbers(from);
+      feed.publish(List.of(about(from, "heard")));
+    }
+    try {
+      feed.publish(StreamEvent.decode(from, report));
+    } catch (CodecException e) {
+      if (unreadable.add(from)) {
+        LOG.warn(
+            "what {} shows of itself can't be read, so the live page lacks it; the store isn't affected: {}",
+            from,
+            e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public void tick() {
+    long now = System.nanoTime();
+    heard.forEach(
+        (node, at) -> {
+          if (now - at > SILENT_NANOS && !node.equals(name()) && silent.add(node)) {
+            feed.publish(List.of(about(node, "silent")));
+          }
+        });
+    feed.answerDue();
+    feed.release(KEEP_ALIVE_NANOS);
+    synchronized (this) {
+      if (watching && readers == 0 && now - idleSince > LINGER_NANOS) {
+        watching = false;
+        services.relay().tell(new RelayMessage.WatchingHere(false));
+      }
+    }
+  }
+
+  @Override
+  public CompletionStage<byte[]> answer(byte[] request) {
+    return orders.apply(request);
+  }
+
+  @Override
+  public void close() {
+    feed.end();
+    collector.close();
+  }
+
+  private String name() {
+    return services.config().self().name();
+  }
+
+  private StreamEvent status() {
+    long micros = EventJson.nowMicros();
+    ObjectNode status =
+        Json.mapper()
+            .valueToTree(
+                StatusJson.of(
+                    services.status(),
+                    services.config(),
+                    services.members().get(),
+                    List.of(),
+                    micros / 1000));
+    // Clients request the constant parts once, from /v1/status.
+    status.remove(List.of("config", "recentSlots"));
+    ObjectNode json = EventJson.head("status", name(), micros);
+    json.set("status", status);
+    return event(name(), "status", json);
+  }
+
+  /** An event that this node reports about another. */
+  private StreamEvent about(String node, String kind) {
+    return event(node, kind, EventJson.head(kind, node, EventJson.nowMicros()).put("by", name()));
+  }
+
+  private static StreamEvent event(String node, String kind, ObjectNode json) {
+    return new StreamEvent(node, 0, kind, 0, 0, Set.of(), Json.bytes(json));
+  }
+}

@@ -1,0 +1,221 @@
+package synod.http.live;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import synod.http.io.Json;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeEvents;
+import synod.paxos.ProtocolEvent;
+
+/**
+ * Collects this node's events for readers. Rare events are kept even while nobody reads, and sent
+ * first to a new reader. Of events that occur for every slot, a sample is sent when there are many,
+ * and all are counted. Called on the threads of the node's actors, which it delays only for as long
+ * as it takes to append to a bounded queue.
+ */
+final class EventCollector implements AutoCloseable {
+  /**
+   * Limit on slots between two drains up to which all are reported: as many as a person can follow.
+   */
+  private static final int FEW_SLOTS = 12;
+
+  /** Approximate number of slots sampled between two drains when there are more. */
+  private static final int SAMPLED_SLOTS = 2;
+
+  /** Invariant: pending never holds more; further events are counted as left out. */
+  private static final int MAX_PENDING = 300;
+
+  /** Invariant: nor more bytes, which keeps a report well below LiveView.MAX_BYTES. */
+  private static final int MAX_PENDING_BYTES = 64 << 10;
+
+  private static final int RARE_KEPT = 100;
+
+  /** A power of two, far above any store's rate. */
+  private static final long MAX_SAMPLING = 1 << 20;
+
+  private final LatencyCounts chosen = new LatencyCounts();
+  private final LatencyCounts requests = new LatencyCounts();
+  private final LongAdder flushes = new LongAdder();
+  private final Deque<StreamEvent> pending = new ArrayDeque<>();
+  private int pendingBytes;
+  private final Deque<StreamEvent> rare = new ArrayDeque<>();
+  private final NodeEvents events;
+  private final Runnable stopListening;
+  private volatile boolean watched;
+  private long number;
+
+  // Slots accepted, chosen and applied: since the last drain, and since the last rates
+
+  private long[] slotsNow = new long[3];
+  private final long[] slots = new long[3];
+  private long leftOut;
+
+  /**
+   * Slots divisible by this number are reported; a power of two, so that nodes with different rates
+   * pick common slots.
+   */
+  private long sampling = 1;
+
+  EventCollector(NodeEvents events) {
+    this.events = events;
+    stopListening = events.listen(this::take);
+  }
+
+  void watched(boolean anywhere, boolean here) {
+    events.wantEntries(here);
+    if (watched != anywhere) {
+      synchronized (this) {
+        watched = anywhere;
+        pending.clear();
+        pendingBytes = 0;
+        slotsNow = new long[3];
+        leftOut = 0;
+        sampling = 1;
+      }
+    }
+  }
+
+  /** Counts an answered request for a key. */
+  void answered(long nanos) {
+    if (watched) {
+      requests.add(nanos / 1000);
+    }
+  }
+
+  /** Removes and returns the events since the last call. */
+  synchronized List<StreamEvent> drain() {
+    List<StreamEvent> all = new ArrayList<>(pending);
+    pending.clear();
+    pendingBytes = 0;
+    long most = Math.max(slotsNow[0], Math.max(slotsNow[1], slotsNow[2]));
+    sampling = 1;
+    while (most > FEW_SLOTS && most / sampling > SAMPLED_SLOTS && sampling < MAX_SAMPLING) {
+      sampling *= 2;
+    }
+    for (int i = 0; i < slots.length; i++) {
+      slots[i] += slotsNow[i];
+    }
+    slotsNow = new long[3];
+    return all;
+  }
+
+  /** The rare events that are kept, oldest first. */
+  synchronized List<StreamEvent> rare() {
+    return new ArrayList<>(rare);
+  }
+
+  /**
+   * The counts since the last call.
+   *
+   * @param millis time since the last call
+   */
+  synchronized StreamEvent rates(String node, long millis) {
+    ObjectNode json = EventJson.head("rates", node, EventJson.nowMicros()).put("millis", millis);
+    json.put("accepted", slots[0]).put("chosen", slots[1]).put("applied", slots[2]);
+    json.put("toldEvery", sampling).put("leftOut", leftOut).put("flushes", flushes.sumThenReset());
+    json.put("requests", requests.drainTo(json.putObject("requestMicros")));
+    chosen.drainTo(json.putObject("chosenMicros"));
+    Arrays.fill(slots, 0);
+    leftOut = 0;
+    return new StreamEvent(node, 0, "rates", 0, 0, Set.of(), Json.bytes(json));
+  }
+
+  @Override
+  public void close() {
+    stopListening.run();
+  }
+
+  private void take(NodeEvent event) {
+    if (event instanceof NodeEvent.Protocol step) {
+      takeStep(step);
+    } else if (event instanceof NodeEvent.LogFlushed) {
+      if (watched) {
+        flushes.increment();
+      }
+    } else if (event instanceof NodeEvent.EntriesApplied applied) {
+      takeEntries(applied);
+    } else if (!(event instanceof NodeEvent.Tally)) {
+      add(event);
+    }
+  }
+
+  private void takeStep(NodeEvent.Protocol step) {
+    ProtocolEvent event = step.event();
+    if (event instanceof ProtocolEvent.EntryAccepted accepted) {
+      if (watched) {
+        addSlots(0, step, accepted.slot(), accepted.slot());
+      }
+    } else if (event instanceof ProtocolEvent.SlotChosen slot) {
+      if (watched) {
+        chosen.add(slot.micros());
+        addSlots(1, step, slot.slot(), slot.slot());
+      }
+    } else if (event instanceof ProtocolEvent.SlotsApplied applied) {
+      if (watched) {
+        addSlots(2, step, applied.from(), applied.upTo());
+      }
+    } else if (!(event instanceof ProtocolEvent.MessagesRepeated)) {
+      add(step);
+    }
+  }
+
+  private void takeEntries(NodeEvent.EntriesApplied applied) {
+    long slot = applied.from();
+    for (byte[] entry : applied.entries()) {
+      if (isSampled(slot, slot)) {
+        append(
+            EventJson.commands(applied.node(), nextNumber(), EventJson.nowMicros(), slot, entry));
+      }
+      slot++;
+    }
+  }
+
+  private synchronized void addSlots(int kind, NodeEvent event, long from, long upTo) {
+    slotsNow[kind] += upTo - from + 1;
+    if (isSampled(from, upTo)) {
+      append(EventJson.of(event, ++number, EventJson.nowMicros()));
+    } else {
+      leftOut++;
+    }
+  }
+
+  /** Whether one of these slots is divisible by {@link #sampling}. */
+  private synchronized boolean isSampled(long from, long upTo) {
+    return upTo / sampling > (from - 1) / sampling;
+  }
+
+  private synchronized long nextNumber() {
+    return ++number;
+  }
+
+  private synchronized void add(NodeEvent event) {
+    StreamEvent added = EventJson.of(event, ++number, EventJson.nowMicros());
+    if (added == null) {
+      return;
+    }
+    if (rare.size() == RARE_KEPT) {
+      rare.removeFirst();
+    }
+    rare.addLast(added);
+    append(added);
+  }
+
+  private synchronized void append(StreamEvent event) {
+    if (!watched) {
+      return;
+    }
+    int bytes = event.bytes();
+    if (pending.size() < MAX_PENDING && pendingBytes + bytes <= MAX_PENDING_BYTES) {
+      pending.addLast(event);
+      pendingBytes += bytes;
+    } else {
+      leftOut++;
+    }
+  }
+}

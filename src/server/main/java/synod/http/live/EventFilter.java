@@ -1,0 +1,51 @@
+package synod.http.live;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import synod.http.io.Problem;
+import synod.http.io.Target;
+
+/**
+ * The events that a reader asks for: those that match all given parameters, and always those about
+ * the stream itself.
+ */
+public final class EventFilter implements Predicate<StreamEvent> {
+  public static final Set<String> PARAMETERS = Set.of("kind", "node", "slot", "key");
+
+  private final Set<String> kinds;
+  private final Set<String> nodes;
+  private final long slot;
+  private final String key;
+
+  private EventFilter(Set<String> kinds, Set<String> nodes, long slot, String key) {
+    this.kinds = kinds;
+    this.nodes = nodes;
+    this.slot = slot;
+    this.key = key;
+  }
+
+  /**
+   * @throws Problem if a parameter is invalid
+   */
+  static EventFilter of(Target target) {
+    return new EventFilter(
+        list(target, "kind"),
+        list(target, "node"),
+        target.number("slot", 1, Long.MAX_VALUE, 0),
+        target.text("key"));
+  }
+
+  @Override
+  public boolean test(StreamEvent event) {
+    return (kinds.isEmpty() || kinds.contains(event.kind()))
+        && (nodes.isEmpty() || nodes.contains(event.node()))
+        && (slot == 0 || event.from() <= slot && slot <= event.upTo())
+        && (key == null || event.keys().contains(key));
+  }
+
+  private static Set<String> list(Target target, String name) {
+    String text = target.text(name);
+    return text == null ? Set.of() : Set.copyOf(List.of(text.split(",")));
+  }
+}

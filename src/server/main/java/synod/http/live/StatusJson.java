@@ -1,0 +1,240 @@
+package synod.http.live;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.http.io.Problems;
+import synod.node.cluster.CredentialRenewal;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.status.NodeStatus;
+import synod.node.status.NodeStatus.RoleView;
+import synod.node.status.ReplicaView;
+import synod.paxos.Ballot;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.storage.file.DiskUse;
+
+/**
+ * A node's status and configuration in JSON, at one moment.
+ *
+ * @param notReady why linearizable requests can't be served now; null if they can
+ * @param leader the last leader heard; null if none
+ * @param promised the local acceptor's promise; null if none
+ * @param differing nodes whose replica differed from this one at the last comparison
+ * @param overQuota nodes whose disk quota is used up, so that puts are refused
+ * @param elections how often this node became leader
+ * @param certificate null without TLS
+ * @param recentSlots the last slots that this node's proposer saw chosen, oldest first
+ */
+public record StatusJson(
+    String node,
+    Cluster cluster,
+    boolean live,
+    boolean ready,
+    String notReady,
+    BallotJson leader,
+    boolean leading,
+    BallotJson promised,
+    Slots slots,
+    long revision,
+    History history,
+    Version version,
+    SortedSet<String> differing,
+    long elections,
+    boolean lowSpace,
+    SortedSet<String> overQuota,
+    Disk disk,
+    Certificate certificate,
+    List<RecentSlots.SlotJson> recentSlots,
+    Map<String, RoleJson> roles,
+    SortedSet<String> members,
+    SortedSet<String> unreachable,
+    Config config) {
+
+  /**
+   * @param id null while the cluster has not formed
+   */
+  record Cluster(String name, String id, String membership) {}
+
+  /**
+   * @param incarnation as text, since it may have more digits than JSON numbers preserve
+   */
+  record BallotJson(long epoch, long round, String proposer, String incarnation) {
+    static BallotJson of(Ballot ballot) {
+      return ballot.equals(Ballot.NONE)
+          ? null
+          : new BallotJson(
+              ballot.epoch(),
+              ballot.round(),
+              ballot.proposer(),
+              Long.toUnsignedString(ballot.incarnation(), 16));
+    }
+  }
+
+  /**
+   * @param compacted changes up to this revision can't be watched any more
+   * @param bytes size of the others, including those about to be deleted
+   */
+  record History(long compacted, long bytes) {}
+
+  /**
+   * The format version.
+   *
+   * @param program the highest version that this node's program supports
+   * @param cluster the version that the cluster uses
+   * @param announced the versions that the nodes support, by name; requested by the leader's node
+   *     while the cluster's version is lower than its own, otherwise empty
+   */
+  record Version(int program, int cluster, SortedMap<String, Integer> announced) {}
+
+  /**
+   * Disk use of the data directory; zeros before the first measurement.
+   *
+   * @param used bytes by name of the part
+   * @param free bytes that can still be written to the disk
+   * @param quota limit on the total; null for none
+   */
+  record Disk(SortedMap<String, Long> used, long free, Long quota) {
+    static Disk of(DiskUse use, long quota) {
+      return new Disk(use.usedBytes(), use.freeBytes(), quota == 0 ? null : (Long) quota);
+    }
+  }
+
+  /**
+   * The node's certificate.
+   *
+   * @param expires in ISO 8601
+   * @param expiresSoon whether it should be renewed
+   */
+  record Certificate(String expires, boolean expiresSoon) {
+    static Certificate of(Instant expiry, long nowMillis) {
+      return new Certificate(
+          expiry.toString(), CredentialRenewal.isDue(expiry, Instant.ofEpochMilli(nowMillis)));
+    }
+  }
+
+  record Slots(long accepted, long chosen, long applied) {
+    static Slots of(NodeStatus.View view) {
+      return new Slots(
+          view.progress().acceptedSlot(), view.progress().chosenSlot(), view.appliedSlot());
+    }
+  }
+
+  /**
+   * @param backAt when a stopped role restarts, in ISO 8601; null if it isn't stopped
+   * @param backInMillis time until then; null if it isn't stopped
+   */
+  record RoleJson(
+      String state, String backAt, Long backInMillis, long stops, long failures, String detail) {
+    static RoleJson of(RoleView role, long nowMillis) {
+      boolean away = role.downUntilMillis() > 0;
+      return new RoleJson(
+          lower(role.state()),
+          away ? Instant.ofEpochMilli(role.downUntilMillis()).toString() : null,
+          away ? Math.max(0, role.downUntilMillis() - nowMillis) : null,
+          role.stops(),
+          role.failures(),
+          role.detail());
+    }
+  }
+
+  /**
+   * The present members.
+   *
+   * @param epoch how often they were replaced
+   */
+  record Config(
+      long epoch,
+      List<NodeJson> nodes,
+      SortedSet<String> acceptors,
+      QuorumsJson quorums,
+      List<String> seeds) {}
+
+  record NodeJson(String name, String host, int akkaPort, int httpPort, List<String> roles) {
+    static NodeJson of(NodeConfig.Node node) {
+      return new NodeJson(
+          node.name(),
+          node.host(),
+          node.akkaPort(),
+          node.httpPort(),
+          node.roles().stream().sorted().map(Role::label).toList());
+    }
+  }
+
+  public record QuorumsJson(int phase1, int phase2) {}
+
+  public static StatusJson of(
+      NodeStatus status,
+      NodeConfig config,
+      Members members,
+      List<RecentSlots.SlotJson> recentSlots,
+      long nowMillis) {
+    NodeStatus.View view = status.view();
+    ReplicaView replica = status.replica();
+    Map<String, RoleJson> roles = new LinkedHashMap<>();
+    for (Role role : Role.values()) {
+      if (view.roles().containsKey(role)) {
+        roles.put(role.label(), RoleJson.of(view.roles().get(role), nowMillis));
+      }
+    }
+    return new StatusJson(
+        view.node(),
+        new Cluster(config.clusterName(), view.clusterId(), lower(view.membership())),
+        view.live(),
+        view.ready(),
+        Problems.whyNotReady(view),
+        BallotJson.of(view.leader()),
+        view.leading(),
+        BallotJson.of(view.promised()),
+        Slots.of(view),
+        view.revision(),
+        new History(replica.compacted(), replica.historyBytes()),
+        new Version(
+            replica.programVersion(), replica.clusterVersion(), new TreeMap<>(replica.announced())),
+        new TreeSet<>(replica.differing()),
+        view.leadership().elections(),
+        view.lowSpace(),
+        status.overQuota(),
+        Disk.of(status.diskUse(), config.limits().quotaBytes()),
+        config
+            .security()
+            .certificateExpiry()
+            .map(end -> Certificate.of(end, nowMillis))
+            .orElse(null),
+        recentSlots,
+        roles,
+        new TreeSet<>(view.members()),
+        new TreeSet<>(view.unreachable()),
+        configuration(config, members));
+  }
+
+  /** Which role has failed for good, and why; null if none. */
+  public static String notLive(NodeStatus.View view) {
+    return view.roles().entrySet().stream()
+        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
+        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Config configuration(NodeConfig config, Members members) {
+    Quorums quorums = members.quorums();
+    return new Config(
+        members.epoch(),
+        members.nodes().stream().map(NodeJson::of).toList(),
+        quorums.acceptors(),
+        new QuorumsJson(quorums.phase1(), quorums.phase2()),
+        config.seedNodes());
+  }
+
+  private static String lower(Enum<?> name) {
+    return name.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,92 @@
+package synod.http.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+
+/**
+ * An event that a node reports to the readers of {@code /v1/events}.
+ *
+ * @param node the node that reports it
+ * @param number ascending for each node, to recognise duplicates; 0 for an event that only
+ *     describes the present
+ * @param kind the type of event
+ * @param from the first slot concerned; 0 if none
+ * @param upTo the last slot concerned
+ * @param keys the keys concerned
+ * @param json an object with the fields above and more
+ */
+record StreamEvent(
+    String node, long number, String kind, long from, long upTo, Set<String> keys, byte[] json) {
+  private static final int VERSION = 1;
+  private static final byte[] END = "\n\n".getBytes(UTF_8);
+
+  /** The kinds that occur for every slot, or every second while slots are chosen. */
+  private static final Set<String> FREQUENT =
+      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates");
+
+  /** Whether it is rare enough to be kept for longer. */
+  boolean isRare() {
+    return isUrgent() && !kind.equals("status");
+  }
+
+  /** Whether it is delivered at once, because it may report a failure. */
+  boolean isUrgent() {
+    return !FREQUENT.contains(kind);
+  }
+
+  /** Approximate size in memory. */
+  int bytes() {
+    return 64 + json.length + keys.stream().mapToInt(key -> 3 * key.length()).sum();
+  }
+
+  /** Appends this as a server-sent event. */
+  void appendTo(ByteArrayOutputStream to, String id) {
+    to.writeBytes(("id: " + id + "\nevent: " + kind + "\ndata: ").getBytes(UTF_8));
+    to.writeBytes(json);
+    to.writeBytes(END);
+  }
+
+  static byte[] encode(List<StreamEvent> all) {
+    return all.isEmpty()
+        ? new byte[0]
+        : new ByteWriter(1024).oneByte(VERSION).list(all, StreamEvent::write).toBytes();
+  }
+
+  /**
+   * @param node the node that sent the report
+   * @throws CodecException if the report is invalid or of another version
+   */
+  static List<StreamEvent> decode(String node, byte[] report) {
+    if (report.length == 0) {
+      return List.of();
+    }
+    ByteReader from = new ByteReader(report);
+    from.version(VERSION, "a report for those who watch");
+    List<StreamEvent> all = from.list(reader -> read(node, reader));
+    from.end();
+    return all;
+  }
+
+  private static void write(ByteWriter to, StreamEvent event) {
+    to.varint(event.number).string(event.kind).varint(event.from).varint(event.upTo);
+    to.list(new ArrayList<>(event.keys), ByteWriter::string).bytes(event.json);
+  }
+
+  private static StreamEvent read(String node, ByteReader from) {
+    return new StreamEvent(
+        node,
+        from.varint(),
+        from.string(),
+        from.varint(),
+        from.varint(),
+        Set.copyOf(from.list(ByteReader::string)),
+        from.bytes());
+  }
+}

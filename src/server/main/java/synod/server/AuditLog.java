@@ -1,0 +1,115 @@
+package synod.server;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs and counts failed logins, refused requests and changes of users and roles. Text that clients
+ * choose is escaped and shortened, and clients cannot flood the log. Any thread may call.
+ */
+public final class AuditLog {
+  /** Maximum number of lines per interval, separately for failed logins and for refusals. */
+  static final int MAX_LINES = 10;
+
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final int MAX_CHARACTERS = 256;
+  private static final Logger LOG = LoggerFactory.getLogger("synod.audit");
+
+  private final BiConsumer<Duration, Runnable> timer;
+  private final Category failedLogins;
+  private final Category refusals;
+  private final Counter changes;
+
+  /**
+   * @param timer runs a task after a delay
+   */
+  public AuditLog(MeterRegistry registry, BiConsumer<Duration, Runnable> timer) {
+    this.timer = timer;
+    failedLogins = new Category(registry, "synod.auth.failed.logins", "failed logins");
+    refusals = new Category(registry, "synod.auth.refusals", "refused requests");
+    changes = counter(registry, "synod.auth.changes", "changes of users and roles");
+  }
+
+  private static Counter counter(MeterRegistry registry, String name, String description) {
+    return Counter.builder(name).description(description).register(registry);
+  }
+
+  void loginFailed(String user, String address, String reason) {
+    failedLogins.add(() -> "login of " + user + " from " + address + " failed: " + reason);
+  }
+
+  /**
+   * Records a request that was refused for lack of credentials or permissions.
+   *
+   * @param caller null if the request was refused before its credentials were read
+   * @param request the method and path, or the name of the RPC
+   */
+  public void refused(Caller caller, String address, String request, String reason) {
+    refusals.add(
+        () ->
+            String.format(
+                Locale.ROOT,
+                "refused %s for %s from %s: %s",
+                quoted(request),
+                caller == null ? "a client" : caller,
+                address,
+                quoted(reason)));
+  }
+
+  /**
+   * Records a change of users or roles. These lines are never suppressed.
+   *
+   * @param user the name of the user who made the change; empty if no user did
+   * @param change a description in which all names are {@link #quoted}
+   */
+  public void changed(String user, String address, String change) {
+    changes.increment();
+    LOG.info(
+        "{} from {} {}", user.isEmpty() ? "a client" : "user " + quoted(user), address, change);
+  }
+
+  /** Quotes text for the log: printable ASCII on one line, with "..." after it if it was cut. */
+  public static String quoted(String text) {
+    StringBuilder safe = new StringBuilder("\"");
+    for (char c : text.substring(0, Math.min(text.length(), MAX_CHARACTERS)).toCharArray()) {
+      boolean isPlain = c >= ' ' && c <= '~' && c != '"' && c != '\\';
+      safe.append(isPlain ? String.valueOf(c) : String.format(Locale.ROOT, "\\u%04x", (int) c));
+    }
+    return safe.append(text.length() > MAX_CHARACTERS ? "\"..." : "\"").toString();
+  }
+
+  /** Events that any client can cause. All are counted, and the first of each interval logged. */
+  private final class Category {
+    private final Counter counter;
+    private final String description;
+    private long inInterval;
+
+    Category(MeterRegistry registry, String name, String description) {
+      this.counter = counter(registry, name, description);
+      this.description = description;
+    }
+
+    synchronized void add(Supplier<String> line) {
+      counter.increment();
+      if (++inInterval == 1) {
+        timer.accept(INTERVAL, this::endInterval);
+      }
+      if (inInterval <= MAX_LINES) {
+        LOG.warn("{}", line.get());
+      }
+    }
+
+    private synchronized void endInterval() {
+      if (inInterval > MAX_LINES) {
+        LOG.warn("{} more {} were not logged", inInterval - MAX_LINES, description);
+      }
+      inInterval = 0;
+    }
+  }
+}

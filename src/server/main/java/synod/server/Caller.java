@@ -1,0 +1,152 @@
+package synod.server;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import synod.model.AccessControl;
+import synod.model.Principal;
+import synod.node.security.AccessTokens;
+import synod.node.security.Permission;
+import synod.node.status.NodeStatus;
+
+/**
+ * The sender of one request or stream. Every check uses the current tokens and users, so that a
+ * stream can be checked again for as long as it is open. The expiry of a user's token is the
+ * exception: it prevents new requests only. Any thread may call.
+ */
+public final class Caller {
+  /** The result of a check. */
+  public enum Decision {
+    ALLOWED,
+    /** Users are enabled, and the caller has presented no credentials. */
+    NO_USER,
+    /** The token is missing, unknown, withdrawn or expired. */
+    INVALID_TOKEN,
+    DENIED,
+    /** The node does not know yet whether users are enabled; the caller should retry. */
+    NOT_KNOWN
+  }
+
+  private final NodeStatus status;
+  private final Optional<AccessTokens> tokens;
+  private final String token;
+  private final Principal owner;
+  private final Supplier<String> certificateName;
+
+  /** The users and roles when the request arrived. */
+  private final AccessControl initial;
+
+  /**
+   * @param token empty if the caller has presented none
+   * @param owner of the token: a user, {@link Principal#NODE} for a token of the configuration, or
+   *     {@link Principal#NOBODY}
+   */
+  Caller(
+      NodeStatus status,
+      AccessControl initial,
+      Optional<AccessTokens> tokens,
+      String token,
+      Principal owner,
+      Supplier<String> certificateName) {
+    this.status = status;
+    this.tokens = tokens;
+    this.token = token;
+    this.owner = owner;
+    this.certificateName = certificateName;
+    this.initial = initial;
+  }
+
+  /** The identity by which users and roles decide about keys. */
+  public Principal principal() {
+    AccessControl access = status.access();
+    if (!token.isEmpty() || !access.isEnabled()) {
+      return owner;
+    }
+    String name = certificateName.get();
+    AccessControl.User user = access.users().get(name);
+    return user == null ? Principal.NOBODY : new Principal(name, user.since());
+  }
+
+  /** Whether the node accepts requests without credentials, and the caller has no valid ones. */
+  public boolean isAnonymous() {
+    return !needsToken() && principal().equals(Principal.NOBODY);
+  }
+
+  /** Decides whether the caller meets a requirement now. */
+  public Decision check(Requirement needed) {
+    if (needed == Requirement.NONE) {
+      return Decision.ALLOWED;
+    }
+    if (owner.equals(Principal.NODE)) {
+      Set<Permission> granted = permissions();
+      if (granted.containsAll(needed.permissions())) {
+        return Decision.ALLOWED;
+      }
+      return granted.isEmpty() ? Decision.INVALID_TOKEN : Decision.DENIED;
+    }
+    if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
+      return Decision.ALLOWED;
+    }
+    // In this order, because the replica publishes its users before it is marked as up to date.
+    boolean isKnown = status.knowsAccess();
+    AccessControl access = status.access();
+    if (access.isEnabled()) {
+      return checkUser(needed.level(), access);
+    }
+    if (needsToken()) {
+      // The token may belong to a user of whom this replica has not learned yet.
+      boolean mayBeUser = !isKnown && !token.isEmpty();
+      return mayBeUser ? Decision.NOT_KNOWN : Decision.INVALID_TOKEN;
+    }
+    return isKnown || (needed.isCheckedByStore() && token.isEmpty())
+        ? Decision.ALLOWED
+        : Decision.NOT_KNOWN;
+  }
+
+  /** Whether a stream that was admitted earlier may continue. */
+  public boolean mayContinue(Requirement needed) {
+    boolean hasBecomeStranger =
+        !initial.isEnabled() && status.access().judge(principal()) != AccessControl.Verdict.ALLOWED;
+    return !hasBecomeStranger && check(needed) == Decision.ALLOWED;
+  }
+
+  private Decision checkUser(Requirement.Level level, AccessControl access) {
+    Principal user = principal();
+    boolean isUser = access.judge(user) == AccessControl.Verdict.ALLOWED;
+    if (!token.isEmpty() && !(isUser && Arrays.equals(initial.tokenKey(), access.tokenKey()))) {
+      return Decision.INVALID_TOKEN;
+    }
+    if (!isUser) {
+      boolean isOpen = level == Requirement.Level.STRANGER && !needsToken();
+      return isOpen ? Decision.ALLOWED : Decision.NO_USER;
+    }
+    return level != Requirement.Level.ROOT || access.isUnrestricted(user)
+        ? Decision.ALLOWED
+        : Decision.DENIED;
+  }
+
+  /** The permissions of the caller's token from the configuration; all for any other caller. */
+  public Set<Permission> permissions() {
+    return owner.equals(Principal.NODE)
+        ? tokens.orElseThrow().of(token)
+        : Set.of(Permission.values());
+  }
+
+  private boolean needsToken() {
+    return tokens.isPresent() && tokens.get().areRequired();
+  }
+
+  /** Names the caller for the log, without any secret. */
+  @Override
+  public String toString() {
+    Principal principal = principal();
+    if (principal.equals(Principal.NODE)) {
+      return "a token of the configuration";
+    }
+    if (principal.equals(Principal.NOBODY)) {
+      return token.isEmpty() ? "an anonymous client" : "a client with an invalid token";
+    }
+    return "user " + AuditLog.quoted(principal.user());
+  }
+}

@@ -1,0 +1,187 @@
+package synod.server;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * A limit on the memory of large responses. A response reserves memory before its data is read from
+ * the store, and releases it once the socket has taken the data. Reservations wait for free memory
+ * in order; meanwhile clients that have read nothing for a while lose theirs, so that slow readers
+ * can't block others for long. Any thread may reserve and release; the rest belongs to the event
+ * loop.
+ */
+public final class MemoryBudget {
+  /** Time without progress after which a client can lose its reservation to those that wait. */
+  static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
+
+  private static final Duration TICK = Duration.ofMillis(200);
+
+  private final EventLoop loop;
+  private final long size;
+
+  /** Invariant: the sum of all reservations, and above the size only for a single one. */
+  private long inUse;
+
+  private final Set<Reservation> reservations = new LinkedHashSet<>();
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  private boolean isTicking;
+
+  private record Waiting(long bytes, CompletableFuture<Reservation> reservation) {}
+
+  public MemoryBudget(EventLoop loop, long size) {
+    this.loop = loop;
+    this.size = size;
+  }
+
+  /** The limit in bytes. */
+  public long size() {
+    return size;
+  }
+
+  /** Reserved memory; its owner must release it. */
+  public final class Reservation {
+    private long bytes;
+    private long progressAt = System.nanoTime();
+
+    /** Null while the data is being read from the store: then it can't be evicted. */
+    private Runnable evict;
+
+    private LongSupplier lastProgress = () -> progressAt;
+
+    private Reservation(long bytes) {
+      this.bytes = bytes;
+    }
+
+    /** Changes the size to the bytes that are needed. */
+    public void resize(long needed) {
+      loop.execute(
+          () -> {
+            if (reservations.contains(this)) {
+              inUse += needed - bytes;
+              bytes = needed;
+              admit();
+            }
+          });
+    }
+
+    /** Notes that the client has read some of the response. */
+    public void progress() {
+      progressAt = System.nanoTime();
+    }
+
+    /**
+     * Allows eviction: from now on only the client delays the release.
+     *
+     * @param task must drop the data; {@link #release} follows
+     */
+    public void evictBy(Runnable task) {
+      evict = task;
+      progress();
+    }
+
+    /**
+     * Allows eviction of one of several responses that a client reads in order.
+     *
+     * @param progressAt the {@link System#nanoTime} at which the client last read any of them
+     */
+    public void evictBy(Runnable task, LongSupplier progressAt) {
+      evict = task;
+      lastProgress = progressAt;
+    }
+
+    /** Moves some of the bytes to a new reservation. Must be called on the event loop. */
+    public Reservation split(long moved) {
+      long taken = Math.min(moved, bytes);
+      bytes -= taken;
+      inUse -= taken;
+      return add(taken);
+    }
+
+    /** Releases the memory; further calls do nothing. */
+    public void release() {
+      loop.execute(
+          () -> {
+            if (reservations.remove(this)) {
+              inUse -= bytes;
+              admit();
+            }
+          });
+    }
+  }
+
+  /**
+   * @return completes once the memory is available, in the order of the calls; a caller that no
+   *     longer wants it fails the future
+   */
+  public CompletableFuture<Reservation> reserve(long bytes) {
+    CompletableFuture<Reservation> reservation = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          waiting.add(new Waiting(bytes, reservation));
+          admit();
+          if (!waiting.isEmpty() && !isTicking) {
+            isTicking = true;
+            loop.after(TICK, this::tick);
+          }
+        });
+    return reservation;
+  }
+
+  /**
+   * Reserves memory that is free now, if nobody waits for some. Must be called on the event loop.
+   *
+   * @return null if there isn't enough
+   */
+  public Reservation tryReserve(long bytes) {
+    if (!waiting.isEmpty() || inUse + bytes > size) {
+      return null;
+    }
+    return add(bytes);
+  }
+
+  private Reservation add(long bytes) {
+    Reservation reservation = new Reservation(bytes);
+    inUse += bytes;
+    reservations.add(reservation);
+    return reservation;
+  }
+
+  private void admit() {
+    while (!waiting.isEmpty()
+        && (waiting.peek().reservation.isDone()
+            || inUse == 0
+            || inUse + waiting.peek().bytes <= size)) {
+      Waiting next = waiting.remove();
+      if (!next.reservation.isDone()) {
+        next.reservation.complete(add(next.bytes));
+      }
+    }
+  }
+
+  private void tick() {
+    if (waiting.isEmpty()) {
+      isTicking = false;
+      return;
+    }
+    long now = System.nanoTime();
+    for (Reservation reservation : List.copyOf(reservations)) {
+      if (reservation.evict != null
+          && now - reservation.lastProgress.getAsLong() > EVICTABLE_AFTER.toNanos()) {
+        reservation.evict.run();
+        reservation.release();
+      }
+    }
+    loop.after(TICK, this::tick);
+  }
+
+  public EventLoop loop() {
+    return loop;
+  }
+}

@@ -1,0 +1,224 @@
+package synod.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.model.AccessControl;
+import synod.model.Principal;
+
+/**
+ * Hashes and checks passwords with bcrypt, on one thread. Belongs to the event loop.
+ *
+ * <p>The last correct password of each user is cached as a keyed hash, so that many clients can log
+ * in at once. Invariant: a password is compared with the cache only when no other check for that
+ * user is running, and every miss is followed by bcrypt. The cache therefore cannot speed up
+ * guessing, and whether a request is rejected as busy never depends on its password.
+ *
+ * <p>Client addresses take turns, and so do the users of one address. After a wrong password the
+ * thread rests for as long as it has worked, so that guessing takes at most half a core.
+ */
+public final class Passwords {
+  /** bcrypt ignores any further bytes. */
+  public static final int MAX_BYTES = 72;
+
+  /** Maximum number of queued checks per client address and user. */
+  static final int MAX_OF_USER = 256;
+
+  /** Maximum number of queued checks per client address. */
+  private static final int MAX_OF_CLIENT = 512;
+
+  /** Maximum number of queued checks. Three quarters are reserved for addresses with few checks. */
+  private static final int MAX_WAITING = 4096;
+
+  private static final int FEW = 8;
+
+  /** A check that has waited this long is dropped, because its client has probably given up. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+  /** etcd's, too. */
+  private static final int COST = 10;
+
+  /** With at most 16 times as much work as for our own. */
+  private static final Pattern HASH =
+      Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
+
+  /** Dummy hash for unknown users, so that response time does not reveal which users exist. */
+  private static final String NOBODYS = "$2a$10$" + ".".repeat(53);
+
+  private final Executor loop;
+  private final ThreadPoolExecutor thread =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> {
+            Thread worker = new Thread(task, "passwords");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  private final Map<List<String>, Turns> byClientAndUser = new HashMap<>();
+  private final Map<String, Turns> byClient = new HashMap<>();
+  private final Map<String, Turns> byUser = new HashMap<>();
+
+  /** The number of queued checks per client address, and their sum. */
+  private final Map<String, Integer> ofClient = new HashMap<>();
+
+  private int waiting;
+
+  private final SecretKeySpec quickKey;
+
+  /** The last correct password, by user name. */
+  private final Map<String, Correct> correct = new HashMap<>();
+
+  private record Correct(Principal user, byte[] quickHash) {}
+
+  /** Tasks that run one after the other. */
+  private static final class Turns {
+    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
+    private int size;
+  }
+
+  /**
+   * @param loop must queue tasks, not run them at once: long queues would overflow the stack
+   */
+  public Passwords(Executor loop) {
+    this.loop = loop;
+    byte[] key = new byte[32];
+    new SecureRandom().nextBytes(key);
+    quickKey = new SecretKeySpec(key, "HmacSHA256");
+  }
+
+  /** Whether a text is a hash that others have made, and that takes no undue time to compare. */
+  public static boolean isHash(String text) {
+    return HASH.matcher(text).matches();
+  }
+
+  /**
+   * @param client its address
+   * @return empty if too many wait already
+   */
+  public CompletionStage<Optional<String>> hash(String password, String client) {
+    return enqueue(client, "", () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
+  }
+
+  /**
+   * Whether a password is that of a user.
+   *
+   * @param hash empty if nobody can have the password
+   * @return empty if too many wait already
+   */
+  public CompletionStage<Optional<Boolean>> matches(
+      String password, Principal user, String hash, String client) {
+    byte[] all = password.getBytes(UTF_8);
+    // Names and passwords may be megabytes long, and must not be kept while the check waits.
+    byte[] bytes = Arrays.copyOf(all, Math.min(all.length, MAX_BYTES));
+    Principal claimed =
+        user.user().length() > AccessControl.MAX_NAME_LENGTH ? Principal.NOBODY : user;
+    return enqueue(client, claimed.user(), () -> check(bytes, claimed, hash));
+  }
+
+  private CompletionStage<Boolean> check(byte[] password, Principal user, String hash) {
+    byte[] quickHash = quickHash(password);
+    Correct last = correct.get(user.user());
+    if (last != null
+        && last.user().equals(user)
+        && MessageDigest.isEqual(last.quickHash(), quickHash)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return compute(
+            () -> BCrypt.checkpw(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty())
+        .thenApply(
+            matches -> {
+              if (matches) {
+                correct.put(user.user(), new Correct(user, quickHash));
+              }
+              return matches;
+            });
+  }
+
+  /** Runs a task when it is the turn of its client and user; empty if too many tasks wait. */
+  private <T> CompletionStage<Optional<T>> enqueue(
+      String client, String user, Supplier<CompletionStage<T>> task) {
+    List<String> both = List.of(client, user);
+    int queued = ofClient.getOrDefault(client, 0);
+    if (waiting >= (queued < FEW ? MAX_WAITING : MAX_WAITING / 4)
+        || queued >= MAX_OF_CLIENT
+        || (byClientAndUser.containsKey(both) && byClientAndUser.get(both).size >= MAX_OF_USER)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    waiting++;
+    ofClient.put(client, queued + 1);
+    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+    Supplier<CompletionStage<Optional<T>>> unlessLate =
+        () ->
+            System.nanoTime() - deadline > 0
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : task.get().thenApply(Optional::of);
+    return inTurn(
+            byClientAndUser,
+            both,
+            () -> inTurn(byClient, client, () -> inTurn(byUser, user, unlessLate)))
+        .whenComplete(
+            (result, failure) -> {
+              waiting--;
+              ofClient.compute(client, (same, count) -> count == 1 ? null : count - 1);
+            });
+  }
+
+  /** Starts a task when the earlier tasks with the same key have completed. */
+  private <K, T> CompletionStage<T> inTurn(
+      Map<K, Turns> queues, K key, Supplier<CompletionStage<T>> task) {
+    Turns turns = queues.computeIfAbsent(key, first -> new Turns());
+    turns.size++;
+    CompletionStage<T> done = turns.last.thenComposeAsync(before -> task.get(), loop);
+    turns.last = done.handle((result, failure) -> --turns.size == 0 && queues.remove(key, turns));
+    return done;
+  }
+
+  private <T> CompletionStage<T> compute(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              long start = System.nanoTime();
+              T result = work.get();
+              if (Boolean.FALSE.equals(result)) {
+                LockSupport.parkNanos(System.nanoTime() - start);
+              }
+              return result;
+            },
+            thread)
+        .whenCompleteAsync((result, failure) -> {}, loop);
+  }
+
+  private byte[] quickHash(byte[] password) {
+    try {
+      Mac mac = Mac.getInstance(quickKey.getAlgorithm());
+      mac.init(quickKey);
+      return mac.doFinal(password);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has HmacSHA256", e);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package synod.server;
+
+import java.util.Set;
+import synod.node.security.Permission;
+
+/**
+ * What a route or an RPC requires of its caller. Every route and RPC declares one, and {@link
+ * Caller#check} enforces it. A token from the node's configuration needs the listed permissions;
+ * all other callers are judged by the {@link Level} once users are enabled.
+ */
+public enum Requirement {
+  /** Health probes, logins and the files of the live page. */
+  NONE(Level.ANYONE),
+  /** As in etcd, users do not protect metrics. A tokens file does. */
+  METRICS(Level.ANYONE, Permission.READ),
+  /** etcd's watch stream, which refuses each watch separately. */
+  WATCH(Level.STRANGER, Permission.READ),
+  READ_KEYS(Level.USER, Permission.READ),
+  WRITE_KEYS(Level.USER, Permission.WRITE),
+  /** Members, alarms, and the caller's own user and roles. */
+  DISCOVER(Level.USER, Permission.READ),
+  /** Status, hashes, events, sessions and log levels. */
+  INSPECT(Level.ROOT, Permission.READ),
+  COMPACT(Level.ROOT, Permission.WRITE),
+  ADMIN(Level.ROOT, Permission.ADMIN),
+  MEMBERS(Level.ROOT, Permission.MEMBERS),
+  CHAOS(Level.ROOT, Permission.CHAOS),
+  BACKUP(Level.ROOT, Permission.BACKUP),
+  /** A caller who can change users can become root, so a token needs every permission. */
+  CHANGE_USERS(Level.ROOT, Permission.values());
+
+  /** The least privileged caller who is admitted when users are enabled. */
+  public enum Level {
+    /** Everyone, even while the node does not know whether users are enabled. */
+    ANYONE,
+    STRANGER,
+    USER,
+    ROOT
+  }
+
+  private final Level level;
+  private final Set<Permission> permissions;
+
+  Requirement(Level level, Permission... permissions) {
+    this.level = level;
+    this.permissions = Set.of(permissions);
+  }
+
+  public Level level() {
+    return level;
+  }
+
+  public Set<Permission> permissions() {
+    return permissions;
+  }
+
+  /** Whether requests with this requirement change nothing, so that clients may repeat them. */
+  public boolean isReadOnly() {
+    return permissions.equals(Set.of(Permission.READ));
+  }
+
+  /**
+   * Whether the request is checked again against an up-to-date replica before it takes effect. Such
+   * a request may wait for a leader at a node that does not know yet whether users are enabled.
+   */
+  public boolean isCheckedByStore() {
+    return this == READ_KEYS || this == WRITE_KEYS || this == CHANGE_USERS;
+  }
+}

@@ -1,0 +1,300 @@
+package synod.server;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObjectDecoder;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.impl.HttpServerConnection;
+import io.vertx.core.impl.transports.NioTransport;
+import io.vertx.core.net.TcpConfig;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Limits the memory that Netty and Vert.x hold for the connections of all ports: unfinished headers
+ * and frames, pipelined requests, and unread output such as the replies to a flood of pings. The
+ * libraries limit these only for each connection, if at all. When the total is too high, the
+ * connection that holds the most is closed. Belongs to the event loop.
+ */
+public final class Sockets extends NioTransport {
+  /** Limit on all connections together. Bytes on the heap count {@link #HEAP} times. */
+  private static final long MAX_BYTES = 40 << 20;
+
+  /** The heap is scarcer than the memory outside it. */
+  private static final int HEAP = 4;
+
+  /** An authenticated connection may hold this many times as much as others before it is closed. */
+  private static final int PRIVILEGE = 32;
+
+  /** Limit on connections that have not completed their handshake and first message. */
+  private static final int MAX_NEW = 1024;
+
+  /** Limit on one read, which a decoder retains whole if it cannot decode the last byte. */
+  private static final int MAX_READ_BYTES = 16 << 10;
+
+  /** Heap size of a header without its text, or of a queued write. */
+  private static final int ENTRY_BYTES = 160;
+
+  // Netty has no accessors for what its decoders hold.
+  private static final VarHandle CUMULATION =
+      field(ByteToMessageDecoder.class, "cumulation", ByteBuf.class);
+  private static final VarHandle MESSAGE =
+      field(HttpObjectDecoder.class, "message", HttpMessage.class);
+  private static final VarHandle TRAILER =
+      field(HttpObjectDecoder.class, "trailer", LastHttpContent.class);
+
+  private final Set<Meter> all = new HashSet<>();
+
+  /** Oldest first. */
+  private final Set<Meter> fresh = new LinkedHashSet<>();
+
+  private long total;
+
+  Sockets() {}
+
+  private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+    try {
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .findVarHandle(owner, name, type);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this version of Netty is not supported", e);
+    }
+  }
+
+  /** The transport is Vert.x's only hook for a connection before its first request. */
+  @Override
+  public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
+    super.configure(config, isDomainSocket, server);
+    server.childOption(
+        ChannelOption.RECVBUF_ALLOCATOR,
+        new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES));
+    server.handler(
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object accepted) {
+            ((Channel) accepted).pipeline().addFirst(new Meter());
+            context.fireChannelRead(accepted);
+          }
+        });
+  }
+
+  /** Marks a connection as established. From now on its server limits their number. */
+  public static void established(HttpConnection connection) {
+    ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
+    Meter meter = handler.pipeline().get(Meter.class);
+    meter.establish();
+    if (!(handler.handler() instanceof Http2ConnectionHandler)) {
+      handler.pipeline().addBefore(handler.name(), null, meter.new Unanswered());
+    }
+  }
+
+  /** Marks a connection whose client has shown valid credentials. Others are closed first. */
+  public static void authenticated(HttpConnection connection) {
+    meter(connection).ifPresent(meter -> meter.privilege = PRIVILEGE);
+  }
+
+  /**
+   * Closes a connection at once. Vert.x would wait until the client has read all output, and keep
+   * the unsent response in memory until then.
+   */
+  public static void abort(HttpConnection connection) {
+    meter(connection).ifPresent(Meter::close);
+  }
+
+  /** Empty once the connection is closed. */
+  private static Optional<Meter> meter(HttpConnection connection) {
+    ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
+    return Optional.ofNullable(handler.pipeline().get(Meter.class));
+  }
+
+  /** The heap size of a request's line and headers, or of trailers, in bytes. */
+  private static long size(String uri, HttpHeaders headers) {
+    long bytes = ENTRY_BYTES + uri.length();
+    for (var each = headers.iteratorCharSequence(); each.hasNext(); ) {
+      Map.Entry<CharSequence, CharSequence> header = each.next();
+      bytes += ENTRY_BYTES + header.getKey().length() + header.getValue().length();
+    }
+    return bytes;
+  }
+
+  /** Measures one connection; the first handler of its pipeline. */
+  private final class Meter extends ChannelDuplexHandler {
+    private ChannelHandlerContext context;
+
+    /** This connection's part of the total. */
+    private long counted;
+
+    private int privilege = 1;
+
+    /** Heap size of the HTTP/1 requests that are not answered yet. */
+    private long unanswered;
+
+    /** The decoder keeps a buffer for the longest line, which is at least the longest URI. */
+    private int longestUri;
+
+    /** Bytes that were read before the connection was established. */
+    private long early;
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      this.context = context;
+      all.add(this);
+      fresh.add(this);
+      if (fresh.size() > MAX_NEW) {
+        fresh.iterator().next().close();
+      }
+    }
+
+    void establish() {
+      fresh.remove(this);
+      early = 0;
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+      forget();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      if (fresh.contains(this)) {
+        early += ((ByteBuf) message).readableBytes(); // TLS collects a handshake on the heap.
+      }
+      context.fireChannelRead(message);
+      limit();
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+      context.flush();
+      // Not limit(): the writer does not expect other connections to be closed under it.
+      if (measure() > MAX_BYTES) {
+        context.executor().execute(this::limit);
+      }
+    }
+
+    private void limit() {
+      if (measure() > MAX_BYTES) {
+        all.forEach(Meter::measure); // Sockets may have taken output since the last measurement.
+        // Closes more than necessary, so that measuring all connections remains rare.
+        while (total > MAX_BYTES - MAX_BYTES / 16) {
+          Collections.max(all, Comparator.comparingLong(meter -> meter.counted / meter.privilege))
+              .close();
+        }
+      }
+    }
+
+    /** Updates the total and returns it. */
+    private long measure() {
+      ChannelOutboundBuffer output =
+          all.contains(this) ? context.channel().unsafe().outboundBuffer() : null;
+      long bytes = 0;
+      if (output != null) {
+        ChannelPipeline pipeline = context.pipeline();
+        HttpObjectDecoder http1 = pipeline.get(HttpObjectDecoder.class);
+        long heap = early + unanswered + unfinished(http1) + (long) ENTRY_BYTES * output.size();
+        bytes =
+            HEAP * (heap + longestUri)
+                + output.totalPendingWriteBytes()
+                + undecoded(http1)
+                + undecoded(pipeline.get(Http2ConnectionHandler.class))
+                + undecoded(pipeline.get(SslHandler.class));
+      }
+      total += bytes - counted;
+      counted = bytes;
+      return total;
+    }
+
+    private long unfinished(HttpObjectDecoder decoder) {
+      long bytes = 0;
+      if (decoder != null && MESSAGE.get(decoder) instanceof HttpRequest request) {
+        longestUri = Math.max(longestUri, request.uri().length());
+        bytes += size(request.uri(), request.headers());
+      }
+      if (decoder != null && TRAILER.get(decoder) instanceof LastHttpContent last) {
+        bytes += size("", last.trailingHeaders());
+      }
+      return bytes;
+    }
+
+    private static long undecoded(ByteToMessageDecoder decoder) {
+      return decoder != null && CUMULATION.get(decoder) instanceof ByteBuf bytes
+          ? bytes.capacity()
+          : 0;
+    }
+
+    private void close() {
+      forget();
+      context.close();
+    }
+
+    private void forget() {
+      all.remove(this);
+      fresh.remove(this);
+      measure();
+    }
+
+    /** Counts HTTP/1 requests until they are answered, because Vert.x queues pipelined ones. */
+    private final class Unanswered extends ChannelDuplexHandler {
+      private final Deque<Long> sizes = new ArrayDeque<>(2);
+
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof HttpRequest request) {
+          longestUri = Math.max(longestUri, request.uri().length());
+          sizes.add(0L);
+          count(size(request.uri(), request.headers()));
+        }
+        // The body of the first request goes to its handler, which accounts for it.
+        if (sizes.size() > 1 && message instanceof HttpContent content) {
+          count(ENTRY_BYTES + content.content().readableBytes());
+          if (message instanceof LastHttpContent last) {
+            count(size("", last.trailingHeaders()));
+          }
+        }
+        context.fireChannelRead(message);
+      }
+
+      private void count(long bytes) {
+        sizes.add(sizes.removeLast() + bytes);
+        unanswered += bytes;
+      }
+
+      @Override
+      public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        boolean isInterim = message instanceof HttpResponse head && head.status().code() < 200;
+        if (message instanceof LastHttpContent && !isInterim && !sizes.isEmpty()) {
+          unanswered -= sizes.remove();
+        }
+        context.write(message, promise);
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package synod.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.AccessControl;
+import synod.model.Principal;
+
+/**
+ * The tokens that users get for their passwords. They are signed with a key of the replicated
+ * state, so that every node accepts them, also after a restart. The signature covers the cluster's
+ * id: a cluster restored from a backup has the same key. A token ends some time after it was made,
+ * or after its last use at this node. Belongs to the event loop.
+ */
+public final class UserTokens {
+  private static final int VERSION = 1;
+  private static final String ALGORITHM = "HmacSHA256";
+  private static final int SIGNATURE_BYTES = 32;
+
+  /** Limit on tokens whose last use is kept. */
+  private static final int MAX_USED = 10_000;
+
+  private final Duration ttl;
+  private final LongSupplier wallMillis;
+  private final Supplier<String> clusterId;
+
+  /** Tokens that were in order when they were last used. */
+  private final Map<String, Use> used =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Use> eldest) {
+          return size() > MAX_USED;
+        }
+      };
+
+  private record Use(Principal principal, byte[] key, long atMillis) {}
+
+  /**
+   * @param wallMillis the time, on which all nodes agree more or less
+   * @param clusterId null as long as the cluster hasn't formed
+   */
+  public UserTokens(Duration ttl, LongSupplier wallMillis, Supplier<String> clusterId) {
+    this.ttl = ttl;
+    this.wallMillis = wallMillis;
+    this.clusterId = clusterId;
+  }
+
+  /** A token for somebody who has shown his password. */
+  public String issue(Principal principal, AccessControl access) {
+    byte[] content =
+        new ByteWriter()
+            .oneByte(VERSION)
+            .varint(wallMillis.getAsLong())
+            .varint(principal.since())
+            .raw(principal.user().getBytes(UTF_8))
+            .toBytes();
+    byte[] token = Arrays.copyOf(content, content.length + SIGNATURE_BYTES);
+    System.arraycopy(
+        signature(content, access.tokenKey()), 0, token, content.length, SIGNATURE_BYTES);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+  }
+
+  /** The user who got a token, or {@link Principal#NOBODY} if it is none or has ended. */
+  public Principal of(String token, AccessControl access) {
+    long now = wallMillis.getAsLong();
+    Use last = used.get(token);
+    if (last == null || !Arrays.equals(last.key(), access.tokenKey())) {
+      last = read(token, access.tokenKey());
+    }
+    if (last == null || now - last.atMillis() > ttl.toMillis()) {
+      used.remove(token);
+      return Principal.NOBODY;
+    }
+    used.put(token, new Use(last.principal(), last.key(), now));
+    return last.principal();
+  }
+
+  private Use read(String token, byte[] key) {
+    try {
+      byte[] bytes = Base64.getUrlDecoder().decode(token);
+      int length = Math.max(0, bytes.length - SIGNATURE_BYTES);
+      byte[] content = Arrays.copyOf(bytes, length);
+      byte[] signature = Arrays.copyOfRange(bytes, length, bytes.length);
+      if (key.length == 0 || !MessageDigest.isEqual(signature, signature(content, key))) {
+        return null;
+      }
+      ByteReader from = new ByteReader(content);
+      from.version(VERSION, "the token");
+      long atMillis = from.varint();
+      long since = from.varint();
+      return new Use(new Principal(new String(from.rest(), UTF_8), since), key, atMillis);
+    } catch (IllegalArgumentException | CodecException e) {
+      return null; // Neither is one of ours.
+    }
+  }
+
+  private byte[] signature(byte[] content, byte[] key) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(new SecretKeySpec(key, ALGORITHM));
+      mac.update(String.valueOf(clusterId.get()).getBytes(UTF_8));
+      return mac.doFinal(content);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package synod.etcd.rpc;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.stream.Stream;
+import synod.etcd.messages.ElectionsFile;
+import synod.etcd.messages.HealthFile;
+import synod.etcd.messages.LocksFile;
+import synod.etcd.messages.StoreFile;
+import synod.testkit.FuzzTarget;
+
+/** The fuzz targets of etcd's interface. The first byte of an input selects the method. */
+public final class EtcdFuzzTargets {
+  private static final List<Message> REQUESTS =
+      Stream.of(
+              StoreFile.getDescriptor(),
+              LocksFile.getDescriptor(),
+              ElectionsFile.getDescriptor(),
+              HealthFile.getDescriptor())
+          .flatMap(file -> file.getServices().stream())
+          .flatMap(service -> service.getMethods().stream())
+          .map(EtcdFuzzTargets::emptyRequest)
+          .toList();
+
+  public static final List<FuzzTarget> ALL =
+      List.of(
+          new FuzzTarget("grpc", Refusal.class, 128, FuzzTarget.SMALL, EtcdFuzzTargets::grpc),
+          new FuzzTarget(
+              "etcd-json", Refusal.class, 256, 2 * FuzzTarget.SMALL, EtcdFuzzTargets::json));
+
+  private EtcdFuzzTargets() {}
+
+  private static Message emptyRequest(MethodDescriptor method) {
+    String type = StoreFile.class.getPackageName() + "." + method.getInputType().getName();
+    try {
+      return (Message) Class.forName(type).getMethod("getDefaultInstance").invoke(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Tries the input as a stream of frames, and as the content of one frame. */
+  private static void grpc(byte[] input) {
+    try {
+      read(new GrpcFormat(), Buffer.buffer(), input);
+    } catch (Refusal e) {
+      // Few inputs begin with their own length.
+    }
+    read(new GrpcFormat(), Buffer.buffer(GrpcFormat.prefix(input.length - 1)), input);
+  }
+
+  private static void json(byte[] input) {
+    read(new JsonFormat(), Buffer.buffer(), input);
+  }
+
+  private static void read(Format format, Buffer body, byte[] input) {
+    if (input.length > 0) {
+      body.appendBytes(input, 1, input.length - 1);
+      int length = format.nextRequest(body, true, true);
+      if (length != Format.NONE) {
+        format.read(body, length, REQUESTS.get((input[0] & 0xff) % REQUESTS.size()));
+      }
+    }
+  }
+}

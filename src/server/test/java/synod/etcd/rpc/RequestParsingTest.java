@@ -1,0 +1,104 @@
+package synod.etcd.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.etcd.messages.MemberAddRequest;
+import synod.etcd.messages.PutRequest;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.model.KvLimits;
+
+/** A request of legal length cannot become a large graph of objects, in either format. */
+class RequestParsingTest {
+  private static final Format GRPC = new GrpcFormat();
+  private static final Format JSON = new JsonFormat();
+
+  private static <Q extends Message> Q parse(Format format, byte[] bytes, Q example) {
+    return format.read(Buffer.buffer(bytes), bytes.length, example);
+  }
+
+  private static Message sent(boolean isJson, Message request) {
+    Format format = isJson ? JSON : GRPC;
+    return parse(format, format.write(request, false), request.getDefaultInstanceForType());
+  }
+
+  @Test
+  void unknownFieldsAndGroupsAreDiscarded() {
+    String unknown = "7b".repeat(90) + "f00101" + "7c".repeat(90) + "f20101ff";
+    byte[] bytes = HexFormat.of().parseHex("0000000000" + unknown.repeat(1_000) + "0a016b");
+
+    assertThat(parse(GRPC, bytes, RangeRequest.getDefaultInstance()))
+        .isEqualTo(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void longListsAreRefusedByTheParser(boolean isJson) {
+    int many = 10_000;
+    TxnRequest.Builder empty =
+        TxnRequest.newBuilder()
+            .addAllSuccess(Collections.nCopies(many, RequestOp.getDefaultInstance()));
+    assertThatThrownBy(() -> sent(isJson, nested(empty.build())))
+        .isSameAs(Refusal.TOO_MANY_OPERATIONS);
+
+    WatchCreateRequest.Builder filters =
+        WatchCreateRequest.newBuilder().addAllFiltersValue(Collections.nCopies(many, 1));
+    assertThatThrownBy(
+            () -> sent(isJson, WatchRequest.newBuilder().setCreateRequest(filters).build()))
+        .isSameAs(Refusal.TOO_LARGE);
+
+    Message urls =
+        MemberAddRequest.newBuilder().addAllPeerURLs(Collections.nCopies(many, "x")).build();
+    assertThatThrownBy(() -> sent(isJson, urls)).isSameAs(Refusal.TOO_LARGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionWithTheMostStepsIsParsed(boolean isJson) {
+    RequestOp put = RequestOp.newBuilder().setRequestPut(PutRequest.getDefaultInstance()).build();
+    TxnRequest most =
+        TxnRequest.newBuilder()
+            .addAllSuccess(Collections.nCopies(KvLimits.MAX_NESTED_STEPS, put))
+            .build();
+    assertThat(sent(isJson, most)).isEqualTo(most);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deepNestingIsRefused(boolean isJson) {
+    TxnRequest deep = TxnRequest.getDefaultInstance();
+    for (int i = 0; i < 49; i++) {
+      deep = nested(deep);
+    }
+    assertThat(sent(isJson, deep)).isEqualTo(deep);
+
+    TxnRequest tooDeep = nested(nested(deep));
+    assertThatThrownBy(() -> sent(isJson, tooDeep)).isInstanceOf(Refusal.class);
+  }
+
+  private static TxnRequest nested(TxnRequest inner) {
+    return TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner)).build();
+  }
+
+  @Test
+  void anErrorQuotesOnlyTheBeginningOfALongValue() {
+    byte[] json = ("{\"limit\":\"" + "9".repeat(1 << 20) + "\"}").getBytes(UTF_8);
+    assertThatThrownBy(() -> parse(JSON, json, RangeRequest.getDefaultInstance()))
+        .isInstanceOf(Refusal.class)
+        .message()
+        .hasSizeLessThan(300);
+  }
+}

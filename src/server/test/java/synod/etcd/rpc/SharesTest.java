@@ -1,0 +1,23 @@
+package synod.etcd.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SharesTest {
+  private final Shares<String> shares = new Shares<>();
+
+  @Test
+  void whoeverHasTheMostGivesToThoseWithLess() {
+    shares.add("greedy", 3);
+    shares.add("other", 1);
+    assertThat(shares.giverTo("new")).contains("greedy");
+    assertThat(shares.giverTo("other")).contains("greedy");
+    assertThat(shares.giverTo("greedy")).isEmpty();
+
+    // With two and one, a change would only turn them round.
+    shares.add("greedy", -1);
+    assertThat(shares.giverTo("other")).isEmpty();
+    assertThat(shares.giverTo("new")).contains("greedy");
+  }
+}

@@ -1,0 +1,129 @@
+package synod.etcd.watch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.etcd.rpc.Refusal;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** A replica in memory whose answers come when the test says so. */
+final class FakeChanges implements ChangeSource {
+  private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
+  private final SessionId session;
+  private final Deque<Runnable> pending = new ArrayDeque<>();
+  private final Map<CompletableFuture<Void>, Long> awaited = new HashMap<>();
+  private final List<String> puts = new ArrayList<>();
+  private long sequence;
+
+  /** Whether reads fail, as while a learner restarts. */
+  boolean isAway;
+
+  int reads;
+
+  /** Runs what is due when the progress interval ends. */
+  Runnable progressTimer;
+
+  FakeChanges() {
+    Command open = new Command.OpenSession(60_000);
+    session =
+        ((Result.SessionOpened) apply(new SessionCommand(0, null, 0, 0, open)).result()).session();
+    apply(new Command.RaiseVersion(FormatVersion.LATEST));
+  }
+
+  Result apply(Command command) {
+    sequence++;
+    return apply(new SessionCommand(sequence, session, sequence, sequence - 1, command)).result();
+  }
+
+  private synod.store.log.AppliedCommand apply(SessionCommand command) {
+    byte[] batch = CommandCodec.encode(1, "n1", List.of(command));
+    return machine
+        .apply(machine.applied() + 1, List.of(EntryCodec.encode(1_000, List.of(batch))))
+        .get(0);
+  }
+
+  void put(String key, String value) {
+    puts.add(key);
+    apply(
+        new Command.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), Command.Condition.NONE, false));
+  }
+
+  long revision() {
+    return machine.revision();
+  }
+
+  /** The key that a revision has changed, if there were only puts. */
+  byte[] keyAt(long revision) {
+    return puts.get((int) revision - 2).getBytes(UTF_8);
+  }
+
+  /** Gives the next answer; false if nobody waits for one. */
+  boolean answerNext() {
+    awaited.forEach(
+        (future, revision) -> {
+          if (revision <= machine.revision()) {
+            pending.add(() -> future.complete(null));
+          }
+        });
+    awaited.values().removeIf(revision -> revision <= machine.revision());
+    Runnable next = pending.poll();
+    if (next != null) {
+      next.run();
+    }
+    return next != null;
+  }
+
+  void answerAll() {
+    while (answerNext()) {
+      // the next one
+    }
+  }
+
+  @Override
+  public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
+    reads++;
+    CompletableFuture<Query.ChangesAnswer> answer = new CompletableFuture<>();
+    pending.add(
+        () -> {
+          if (isAway) {
+            answer.completeExceptionally(Refusal.NO_LEADER);
+          } else {
+            answer.complete((Query.ChangesAnswer) machine.read(query));
+          }
+        });
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<?> reached(long revision) {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    awaited.put(reached, revision);
+    return reached;
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    if (delay.compareTo(Duration.ofMinutes(1)) < 0) {
+      pending.add(task);
+    } else {
+      progressTimer = task;
+    }
+  }
+}

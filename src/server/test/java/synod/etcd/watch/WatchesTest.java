@@ -1,0 +1,613 @@
+package synod.etcd.watch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import synod.etcd.admin.EtcdOptions;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchCancelRequest;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchProgressRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Transaction;
+import synod.server.EventLoop;
+import synod.server.MemoryBudget;
+
+/** Each watch gets all changes that it wants, once and in their order, however slow its client. */
+class WatchesTest {
+  private static final EventLoop LOOP = new EventLoop();
+
+  private final FakeChanges changes = new FakeChanges();
+  private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
+  private final Watches watches = new Watches(changes, memory, EtcdOptions.PROGRESS_INTERVAL);
+
+  @AfterAll
+  static void stop() {
+    LOOP.close();
+  }
+
+  private AccessControl access = AccessControl.NONE;
+
+  /** A client that takes its answers at once, or when it is told to. */
+  private final class Client implements Answers<WatchResponse> {
+    private final WatchCall call =
+        new WatchCall(
+            watches,
+            memory,
+            revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
+            () -> access,
+            this);
+
+    private final List<WatchResponse> received = new ArrayList<>();
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+    private boolean isSlow;
+    private String address = "127.0.0.1";
+
+    void watch(WatchCreateRequest.Builder request) {
+      call.take(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    void askForProgress() {
+      call.take(
+          WatchRequest.newBuilder()
+              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+              .build());
+    }
+
+    void takeAll() {
+      List<CompletableFuture<Void>> now = List.copyOf(waiting);
+      waiting.clear();
+      now.forEach(taken -> taken.complete(null));
+    }
+
+    List<Event> events(long id) {
+      return received.stream()
+          .filter(answer -> answer.getWatchId() == id)
+          .flatMap(answer -> answer.getEventsList().stream())
+          .toList();
+    }
+
+    @Override
+    public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation reserved) {
+      received.add(answer);
+      CompletableFuture<Void> taken = new CompletableFuture<>();
+      taken.thenRun(
+          () -> {
+            if (reserved != null) {
+              reserved.release();
+            }
+          });
+      if (isSlow) {
+        waiting.add(taken);
+      } else {
+        taken.complete(null);
+      }
+      return taken;
+    }
+
+    @Override
+    public Principal principal() {
+      return new Principal("ann", 1);
+    }
+
+    @Override
+    public void end(WatchResponse last, MemoryBudget.Reservation reserved) {
+      throw new AssertionError("a watch has no last answer");
+    }
+
+    @Override
+    public void end() {
+      throw new AssertionError("a watch doesn't end by itself");
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+      throw new AssertionError(failure);
+    }
+
+    @Override
+    public boolean isOver() {
+      return false;
+    }
+
+    @Override
+    public String client() {
+      return address;
+    }
+
+    @Override
+    public Duration timeout() {
+      return Duration.ofSeconds(1);
+    }
+  }
+
+  private static WatchCreateRequest.Builder of(String key, String end) {
+    return WatchCreateRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setRangeEnd(ByteString.copyFromUtf8(end));
+  }
+
+  private static String text(Event event) {
+    return event.getKv().getModRevision()
+        + " "
+        + event.getKv().getKey().toStringUtf8()
+        + (event.getType() == Event.EventType.DELETE
+            ? " deleted"
+            : "=" + event.getKv().getValue().toStringUtf8());
+  }
+
+  /** Runs a test on the event loop, where nothing happens in between. */
+  private static void onLoop(Runnable test) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    LOOP.execute(
+        () -> {
+          try {
+            test.run();
+            done.complete(null);
+          } catch (Throwable e) {
+            done.completeExceptionally(e);
+          }
+        });
+    done.orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void aWatchGetsWhatComesAfterItsAnswer() {
+    onLoop(
+        () -> {
+          changes.put("a", "0");
+          Client client = new Client();
+          client.watch(of("a", ""));
+          client.watch(of("a", "c"));
+          changes.answerAll();
+          changes.put("a", "1");
+          changes.put("b", "2");
+          changes.answerAll();
+
+          assertThat(client.received.get(0).getCreated()).isTrue();
+          assertThat(client.received.get(0).getHeader().getRevision()).isEqualTo(2);
+          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("3 a=1");
+          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("3 a=1", "4 b=2");
+        });
+  }
+
+  @Test
+  void watchesOfTheSameKeysKeepTheirOwnFiltersAndFirstRevisions() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "c"));
+          client.watch(of("a", "c").setStartRevision(3));
+          client.watch(of("a", "c").setStartRevision(9));
+          client.watch(of("a", "c").addFilters(WatchCreateRequest.FilterType.NOPUT));
+          client.watch(of("a", "c"));
+          changes.answerAll();
+          changes.put("a", "1");
+          changes.put("b", "2");
+          changes.answerAll();
+
+          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1", "3 b=2");
+          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("3 b=2");
+          assertThat(client.events(2)).isEmpty();
+          assertThat(client.events(3)).isEmpty();
+          assertThat(client.events(4)).isEqualTo(client.events(0));
+        });
+  }
+
+  @Test
+  void watchesOfTheSameKeysThatAreBehindCatchUpTogether() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          changes.put("b", "2");
+          changes.put("a", "3");
+          Client client = new Client();
+          for (int id = 0; id < 100; id++) {
+            client.watch(of("a", "c").setStartRevision(id < 99 ? 3 + id % 2 : 2));
+          }
+          client.watch(of("b", "c").setStartRevision(3));
+          int toCreate = changes.reads;
+          changes.answerAll();
+
+          assertThat(changes.reads - toCreate).isLessThan(10);
+          assertThat(client.events(97)).map(WatchesTest::text).containsExactly("4 a=3");
+          assertThat(client.events(98)).map(WatchesTest::text).containsExactly("3 b=2", "4 a=3");
+          assertThat(client.events(99)).hasSize(3);
+          assertThat(client.events(100)).map(WatchesTest::text).containsExactly("3 b=2");
+        });
+  }
+
+  @Test
+  void aWatchOfAKeyThatCannotExistIsRefused() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a".repeat(KvLimits.MAX_KEY_BYTES + 1), ""));
+          client.watch(of("a", "b".repeat(KvLimits.MAX_KEY_BYTES + 1)));
+          changes.answerAll();
+
+          assertThat(client.received)
+              .map(WatchResponse::getCancelReason)
+              .hasSize(2)
+              .containsOnly("etcdserver: a key or range end has at most 4096 bytes");
+        });
+  }
+
+  @Test
+  void watchesCountByTheirSizeAndLeaveRoomForOtherAddresses() {
+    onLoop(
+        () -> {
+          String key = "a".repeat(KvLimits.MAX_KEY_BYTES);
+          Client greedy = new Client();
+          for (int i = 0; i < 2_000; i++) {
+            greedy.watch(of(key, ""));
+          }
+          changes.answerAll();
+          assertThat(greedy.call.watchers()).hasSizeBetween(1_000, 1_500);
+
+          Client other = new Client();
+          other.address = "127.0.0.2";
+          other.watch(of(key, ""));
+          changes.answerAll();
+          assertThat(other.call.watchers()).hasSize(1);
+
+          greedy.call.close();
+          Client next = new Client();
+          for (int i = 0; i < 10_000; i++) {
+            next.watch(of("/registry/pods/" + i, ""));
+          }
+          changes.answerAll();
+          assertThat(next.call.watchers()).hasSize(10_000);
+        });
+  }
+
+  @Test
+  void aPausedClientHoldsLittleMemoryAndMissesNothing() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", ""));
+          changes.answerAll();
+          client.isSlow = true;
+          for (int i = 0; i < 50; i++) {
+            changes.put("a", "x".repeat(200_000));
+            changes.answerAll();
+          }
+          assertThat(client.events(0)).hasSizeLessThan(10);
+
+          client.isSlow = false;
+          client.takeAll();
+          changes.answerAll();
+          assertThat(client.events(0))
+              .map(event -> event.getKv().getModRevision())
+              .isEqualTo(LongStream.rangeClosed(2, 51).boxed().toList());
+        });
+  }
+
+  private static AccessControl access(KeyRange... readable) {
+    TreeMap<String, AccessControl.User> users = new TreeMap<>();
+    users.put("root", new AccessControl.User("", 1, new TreeSet<>(List.of("root"))));
+    users.put("ann", new AccessControl.User("", 1, new TreeSet<>(List.of("role"))));
+    TreeMap<String, AccessControl.Role> roles = new TreeMap<>();
+    roles.put(
+        "role",
+        new AccessControl.Role(
+            Stream.of(readable)
+                .map(range -> new AccessControl.Grant(range, true, false))
+                .toList()));
+    return new AccessControl(1, true, new byte[0], users, roles);
+  }
+
+  @Test
+  void aWatchEndsWhenItsClientMayNotReadItsKeysAnyMore() {
+    onLoop(
+        () -> {
+          access = access(KeyRange.withPrefix(new byte[] {'a'}));
+          Client client = new Client();
+          client.watch(of("a", "b"));
+          client.watch(of("a", "c"));
+          changes.answerAll();
+          assertThat(client.received.get(1).getCancelReason())
+              .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
+          changes.put("a", "1");
+          changes.answerAll();
+
+          access = access();
+          changes.put("a", "secret");
+          changes.answerAll();
+          assertThat(client.events(0)).map(WatchesTest::text).containsExactly("2 a=1");
+          WatchResponse last = client.received.get(client.received.size() - 1);
+          assertThat(last.getCanceled()).isTrue();
+          assertThat(last.getCancelReason())
+              .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
+        });
+  }
+
+  @Test
+  void theChangesOfARevisionComeTogetherWithWhatWasThereBefore() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          Client client = new Client();
+          client.watch(of("a", "z").setPrevKv(true));
+          changes.answerAll();
+          changes.apply(
+              new Command.Transact(
+                  new Transaction(
+                      List.of(),
+                      List.of(
+                          new Transaction.Put(bytes("b"), bytes("2"), false),
+                          new Transaction.Delete(KeyRange.of(bytes("a")), false)),
+                      List.of())));
+          changes.answerAll();
+
+          WatchResponse answer = client.received.get(1);
+          assertThat(answer.getEventsList())
+              .map(WatchesTest::text)
+              .containsExactly("3 b=2", "3 a deleted");
+          assertThat(answer.getEvents(0).hasPrevKv()).isFalse();
+          assertThat(answer.getEvents(1).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void revisionsThatAreReadTogetherGetAnAnswerEach() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "z"));
+          changes.answerAll();
+          client.received.clear();
+          List.of("a", "b", "c").forEach(key -> changes.put(key, "1"));
+          changes.answerAll();
+
+          assertThat(client.received)
+              .map(answer -> answer.getHeader().getRevision())
+              .containsExactly(2L, 3L, 4L);
+        });
+  }
+
+  @Test
+  void aLargeRevisionComesInFragmentsForThoseWhoAskForThem() {
+    onLoop(
+        () -> {
+          byte[] value = new byte[500_000];
+          Command both =
+              new Command.Transact(
+                  new Transaction(
+                      List.of(),
+                      List.of(
+                          new Transaction.Put(bytes("a"), value, false),
+                          new Transaction.Put(bytes("b"), value, false)),
+                      List.of()));
+          changes.apply(both);
+          Client client = new Client();
+          client.watch(of("a", "z").setPrevKv(true).setFragment(true));
+          client.watch(of("a", "z").setPrevKv(true));
+          changes.answerAll();
+          client.received.clear();
+          changes.apply(both);
+          changes.answerAll();
+
+          assertThat(client.received)
+              .extracting(
+                  WatchResponse::getWatchId,
+                  WatchResponse::getEventsCount,
+                  WatchResponse::getFragment)
+              .containsExactly(tuple(0L, 1, true), tuple(0L, 1, false), tuple(1L, 2, false));
+        });
+  }
+
+  @Test
+  void aWatchThatBeginsBeforeWhatIsKeptIsToldSo() {
+    onLoop(
+        () -> {
+          for (int i = 0; i < 5; i++) {
+            changes.put("a", "" + i);
+          }
+          changes.apply(new Command.Compact(4));
+          Client client = new Client();
+          client.watch(of("a", "").setStartRevision(4));
+          client.watch(of("a", "").setStartRevision(5));
+          changes.answerAll();
+
+          assertThat(client.received.get(0).getCreated()).isTrue();
+          assertThat(client.received.get(1).getCanceled()).isTrue();
+          assertThat(client.received.get(1).getCompactRevision()).isEqualTo(5);
+          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("5 a=3", "6 a=4");
+        });
+  }
+
+  @Test
+  void progressIsToldOnlyWhenEverythingWasSent() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          changes.put("a", "2");
+          Client client = new Client();
+          client.watch(of("a", "").setStartRevision(1));
+          client.askForProgress();
+          assertThat(client.received).isEmpty();
+          changes.answerAll();
+          client.askForProgress();
+          changes.answerAll();
+
+          WatchResponse progress = client.received.get(client.received.size() - 1);
+          assertThat(progress.getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(progress.getHeader().getRevision()).isEqualTo(3);
+          assertThat(client.received.get(0).getHeader().getRevision()).isEqualTo(1);
+          assertThat(client.events(0)).hasSize(2);
+        });
+  }
+
+  @Test
+  void progressIsAtLeastWhatTheClientHasWritten() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", ""));
+          changes.answerAll();
+          changes.put("b", "1");
+          client.askForProgress();
+          changes.answerAll();
+
+          WatchResponse progress = client.received.get(client.received.size() - 1);
+          assertThat(progress.getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(progress.getHeader().getRevision()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aWatchOfTheFutureGetsNoProgressBelowItsStart() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "").setStartRevision(4).setProgressNotify(true));
+          for (int i = 0; i < 3; i++) {
+            changes.put("b", "1");
+            changes.answerAll();
+            client.askForProgress();
+            changes.answerAll();
+            changes.progressTimer.run();
+          }
+          assertThat(client.received.stream().filter(answer -> !answer.getCreated()))
+              .map(answer -> tuple(answer.getWatchId(), answer.getHeader().getRevision()))
+              .containsExactly(tuple(WatchCall.ALL, 4L), tuple(0L, 4L));
+        });
+  }
+
+  @Test
+  void progressIsNotReportedWhileAWatchCreatedAfterTheRequestIsBehind() {
+    onLoop(
+        () -> {
+          changes.put("b", "1");
+          Client client = new Client();
+          client.watch(of("a", ""));
+          changes.answerAll();
+          changes.put("c", "1");
+          client.askForProgress();
+          client.isSlow = true;
+          client.watch(of("b", "").setStartRevision(1));
+          changes.answerAll();
+
+          assertThat(client.received).noneMatch(answer -> answer.getWatchId() == WatchCall.ALL);
+        });
+  }
+
+  @Test
+  void aCancelledWatchGetsNothingMore() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", "").setWatchId(7));
+          client.watch(of("a", "").setWatchId(7));
+          changes.answerAll();
+          client.call.take(
+              WatchRequest.newBuilder()
+                  .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(7))
+                  .build());
+          changes.put("a", "1");
+          changes.answerAll();
+
+          assertThat(client.received).hasSize(3);
+          assertThat(client.received.get(1).getWatchId()).isEqualTo(WatchCall.ALL);
+          assertThat(client.received.get(1).getCancelReason()).contains("duplicate watch ID");
+          assertThat(client.received.get(2).getCanceled()).isTrue();
+          assertThat(client.received.get(2).getHeader().getRevision()).isEqualTo(2);
+        });
+  }
+
+  /** Clients are slow at random, answers come late, and the replica is away now and then. */
+  @Test
+  void nothingIsLostOrDoubledWhateverIsSlow() {
+    LongStream.rangeClosed(1, 50).forEach(seed -> onLoop(() -> new WatchesTest().run(seed)));
+  }
+
+  private void run(long seed) {
+    Random random = new Random(seed);
+    List<Client> clients = new ArrayList<>();
+    List<Long> starts = new ArrayList<>();
+    for (int step = 0; step < 150; step++) {
+      switch (random.nextInt(8)) {
+        case 0 -> {
+          if (clients.size() < 12) {
+            Client client = new Client();
+            long start = 1 + random.nextInt((int) changes.revision() + 3);
+            changes.isAway = false;
+            client.watch(of("k", random.nextBoolean() ? "l" : "k5").setStartRevision(start));
+            changes.answerAll();
+            clients.add(client);
+            starts.add(start);
+          }
+        }
+        case 1 -> clients.forEach(client -> client.isSlow = random.nextInt(3) == 0);
+        case 2 -> clients.forEach(Client::takeAll);
+        case 3 -> changes.isAway = random.nextInt(4) == 0;
+        case 4, 5 -> {
+          for (int i = random.nextInt(10); i > 0; i--) {
+            changes.put("k" + random.nextInt(10), "x".repeat(random.nextInt(2_000)));
+          }
+        }
+        default -> changes.answerNext();
+      }
+    }
+    changes.isAway = false;
+    for (int i = 0; i < 100; i++) {
+      clients.forEach(
+          client -> {
+            client.isSlow = false;
+            client.takeAll();
+          });
+      changes.answerAll();
+    }
+    for (int i = 0; i < clients.size(); i++) {
+      Client client = clients.get(i);
+      Watcher watcher = client.call.watchers().iterator().next();
+      List<Long> expected = new ArrayList<>();
+      for (long revision = Math.max(2, starts.get(i)); revision <= changes.revision(); revision++) {
+        if (watcher.range().contains(changes.keyAt(revision))) {
+          expected.add(revision);
+        }
+      }
+      assertThat(client.events(0))
+          .as("seed " + seed)
+          .map(event -> event.getKv().getModRevision())
+          .isEqualTo(expected);
+      long complete = 0;
+      for (WatchResponse answer : client.received) {
+        for (Event event : answer.getEventsList()) {
+          assertThat(event.getKv().getModRevision()).isGreaterThan(complete);
+        }
+        complete = answer.getHeader().getRevision();
+      }
+      client.call.close();
+    }
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

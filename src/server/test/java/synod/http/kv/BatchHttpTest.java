@@ -1,0 +1,259 @@
+package synod.http.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
+import synod.client.config.ClientSettings;
+import synod.http.ServerFixture;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Query.KeyAnswer;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.SessionId;
+import synod.model.Transaction;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.NodeControls;
+import synod.server.MemoryBudget;
+import synod.server.SharedResources;
+
+/** The Java client with a node's HTTP server. */
+class BatchHttpTest {
+  private final ServerFixture server = new ServerFixture();
+  private SynodClient client;
+
+  @BeforeEach
+  void connect() {
+    ClientSettings settings =
+        ClientSettings.builder().node("n1", "127.0.0.1", server.port).batchesInFlightMax(1).build();
+    client = SynodClient.connect(settings);
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    server.close();
+  }
+
+  private static <T> T get(CompletionStage<T> stage)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
+  }
+
+  private static byte[] large(int seed) {
+    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    new Random(seed).nextBytes(value);
+    return value;
+  }
+
+  @Test
+  void largeAndSmallAnswersToOneBatchAllArrive() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      assertThat(get(client.put(("large" + i).getBytes(UTF_8), large(i))).isApplied()).isTrue();
+      get(client.put("small" + i, "value " + i));
+    }
+    List<CompletableFuture<KeyAnswer>> answers = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      answers.add(client.get("large" + i).toCompletableFuture());
+      answers.add(client.get("small" + i).toCompletableFuture());
+    }
+    for (int i = 0; i < 20; i++) {
+      assertThat(get(answers.get(2 * i)).found().value()).isEqualTo(large(i));
+      assertThat(get(answers.get(2 * i + 1)).found().value()).asString().isEqualTo("value " + i);
+    }
+  }
+
+  @Test
+  void pagesAndPreviousValuesAreReturned() throws Exception {
+    get(client.put("a", "1"));
+    byte[] key = "a".getBytes(UTF_8);
+    WriteResult written = get(client.put(key, key, WriteOptions.DEFAULT.withPrevious()));
+    assertThat(((WriteResult.Applied) written).previous().orElseThrow().value())
+        .asString()
+        .isEqualTo("1");
+    assertThat(get(client.list(new byte[0], new byte[0], 10, ReadOptions.LINEARIZABLE)).entries())
+        .hasSize(1);
+  }
+
+  @Test
+  void aBatchOfPagesGivesAllItsMemoryBack() throws Exception {
+    Operation page =
+        new Operation.LinearizableRead(new Query.ListKeys(new byte[0], new byte[0], 1));
+    List<Request> pages =
+        List.of(new Request(1, page, null, 5_000), new Request(2, page, null, 5_000));
+
+    assertThat(post(ClientCodec.encodeRequests(pages)).status()).isEqualTo(200);
+
+    SharedResources shared = server.binding.resources();
+    MemoryBudget budget = shared.answers();
+    assertThat(
+            get(
+                CompletableFuture.supplyAsync(
+                    () -> budget.tryReserve(budget.size()), shared.loop())))
+        .isNotNull();
+  }
+
+  @Test
+  void aBatchCountsAsHeldUntilItsLastAnswer() throws Exception {
+    Query key = new Query.Get(new byte[] {1});
+    Request now = new Request(1, new Operation.StaleRead(key, 0), null, 20_000);
+    Request waiting = new Request(2, new Operation.StaleRead(key, 1_000_000), null, 20_000);
+    HttpRequest batch =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port + "/v1/batch"))
+            .POST(BodyPublishers.ofByteArray(ClientCodec.encodeRequests(List.of(now, waiting))))
+            .build();
+
+    try (InputStream answers =
+        HttpClient.newHttpClient().send(batch, BodyHandlers.ofInputStream()).body()) {
+      assertThat(answers.read()).isNotNegative();
+      assertThat(heldBytes()).isPositive();
+    }
+    ServerFixture.await(() -> heldBytes() == 0);
+  }
+
+  @Test
+  void theTimeoutsOfABatchDoNotAddUp() throws Exception {
+    Operation never = new Operation.StaleRead(new Query.Get(new byte[] {1}), 1_000_000);
+    List<Request> reads = new ArrayList<>();
+    for (int id = 1; id <= 100; id++) {
+      reads.add(new Request(id, never, null, 500));
+    }
+
+    assertThat(
+            get(CompletableFuture.supplyAsync(() -> post(ClientCodec.encodeRequests(reads))))
+                .status())
+        .isEqualTo(200);
+  }
+
+  private long heldBytes() {
+    SharedResources shared = server.binding.resources();
+    return CompletableFuture.supplyAsync(shared.requests()::held, shared.loop()).join();
+  }
+
+  @Test
+  void aReadThatWaitsForItsRevisionDelaysNoOther() throws Exception {
+    byte[] key = "a".getBytes(UTF_8);
+    CompletableFuture<KeyAnswer> waiting =
+        client.get(key, ReadOptions.staleFrom(1_000_000)).toCompletableFuture();
+    assertThat(get(client.get(key)).found()).isNull();
+    assertThat(waiting).isNotDone();
+  }
+
+  @Test
+  void commandsOfNodesAreRefusedFromClients() {
+    Command forged = new Command.Authorized(Principal.NODE, false, new Command.Compact(1));
+    for (Command command : List.of(new Command.RaiseVersion(2), forged)) {
+      assertThat(outcomes(List.of(write(command, null))))
+          .containsExactly(
+              new Outcome.Refused(
+                  Outcome.Reason.INVALID, "this command is for the cluster's nodes alone"));
+    }
+  }
+
+  @Test
+  void onlyARequestThatAsksForAPreviousValueGetsOne() throws Exception {
+    byte[] key = {1};
+    get(client.put(key, large(1)));
+    Outcome opened = outcomes(List.of(write(new Command.OpenSession(60_000), null))).get(0);
+    SessionId session = ((Result.SessionOpened) ((Outcome.Written) opened).result()).session();
+    Request.Stamp first = new Request.Stamp(session, 1, 0);
+    Request delete = write(new Command.Delete(key, Command.Condition.NONE, true), first);
+    Result result = ((Outcome.Written) outcomes(List.of(delete)).get(0)).result();
+
+    assertThat(outcomes(List.of(write(new Command.KeepAlive(), first))).get(0))
+        .isInstanceOf(Outcome.Refused.class);
+    assertThat(((Outcome.Written) outcomes(List.of(delete)).get(0)).result()).isEqualTo(result);
+  }
+
+  @Test
+  void theRequestsOfABatchCountAsHeldWithTheMemoryThatTheyTake() {
+    server.gateway.silent = true;
+    Request tiny = new Request(1, new Operation.Write(new Command.Compact(1)), null, 20_000);
+    byte[] batch = ClientCodec.encodeRequests(Collections.nCopies(1_000, tiny));
+
+    CompletableFuture.runAsync(() -> post(batch));
+
+    ServerFixture.await(() -> server.gateway.requests == 1_000);
+    assertThat(heldBytes()).isGreaterThan(1_000 * 500);
+  }
+
+  @Test
+  void theLongestBatchOfImmediateRefusalsIsAnsweredInFull() {
+    NodeControls.update(server.status, NodeControls::removed);
+    Request late = new Request(1, new Operation.StaleRead(new Query.ListLeases(0, 1), 0), null, 1);
+    assertThat(outcomes(Collections.nCopies(ClientCodec.MAX_REQUESTS, late)))
+        .hasSize(ClientCodec.MAX_REQUESTS);
+  }
+
+  @Test
+  void aTransactionWithTheMostBytesAndManyStepsFitsInABatch() {
+    Transaction.Step read = new Transaction.Read(Selection.all(KeyRange.of(new byte[1])), 0);
+    List<Transaction.Step> reads = Collections.nCopies(100, read);
+    Transaction.Step nested = new Transaction.Nested(new Transaction(List.of(), reads, reads));
+    byte[] value = new byte[KvLimits.MAX_TRANSACTION_BYTES - 801];
+    Transaction.Step put = new Transaction.Put(new byte[] {1}, value, 0, false);
+    Command largest =
+        new Command.Transact(
+            new Transaction(List.of(), List.of(put), Collections.nCopies(4, nested)));
+    assertThat(KvLimits.check(largest)).isEmpty();
+
+    assertThat(outcomes(List.of(write(largest, null))).get(0)).isInstanceOf(Outcome.Written.class);
+  }
+
+  private static Request write(Command command, Request.Stamp stamp) {
+    return new Request(1, new Operation.Write(command), stamp, 20_000);
+  }
+
+  private List<Outcome> outcomes(List<Request> requests) {
+    ServerFixture.Answer answer = post(ClientCodec.encodeRequests(requests));
+    assertThat(answer.status()).isEqualTo(200);
+    List<Outcome> outcomes = new ArrayList<>();
+    for (ByteBuffer lists = ByteBuffer.wrap(answer.bytes()); lists.hasRemaining(); ) {
+      byte[] list = new byte[lists.getInt()];
+      lists.get(list);
+      ClientCodec.decodeReplies(list).stream().map(Reply::outcome).forEach(outcomes::add);
+    }
+    return outcomes;
+  }
+
+  @Test
+  void anInvalidBatchIsRefusedWithAReason() {
+    ServerFixture.Answer answer = post(new byte[] {9, 9, 9});
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(answer.detail()).contains("no batch of requests");
+  }
+
+  private ServerFixture.Answer post(byte[] body) {
+    return server.send("POST", "/v1/batch", BodyPublishers.ofByteArray(body));
+  }
+}

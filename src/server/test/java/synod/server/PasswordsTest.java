@@ -1,0 +1,130 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.model.Principal;
+
+class PasswordsTest {
+  /** Of "annpw", as an etcd 3.4 has stored it. */
+  private static final String BY_ETCD =
+      "$2a$10$2FiNJO8RgbExHSq9ZWPBkewa.kcis9fLeT.ZIAy/LKC48HzicnKka";
+
+  private static final Principal ANN = new Principal("ann", 1);
+
+  /** Of the same password, at the lowest cost. */
+  private static final String QUICK = BCrypt.hashpw("annpw", BCrypt.gensalt(4));
+
+  private final ExecutorService loop = Executors.newSingleThreadExecutor();
+  private final Passwords passwords = new Passwords(loop);
+
+  @AfterEach
+  void stop() {
+    loop.shutdownNow();
+  }
+
+  private <T> T onLoop(Supplier<T> task) {
+    return get(CompletableFuture.supplyAsync(task, loop));
+  }
+
+  private Optional<Boolean> matches(String password, String hash) {
+    return get(
+        onLoop(() -> passwords.matches(password, ANN, hash, "client")).toCompletableFuture());
+  }
+
+  /** Starts checks at the same moment. */
+  private List<CompletableFuture<Optional<Boolean>>> together(
+      int count, IntFunction<CompletionStage<Optional<Boolean>>> check) {
+    return onLoop(
+        () ->
+            IntStream.range(0, count)
+                .mapToObj(check)
+                .map(CompletionStage::toCompletableFuture)
+                .toList());
+  }
+
+  private static <T> T get(CompletableFuture<T> result) {
+    return result.orTimeout(20, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void hashesOfEtcdAreUnderstood() {
+    assertThat(Passwords.isHash(BY_ETCD)).isTrue();
+    assertThat(matches("annpw", BY_ETCD)).hasValue(true);
+    assertThat(matches("other", BY_ETCD)).hasValue(false);
+    assertThat(matches("annpw", BY_ETCD)).hasValue(true);
+  }
+
+  @Test
+  void aPasswordMatchesItsHashAlone() {
+    String hash =
+        get(onLoop(() -> passwords.hash("secret", "client")).toCompletableFuture()).orElseThrow();
+    assertThat(Passwords.isHash(hash)).isTrue();
+    assertThat(matches("secret", hash)).hasValue(true);
+    assertThat(matches("", "")).as("a user without a password").hasValue(false);
+  }
+
+  @Test
+  void aCachedPasswordIsRejectedLikeAnyOtherGuessBeyondTheLimit() {
+    assertThat(matches("annpw", QUICK)).hasValue(true);
+    int last = Passwords.MAX_OF_USER;
+    List<CompletableFuture<Optional<Boolean>>> guesses =
+        together(
+            last + 1, i -> passwords.matches(i == last ? "annpw" : "guess" + i, ANN, QUICK, "bad"));
+    assertThat(get(guesses.get(last))).isEmpty();
+  }
+
+  @Test
+  void guessesFromManyAddressesAreCheckedOneAfterTheOther() {
+    assertThat(matches("annpw", QUICK)).hasValue(true);
+    List<CompletableFuture<Optional<Boolean>>> guesses =
+        together(
+            20, i -> passwords.matches(i == 19 ? "annpw" : "guess" + i, ANN, QUICK, "bad" + i));
+    assertThat(get(guesses.get(19))).hasValue(true);
+    assertThat(guesses.subList(0, 18)).allMatch(CompletableFuture::isDone);
+  }
+
+  /** As when a node restarts and all clients of a host log in again. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void clientsThatConnectTogetherAllGetIn(int users) {
+    assertThat(
+            together(
+                200,
+                i ->
+                    passwords.matches(
+                        "annpw", new Principal("user" + i % users, 1), QUICK, "host")))
+        .allSatisfy(login -> assertThat(get(login)).hasValue(true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ann, bad", "root, client"})
+  void aLoginOvertakesTheGuessesOfAnotherAddressOrForAnotherUser(String user, String address) {
+    List<CompletableFuture<Optional<Boolean>>> guesses =
+        together(
+            200, i -> passwords.matches("guess" + i, new Principal(user, 1), BY_ETCD, address));
+    assertThat(matches("annpw", BY_ETCD)).hasValue(true);
+    assertThat(guesses.get(199)).isNotDone();
+  }
+
+  @Test
+  void hashesThatTakeTooLongToCompareAreNone() {
+    assertThat(Passwords.isHash(BY_ETCD.replace("$10$", "$31$"))).isFalse();
+    assertThat(Passwords.isHash("secret")).isFalse();
+  }
+}

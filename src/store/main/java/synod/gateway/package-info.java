@@ -1,0 +1,2 @@
+/** The deterministic core of the gateway, which batches and retries client requests. */
+package synod.gateway;

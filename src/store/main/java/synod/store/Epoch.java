@@ -1,0 +1,48 @@
+package synod.store;
+
+import java.util.Objects;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.Command;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
+
+/**
+ * The members that decide on the slots from one on: {@link Command.Configure} begins the next
+ * epoch.
+ *
+ * @param number 0 while the members are those that the cluster was formed with
+ * @param from the first slot that they decide on
+ * @param members opaque here; empty in epoch 0
+ */
+public record Epoch(long number, long from, byte[] members) {
+  private static final int VERSION = 1;
+
+  private static final Epoch FIRST = new Epoch(0, 1, new byte[0]);
+
+  public Epoch {
+    Objects.requireNonNull(members, "members");
+  }
+
+  /** Reads the epoch from a state. */
+  public static Epoch load(OrderedStore store) {
+    byte[] stored = store.get(StoreKeys.epoch());
+    if (stored == null) {
+      return FIRST;
+    }
+    ByteReader record = new ByteReader(stored);
+    record.version(VERSION, "the stored members");
+    Epoch epoch = new Epoch(record.varint(), record.varint(), record.bytes());
+    record.end();
+    return epoch;
+  }
+
+  byte[] encode() {
+    return new ByteWriter(24 + members.length)
+        .oneByte(VERSION)
+        .varint(number)
+        .varint(from)
+        .bytes(members)
+        .toBytes();
+  }
+}

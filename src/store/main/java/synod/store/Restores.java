@@ -1,0 +1,70 @@
+package synod.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
+
+/**
+ * The restores from backups in a store's past: see {@link Renumbering}. Constant during a cluster's
+ * lifetime.
+ */
+public final class Restores {
+  private static final int VERSION = 1;
+
+  private final List<Restore> all = new ArrayList<>();
+
+  /**
+   * One restore.
+   *
+   * @param base the store's revision after the restore, from which its sessions' ids go on too
+   * @param revision the backup's revision
+   * @param slot the last one applied in the backup
+   */
+  public record Restore(long base, long revision, long slot) {
+    byte[] encode() {
+      return new ByteWriter(24).oneByte(VERSION).varint(revision).varint(slot).toBytes();
+    }
+
+    public static Restore decode(long base, byte[] record) {
+      ByteReader from = new ByteReader(record);
+      from.version(VERSION, "a stored restore");
+      Restore restore = new Restore(base, from.varint(), from.varint());
+      from.end();
+      return restore;
+    }
+  }
+
+  private Restores() {}
+
+  static Restores load(OrderedStore store) {
+    Restores restores = new Restores();
+    try (OrderedStore.Cursor cursor =
+        store.scan(StoreKeys.start(StoreKeys.RESTORES), StoreKeys.end(StoreKeys.RESTORES))) {
+      while (cursor.next()) {
+        restores.all.add(Restore.decode(StoreKeys.base(cursor.key()), cursor.value()));
+      }
+    }
+    return restores;
+  }
+
+  /** The first part of the ids of sessions that a slot's entry opens. */
+  long sessionNumber(long slot) {
+    if (all.isEmpty()) {
+      return slot;
+    }
+    Restore last = all.get(all.size() - 1);
+    return last.base() + slot - last.slot();
+  }
+
+  /**
+   * Whether this store never had a revision, though it is not above the latest: only the cluster
+   * that a backup came from may have had it.
+   */
+  boolean leftOut(long revision) {
+    return all.stream()
+        .anyMatch(restore -> revision > restore.revision() && revision < restore.base());
+  }
+}

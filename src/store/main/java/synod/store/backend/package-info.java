@@ -1,0 +1,2 @@
+/** The ordered byte map under the state machine, with its buffers and checksums. */
+package synod.store.backend;

@@ -1,0 +1,112 @@
+package synod.store.expiry;
+
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.model.FormatVersion;
+import synod.model.SessionId;
+import synod.store.backend.Records;
+import synod.store.backend.StoreKeys;
+
+/**
+ * Deletes records of results that can't be requested any more, because their session has ended or
+ * has acknowledged them all. A record is named by its last result's sequence. An entry deletes a
+ * bounded number; the next entries delete the rest, in the order of the store's keys. Which entry
+ * deletes what is a function of the log, like the rest of the state.
+ *
+ * <p>Invariant: after each entry {@link #left} holds those stored records that belong to no open
+ * session, or are acknowledged in theirs.
+ */
+final class ForgottenResults {
+  /** Limits on the number of records that an entry deletes, and approximately on their bytes. */
+  static final int RECORDS = 256;
+
+  static final int BYTES = 1024 * 1024;
+
+  /**
+   * For each record that an entry adds it may delete this many more, so that the rest can't grow
+   * forever.
+   */
+  private static final int PER_ADDED = 2;
+
+  /** The number of consecutive sequences whose records are tracked in one bit set. */
+  private static final int GROUP = 1024;
+
+  private final Records records;
+  private final Map<Group, BitSet> left =
+      new TreeMap<>(Comparator.comparing(Group::session).thenComparingLong(Group::number));
+
+  private long recordsAllowed;
+  private long bytesAllowed;
+
+  private record Group(SessionId session, long number) {}
+
+  ForgottenResults(Records records) {
+    this.records = records;
+  }
+
+  /**
+   * @param isBounded whether the entry deletes no more than it should, as from {@link
+   *     FormatVersion#HOLDERS} on
+   */
+  void beginEntry(boolean isBounded) {
+    recordsAllowed = isBounded ? RECORDS : Long.MAX_VALUE / 2;
+    bytesAllowed = isBounded ? BYTES : Long.MAX_VALUE / 2;
+  }
+
+  /** The entry has added a record of this size. */
+  void added(int bytes) {
+    recordsAllowed += PER_ADDED;
+    bytesAllowed += (long) PER_ADDED * bytes;
+  }
+
+  /** Deletes a stored record now, or later if the entry has deleted enough. */
+  void delete(SessionId session, long sequence) {
+    if (mayDelete()) {
+      deleteNow(session, sequence);
+    } else {
+      deleteLater(session, sequence);
+    }
+  }
+
+  void deleteLater(SessionId session, long sequence) {
+    left.computeIfAbsent(new Group(session, sequence / GROUP), group -> new BitSet(GROUP))
+        .set((int) (sequence % GROUP));
+  }
+
+  /** Whether earlier entries have left results to delete. */
+  boolean isLeft() {
+    return !left.isEmpty();
+  }
+
+  /** Deletes what earlier entries left, as far as this one may. */
+  void endEntry() {
+    var groups = left.entrySet().iterator();
+    while (mayDelete() && groups.hasNext()) {
+      var next = groups.next();
+      BitSet sequences = next.getValue();
+      long first = next.getKey().number() * GROUP;
+      for (int i = sequences.nextSetBit(0); i >= 0 && mayDelete(); i = sequences.nextSetBit(i)) {
+        deleteNow(next.getKey().session(), first + i);
+        sequences.clear(i);
+      }
+      if (sequences.isEmpty()) {
+        groups.remove();
+      }
+    }
+    recordsAllowed = 0;
+  }
+
+  private boolean mayDelete() {
+    return recordsAllowed > 0 && bytesAllowed > 0;
+  }
+
+  private void deleteNow(SessionId session, long sequence) {
+    byte[] key = StoreKeys.result(session, sequence);
+    byte[] result = records.get(key);
+    records.deletePutOnce(key, result);
+    recordsAllowed--;
+    bytesAllowed -= result.length;
+  }
+}

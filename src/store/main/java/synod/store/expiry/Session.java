@@ -1,0 +1,296 @@
+package synod.store.expiry;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+
+/**
+ * An open session: when it was last used, what it has acknowledged, and which results are kept for
+ * it. The results themselves are in the store, but for those of the present entry.
+ *
+ * <p>Invariant: a kept result's sequence is one of the {@link KvLimits#SESSION_WINDOW} after {@code
+ * acknowledged}, so that no two of them share a bit.
+ *
+ * <p>Invariant: a stored record has the results of consecutive sequences, so that the one with a
+ * result is the first that ends at its sequence or above.
+ */
+public final class Session {
+  private static final int VERSION = 1;
+
+  /** With the holder after the other fields. */
+  private static final int VERSION_WITH_HOLDER = 2;
+
+  /** With the holder's user behind that. */
+  private static final int VERSION_WITH_USER = 3;
+
+  private final SessionId id;
+  private final long ttlMillis;
+  private Holder holder;
+  private final long[] kept = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
+
+  /** The kept results that are the last of their records. */
+  private final long[] last = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
+
+  /** Results of consecutive sequences that aren't stored yet, and the last one's sequence. */
+  private List<Result> fresh = new ArrayList<>();
+
+  private long freshLast;
+  private int freshBytes;
+
+  private long lastUsed;
+  private long acknowledged;
+  private boolean unsaved;
+
+  /** The session's record in the store, null if it has none yet. */
+  private byte[] stored;
+
+  /**
+   * The holder of a session.
+   *
+   * @param client see {@link Command.OpenSession}
+   * @param node the node whose gateway opened it; empty if the holder is unknown
+   * @param user the one who opened it; {@link Principal#NOBODY} if there were no users
+   */
+  public record Holder(String client, String node, Principal user) {
+    public static final Holder UNKNOWN = new Holder("", "", Principal.NOBODY);
+
+    /** That of a gateway's own session. */
+    static Holder gateway(String node) {
+      return new Holder("", node, Principal.NOBODY);
+    }
+
+    public boolean isClient() {
+      return !client.isEmpty();
+    }
+  }
+
+  Session(SessionId id, long ttlMillis, Holder holder, long lastUsed, long acknowledged) {
+    this.id = id;
+    this.ttlMillis = ttlMillis;
+    this.holder = holder;
+    this.lastUsed = lastUsed;
+    this.acknowledged = acknowledged;
+  }
+
+  /** Without the results kept: they have records of their own. */
+  static Session decode(SessionId id, byte[] stored) {
+    ByteReader from = new ByteReader(stored);
+    int version = from.version(VERSION, VERSION_WITH_USER, "a stored session");
+    long ttlMillis = from.varint();
+    long lastUsed = from.varint();
+    long acknowledged = from.varint();
+    Holder holder =
+        version == VERSION
+            ? Holder.UNKNOWN
+            : new Holder(
+                from.string(),
+                from.string(),
+                version == VERSION_WITH_HOLDER
+                    ? Principal.NOBODY
+                    : new Principal(from.string(), from.varint()));
+    Session session = new Session(id, ttlMillis, holder, lastUsed, acknowledged);
+    from.end();
+    session.stored = stored;
+    return session;
+  }
+
+  byte[] stored() {
+    return stored;
+  }
+
+  void stored(byte[] record) {
+    stored = record;
+  }
+
+  byte[] encode() {
+    boolean hasUser = !holder.user().equals(Principal.NOBODY);
+    boolean hasHolder = !holder.equals(Holder.UNKNOWN);
+    ByteWriter to =
+        new ByteWriter(64)
+            .oneByte(hasUser ? VERSION_WITH_USER : hasHolder ? VERSION_WITH_HOLDER : VERSION)
+            .varint(ttlMillis)
+            .varint(lastUsed)
+            .varint(acknowledged);
+    if (hasHolder) {
+      to.string(holder.client()).string(holder.node());
+    }
+    if (hasUser) {
+      to.string(holder.user().user()).varint(holder.user().since());
+    }
+    return to.toBytes();
+  }
+
+  /**
+   * Whether a command may use the session. Whoever uses somebody else's could have his commands
+   * taken for repeats, so that they are answered and never applied.
+   *
+   * @param node the node whose gateway sent it
+   */
+  public boolean admits(Command sent, String node, AccessControl access) {
+    Command.Authorized authorized = sent instanceof Command.Authorized by ? by : null;
+    if (holder.node().isEmpty()) {
+      return true;
+    }
+    if (!holder.isClient()) {
+      return holder.node().equals(node) && (authorized == null || !authorized.choosesSession());
+    }
+    Principal sender = authorized == null ? Principal.NOBODY : authorized.principal();
+    return access.isUnrestricted(sender) || holder.user().equals(sender);
+  }
+
+  /** The session as queries show it. */
+  Query.OpenSession show(long logTime) {
+    return new Query.OpenSession(
+        id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
+  }
+
+  Holder holder() {
+    return holder;
+  }
+
+  /** The holder wasn't known before. */
+  void holder(Holder found) {
+    holder = found;
+  }
+
+  SessionId id() {
+    return id;
+  }
+
+  /** The last moment of the log's time at which the session is still open. */
+  long deadline() {
+    return lastUsed + ttlMillis;
+  }
+
+  long lastUsed() {
+    return lastUsed;
+  }
+
+  void use(long logTime) {
+    lastUsed = logTime;
+  }
+
+  /** Every command up to this sequence was answered. */
+  long acknowledged() {
+    return acknowledged;
+  }
+
+  /** The results up to this sequence must have been forgotten. */
+  void acknowledge(long sequence) {
+    acknowledged = sequence;
+  }
+
+  /** The highest sequence whose result may be kept now. */
+  long windowEnd() {
+    return acknowledged > Long.MAX_VALUE - KvLimits.SESSION_WINDOW
+        ? Long.MAX_VALUE
+        : acknowledged + KvLimits.SESSION_WINDOW;
+  }
+
+  public boolean keeps(long sequence) {
+    return sequence > acknowledged
+        && sequence <= windowEnd()
+        && (kept[word(sequence)] & bit(sequence)) != 0;
+  }
+
+  /** A record with the results of this many sequences, up to this one, is in the store. */
+  void stored(long sequence, int results) {
+    for (long each = sequence; each > Math.max(acknowledged, sequence - results); each--) {
+      kept[word(each)] |= bit(each);
+    }
+    last[word(sequence)] |= bit(sequence);
+  }
+
+  /** The last sequence of the stored record that has a kept result. */
+  long lastOfRecord(long sequence) {
+    long end = sequence;
+    while (!endsRecord(end)) {
+      end++;
+    }
+    return end;
+  }
+
+  /** Whether a kept result is the last of a stored record. */
+  boolean endsRecord(long sequence) {
+    return (last[word(sequence)] & bit(sequence)) != 0;
+  }
+
+  /**
+   * Forgets a kept result that is being acknowledged.
+   *
+   * @return whether it was the last of a stored record, which nobody needs any more
+   */
+  boolean forget(long sequence) {
+    boolean isLast = endsRecord(sequence);
+    kept[word(sequence)] &= ~bit(sequence);
+    last[word(sequence)] &= ~bit(sequence);
+    return isLast;
+  }
+
+  /** Whether a result can be stored in one record with the fresh ones. */
+  boolean joins(long sequence, int bytes) {
+    return sequence == freshLast + 1 && freshBytes + bytes <= Sessions.RECORD_BYTES;
+  }
+
+  /**
+   * Keeps a result that isn't stored yet.
+   *
+   * @param bytes about as many as it takes
+   */
+  void keep(long sequence, Result result, int bytes) {
+    kept[word(sequence)] |= bit(sequence);
+    fresh.add(result);
+    freshLast = sequence;
+    freshBytes += bytes;
+  }
+
+  List<Result> fresh() {
+    return fresh;
+  }
+
+  long freshLast() {
+    return freshLast;
+  }
+
+  int freshBytes() {
+    return freshBytes;
+  }
+
+  /** The result, if it isn't stored yet; else null. */
+  Result fresh(long sequence) {
+    long index = sequence - (freshLast - fresh.size() + 1);
+    return index >= 0 && index < fresh.size() ? fresh.get((int) index) : null;
+  }
+
+  /** The fresh results were stored, or nobody needs them any more. */
+  void clearFresh() {
+    // A list that was long once would keep its memory.
+    fresh = new ArrayList<>();
+    freshBytes = 0;
+  }
+
+  /** Whether the store lacks something of the session. */
+  boolean unsaved() {
+    return unsaved;
+  }
+
+  void unsaved(boolean isUnsaved) {
+    unsaved = isUnsaved;
+  }
+
+  private static int word(long sequence) {
+    return (int) (sequence % KvLimits.SESSION_WINDOW) / Long.SIZE;
+  }
+
+  private static long bit(long sequence) {
+    return 1L << sequence;
+  }
+}

@@ -1,0 +1,381 @@
+package synod.store.expiry;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.AccessControl;
+import synod.model.FormatVersion;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.KvCodec;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.Records;
+import synod.store.backend.StoreKeys;
+
+/**
+ * The table of open sessions, which makes retries idempotent: a retry of an applied command is
+ * answered from here instead of being applied again, while its session is open and hasn't
+ * acknowledged it. In memory are the sessions and which results they keep; the results are in the
+ * store.
+ */
+public final class Sessions {
+
+  /** Limit on open sessions. */
+  public static final int MAX_OPEN = 10_000;
+
+  /**
+   * This many of them are reserved for gateways, which need one each to serve clients without a
+   * session.
+   */
+  public static final int RESERVED = 1_000;
+
+  /** Limit on the open sessions of one client. */
+  public static final int MAX_OF_CLIENT = 2_000;
+
+  /**
+   * Approximate limit on the size of a record with several results, which is read as a whole for a
+   * retry of one of them.
+   */
+  static final int RECORD_BYTES = 16 * 1024;
+
+  /** The version of a record with one result. */
+  private static final int ONE_RESULT = 1;
+
+  /** The version of a record with several results: their number, then each. */
+  private static final int RESULTS = 2;
+
+  private final Records records;
+  private final ForgottenResults forgotten;
+  private final Map<SessionId, Session> open = new HashMap<>();
+
+  /** The number of clients' open sessions in each of the {@link #groups}. */
+  private final Map<List<String>, Integer> held = new HashMap<>();
+
+  /** Whether users who share an address have a limit each. */
+  private boolean countsByUser;
+
+  private final TreeSet<Session> byDeadline =
+      new TreeSet<>(Comparator.comparingLong(Session::deadline).thenComparing(Session::id));
+  private final List<Session> unsaved = new ArrayList<>();
+
+  /** Whether the present entry stores the results that it gives a session together. */
+  private boolean joinsResults;
+
+  private Sessions(Records records) {
+    this.records = records;
+    this.forgotten = new ForgottenResults(records);
+  }
+
+  /** Loads the sessions in a store; changes to them go to {@code records}. */
+  public static Sessions load(OrderedStore store, Records records) {
+    Sessions sessions = new Sessions(records);
+    Session session = null;
+    try (OrderedStore.Cursor cursor =
+        store.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.SESSIONS))) {
+      while (cursor.next()) {
+        byte[] key = cursor.key();
+        if (StoreKeys.isSession(key)) {
+          session = Session.decode(StoreKeys.sessionId(key), cursor.value());
+          sessions.add(session);
+        } else {
+          SessionId id = StoreKeys.sessionId(key);
+          long sequence = StoreKeys.sequence(key);
+          boolean isOpen = session != null && session.id().equals(id);
+          if (isOpen && sequence > session.acknowledged()) {
+            session.stored(sequence, beginResults(new ByteReader(cursor.value())));
+          } else {
+            sessions.forgotten.deleteLater(id, sequence);
+          }
+        }
+      }
+    }
+    return sessions;
+  }
+
+  /**
+   * Begins an entry: expires the sessions that haven't been used for longer than their ttl.
+   *
+   * @param version the cluster's {@link FormatVersion}
+   */
+  public void beginEntry(long logTime, int version) {
+    forgotten.beginEntry(version >= FormatVersion.HOLDERS);
+    joinsResults = version >= FormatVersion.JOINED_RESULTS;
+    countsByUser = version >= FormatVersion.USER_LIMITS;
+    while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
+      close(byDeadline.first());
+    }
+  }
+
+  /**
+   * @param holder {@link Session.Holder#UNKNOWN} before {@link FormatVersion#HOLDERS}
+   */
+  public Result open(SessionId id, long ttlMillis, Session.Holder holder, long logTime) {
+    if (!hasRoom(holder)) {
+      return new Result.TooManySessions();
+    }
+    long ttl = Math.max(KvLimits.MIN_TTL_MILLIS, Math.min(ttlMillis, KvLimits.MAX_TTL_MILLIS));
+    Session session = new Session(id, ttl, holder, logTime, 0);
+    add(session);
+    saveLater(session);
+    return new Result.SessionOpened(id, ttl);
+  }
+
+  /** Why users and roles don't let a client open a session; null if they do. */
+  public Result refusal(Principal client, AccessControl access) {
+    AccessControl.Verdict verdict = access.judge(client);
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return new Result.NotPermitted(verdict);
+    }
+    int ofUser = held.getOrDefault(List.of("", client.user()), 0);
+    return access.isUnrestricted(client)
+            || access.mayHoldMore(client, ofUser, MAX_OPEN - RESERVED - open.size())
+        ? null
+        : new Result.TooManySessions();
+  }
+
+  /** The keys by which a session is counted: its address, its user, and both together. */
+  private static List<List<String>> groups(Session.Holder holder) {
+    String user = holder.user().user();
+    return List.of(List.of(holder.client()), List.of("", user), List.of(holder.client(), user));
+  }
+
+  private boolean hasRoom(Session.Holder holder) {
+    List<String> client =
+        countsByUser ? List.of(holder.client(), holder.user().user()) : List.of(holder.client());
+    return holder.isClient()
+        ? open.size() < MAX_OPEN - RESERVED && held.getOrDefault(client, 0) < MAX_OF_CLIENT
+        : open.size() < MAX_OPEN;
+  }
+
+  private void add(Session session) {
+    open.put(session.id(), session);
+    byDeadline.add(session);
+    if (session.holder().isClient()) {
+      groups(session.holder()).forEach(group -> held.merge(group, 1, Integer::sum));
+    }
+  }
+
+  /**
+   * A page of the open sessions, in the order of their ids. A limit out of bounds is clamped.
+   *
+   * @param revision the store's, for the answer
+   */
+  public Query.SessionsAnswer list(Query.ListSessions query, long logTime, long revision) {
+    int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
+    List<Query.OpenSession> page =
+        open.values().stream()
+            .filter(session -> query.after() == null || session.id().compareTo(query.after()) > 0)
+            .filter(
+                session ->
+                    query.client().isEmpty() || session.holder().client().equals(query.client()))
+            .sorted(Comparator.comparing(Session::id))
+            .limit(limit + 1L)
+            .map(session -> session.show(logTime))
+            .toList();
+    boolean more = page.size() > limit;
+    return new Query.SessionsAnswer(more ? page.subList(0, limit) : page, more, revision);
+  }
+
+  /** Null if it is unknown or expired. */
+  public Session get(SessionId id) {
+    return open.get(id);
+  }
+
+  /** A session that was opened before {@link FormatVersion#HOLDERS} is that of a gateway. */
+  public void ofGateway(Session session, String node) {
+    if (session.holder().equals(Session.Holder.UNKNOWN)) {
+      session.holder(Session.Holder.gateway(node));
+      saveLater(session);
+    }
+  }
+
+  /** Postpones the session's expiry. */
+  public void renew(Session session, long logTime) {
+    if (session.lastUsed() != logTime) {
+      byDeadline.remove(session);
+      session.use(logTime);
+      byDeadline.add(session);
+      saveLater(session);
+    }
+  }
+
+  /** Forgets the results up to a sequence. */
+  public void acknowledge(Session session, long upTo) {
+    if (upTo > session.acknowledged()) {
+      forgetResults(session, Math.min(upTo, session.windowEnd()));
+      session.acknowledge(upTo);
+      saveLater(session);
+    }
+  }
+
+  /** The answer to a repeated command; empty if the command is new. */
+  public Optional<Result> answer(Session session, long sequence) {
+    if (sequence <= session.acknowledged()) {
+      return Optional.of(new Result.AlreadyAcknowledged());
+    }
+    if (!session.keeps(sequence)) {
+      return Optional.empty();
+    }
+    Result fresh = session.fresh(sequence);
+    return Optional.of(fresh == null ? stored(session, sequence) : fresh);
+  }
+
+  private Result stored(Session session, long sequence) {
+    long last = session.lastOfRecord(sequence);
+    ByteReader from = new ByteReader(records.get(StoreKeys.result(session.id(), last)));
+    List<Result> results = new ArrayList<>();
+    for (int left = beginResults(from); left > 0; left--) {
+      results.add(KvCodec.readResult(from));
+    }
+    from.end();
+    return results.get(results.size() - 1 - (int) (last - sequence));
+  }
+
+  /** Reads the number of results in a record. */
+  private static int beginResults(ByteReader from) {
+    return from.version(ONE_RESULT, RESULTS, "a record of results") == ONE_RESULT
+        ? 1
+        : from.intVarint();
+  }
+
+  // For DiskForecast
+
+  /** Whether a session expires before this moment of the log's time. */
+  public boolean expireBefore(long logTime) {
+    return !byDeadline.isEmpty() && byDeadline.first().deadline() < logTime;
+  }
+
+  /** Whether results of earlier entries are still to be deleted. */
+  public boolean isForgetting() {
+    return forgotten.isLeft();
+  }
+
+  /** Whether the command was applied, so that a repeat is answered with its stored result. */
+  public boolean keepsResult(SessionId id, long sequence) {
+    Session session = open.get(id);
+    return session != null && session.keeps(sequence);
+  }
+
+  /** Whether the results are in memory that an acknowledgement up to a sequence deletes. */
+  public boolean areResultsInMemory(SessionId id, long upTo, OrderedStore store) {
+    Session session = open.get(id);
+    if (session == null) {
+      return true;
+    }
+    for (long before = session.acknowledged(); before < Math.min(upTo, session.windowEnd()); ) {
+      long sequence = ++before;
+      if (session.keeps(sequence)
+          && session.endsRecord(sequence)
+          && !store.isInMemory(StoreKeys.result(id, sequence))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Keeps a command's result for its repeats. */
+  public void record(Session session, long sequence, Result result) {
+    int bytes = expectedSize(result);
+    if (!session.joins(sequence, bytes)) {
+      storeFresh(session);
+    }
+    session.keep(sequence, result, bytes);
+    if (joinsResults) {
+      saveLater(session);
+    } else {
+      storeFresh(session);
+    }
+  }
+
+  private void storeFresh(Session session) {
+    List<Result> results = session.fresh();
+    if (results.isEmpty()) {
+      return;
+    }
+    ByteWriter to = new ByteWriter(session.freshBytes());
+    if (results.size() == 1) {
+      to.oneByte(ONE_RESULT);
+    } else {
+      to.oneByte(RESULTS).varint(results.size());
+    }
+    results.forEach(result -> KvCodec.writeResult(to, result));
+    byte[] record = to.toBytes();
+    records.put(StoreKeys.result(session.id(), session.freshLast()), null, record);
+    forgotten.added(record.length);
+    session.stored(session.freshLast(), results.size());
+    session.clearFresh();
+  }
+
+  /** Ends a session at once, and forgets its results. */
+  public void close(Session session) {
+    forgetResults(session, session.windowEnd());
+    byDeadline.remove(session);
+    open.remove(session.id());
+    if (session.holder().isClient()) {
+      for (List<String> group : groups(session.holder())) {
+        held.computeIfPresent(group, (same, count) -> count == 1 ? null : count - 1);
+      }
+    }
+    if (session.stored() != null) {
+      records.delete(StoreKeys.session(session.id()), session.stored());
+    }
+  }
+
+  /**
+   * Stores each session that the entry used once, however often it did, with its results, and
+   * deletes some of the forgotten results.
+   */
+  public void endEntry() {
+    for (Session session : unsaved) {
+      session.unsaved(false);
+      if (open.containsKey(session.id())) {
+        storeFresh(session);
+        byte[] record = session.encode();
+        records.put(StoreKeys.session(session.id()), session.stored(), record);
+        session.stored(record);
+      }
+    }
+    unsaved.clear();
+    forgotten.endEntry();
+  }
+
+  private void saveLater(Session session) {
+    if (!session.unsaved()) {
+      session.unsaved(true);
+      unsaved.add(session);
+    }
+  }
+
+  private void forgetResults(Session session, long upTo) {
+    for (long before = session.acknowledged(); before < upTo; before++) {
+      long sequence = before + 1;
+      if (session.keeps(sequence) && session.forget(sequence)) {
+        forgotten.delete(session.id(), sequence);
+      }
+    }
+    if (session.freshLast() <= upTo) {
+      session.clearFresh();
+    }
+  }
+
+  /** The approximate size of a result in bytes. It determines which results share a record. */
+  public static int expectedSize(Result result) {
+    if (result instanceof Result.LeasesRenewed renewed) {
+      return 32 + 4 * renewed.ttlsMillis().size();
+    }
+    if (result instanceof Result.Transacted done) {
+      return 32 + done.succeeded().size() + 4 * done.deleted().size();
+    }
+    boolean withPrevious = result instanceof Result.Applied applied && applied.previous() != null;
+    return withPrevious ? 64 + ((Result.Applied) result).previous().value().length : 32;
+  }
+}

@@ -1,0 +1,2 @@
+/** Leases and sessions, which expire in log time. */
+package synod.store.expiry;

@@ -1,0 +1,152 @@
+package synod.store.log;
+
+import java.util.List;
+import java.util.Objects;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.SessionId;
+import synod.model.request.KvCodec;
+
+/**
+ * The binary form of a batch, the commands that a gateway submits to the log together. Between the
+ * gateway and the state machines a batch is opaque: it is encoded once and decoded where it is
+ * applied.
+ */
+public final class CommandCodec {
+  private static final int VERSION = 1;
+
+  /** Of a batch with a {@link Command.Configure}, so that one byte tells. */
+  private static final int VERSION_WITH_CHANGE = 2;
+
+  // A command's session: none, one that is written out, or its predecessor's.
+  private static final int NO_SESSION = 0;
+  private static final int SESSION = 1;
+  private static final int SAME_SESSION = 2;
+
+  private CommandCodec() {}
+
+  /**
+   * A gateway's commands, in the order in which they are applied.
+   *
+   * @param incarnation distinguishes restarts of the same gateway
+   * @param origin the name of the gateway's node
+   */
+  public record Batch(long incarnation, String origin, List<SessionCommand> commands) {
+    public Batch {
+      Objects.requireNonNull(origin, "origin");
+      commands = List.copyOf(commands);
+    }
+  }
+
+  /** The bytes of a {@link Batch}. */
+  public static byte[] encode(long incarnation, String origin, List<SessionCommand> commands) {
+    ByteWriter to = new ByteWriter(expectedSize(commands));
+    to.oneByte(hasChange(commands) ? VERSION_WITH_CHANGE : VERSION);
+    to.varint(incarnation).string(origin).varint(commands.size());
+    SessionId last = null;
+    for (SessionCommand command : commands) {
+      write(to, command, last);
+      last = command.session();
+    }
+    return to.toBytes();
+  }
+
+  /**
+   * @throws CodecException if the bytes are not those of a batch
+   */
+  public static Batch decode(byte[] bytes) {
+    return read(new ByteReader(bytes));
+  }
+
+  /** Whether an encoded batch holds a {@link Command.Configure}. */
+  static boolean changesMembers(byte[] batch) {
+    return batch.length > 0 && batch[0] == VERSION_WITH_CHANGE;
+  }
+
+  private static boolean hasChange(List<SessionCommand> commands) {
+    return commands.stream().anyMatch(sent -> sent.command() instanceof Command.Configure);
+  }
+
+  static Batch read(ByteReader from) {
+    int version = from.version(VERSION, VERSION_WITH_CHANGE, "a batch of commands");
+    long incarnation = from.varint();
+    String origin = from.string();
+    SessionId[] last = {null};
+    List<SessionCommand> commands =
+        from.list(
+            reader -> {
+              SessionCommand command = read(reader, last[0]);
+              last[0] = command.session();
+              return command;
+            });
+    from.end();
+    if (hasChange(commands) != (version == VERSION_WITH_CHANGE)) {
+      throw from.malformed("a batch of version " + version + " with other commands");
+    }
+    return new Batch(incarnation, origin, commands);
+  }
+
+  private static void write(ByteWriter to, SessionCommand command, SessionId last) {
+    to.varint(command.tag());
+    if (command.session() == null) {
+      to.oneByte(NO_SESSION);
+    } else if (command.session().equals(last)) {
+      to.oneByte(SAME_SESSION);
+    } else {
+      to.oneByte(SESSION);
+      KvCodec.writeSessionId(to, command.session());
+    }
+    // The difference is a small number, the acknowledged sequence itself needn't be.
+    to.varint(command.sequence()).varint(command.sequence() - command.acknowledged());
+    KvCodec.writeCommand(to, command.command());
+  }
+
+  private static SessionCommand read(ByteReader from, SessionId last) {
+    long tag = from.varint();
+    SessionId session = readSession(from, last);
+    long sequence = from.varint();
+    long acknowledged = sequence - from.varint();
+    Command command = KvCodec.readCommand(from);
+    if (!SessionCommand.fit(session, command)) {
+      throw from.malformed("a command without its session, or a session where there is none yet");
+    }
+    return new SessionCommand(tag, session, sequence, acknowledged, command);
+  }
+
+  private static SessionId readSession(ByteReader from, SessionId last) {
+    int kind = from.oneByte();
+    if (kind == SESSION) {
+      return KvCodec.readSessionId(from);
+    }
+    if (kind > SAME_SESSION || (kind == SAME_SESSION && last == null)) {
+      throw from.malformed("no session is meant by " + kind + " here");
+    }
+    return kind == SAME_SESSION ? last : null;
+  }
+
+  private static int expectedSize(List<SessionCommand> commands) {
+    int size = 64;
+    for (SessionCommand sent : commands) {
+      size += 32 + sent.command().payloadBytes();
+    }
+    return size;
+  }
+
+  /**
+   * Checks that replicas which know format versions up to this one can apply a batch of commands,
+   * so that it may be proposed: one that they can't apply stops them all.
+   *
+   * @throws CodecException that says why they can't
+   */
+  public static void requireApplicable(byte[] batch, int known) {
+    for (SessionCommand sent : decode(batch).commands()) {
+      FormatVersion.requireKnown(sent.command().since(), known);
+      if (sent.command() instanceof Command.RaiseVersion raise) {
+        FormatVersion.requireKnown(raise.version(), known);
+      }
+    }
+  }
+}

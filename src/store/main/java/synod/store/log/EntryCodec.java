@@ -1,0 +1,92 @@
+package synod.store.log;
+
+import java.util.List;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.Command;
+
+/**
+ * The binary form of a log entry: the log's time and batches of commands, which are carried as they
+ * came. An entry without any bytes is a no-op.
+ */
+public final class EntryCodec {
+  /** The highest timestamp, some 8,900 years, so that sums of times can't overflow. */
+  public static final long MAX_TIMESTAMP_MILLIS = (1L << 48) - 1;
+
+  private static final int VERSION = 1;
+
+  /** Of an entry with a batch that may end an epoch. */
+  private static final int VERSION_WITH_CHANGE = 2;
+
+  private EntryCodec() {}
+
+  /**
+   * The contents of an entry.
+   *
+   * @param timestampMillis the log's time, as {@link LogClock} measures it for the leader
+   */
+  public record Contents(long timestampMillis, List<CommandCodec.Batch> batches) {
+    public Contents {
+      batches = List.copyOf(batches);
+    }
+  }
+
+  /**
+   * @param timestampMillis 0 to {@link #MAX_TIMESTAMP_MILLIS}
+   * @param batches each from {@link CommandCodec#encode}; not looked into. One that can't be
+   *     applied stops every replica: see {@link CommandCodec#requireApplicable}
+   */
+  public static byte[] encode(long timestampMillis, List<byte[]> batches) {
+    if (timestampMillis < 0 || timestampMillis > MAX_TIMESTAMP_MILLIS) {
+      throw new IllegalArgumentException("not a timestamp: " + timestampMillis);
+    }
+    int size = 1 + ByteWriter.sizeOfVarint(timestampMillis);
+    size += ByteWriter.sizeOfVarint(batches.size());
+    for (byte[] batch : batches) {
+      size = Math.addExact(size, ByteWriter.sizeOfVarint(batch.length) + batch.length);
+    }
+    ByteWriter to = new ByteWriter(size);
+    boolean changes = batches.stream().anyMatch(CommandCodec::changesMembers);
+    return to.oneByte(changes ? VERSION_WITH_CHANGE : VERSION)
+        .varint(timestampMillis)
+        .list(batches, ByteWriter::bytes)
+        .toBytes();
+  }
+
+  /**
+   * Whether an entry ends an epoch if it is chosen in it: it holds a {@link Command.Configure} of
+   * that epoch. That doesn't depend on anything else, such as the command's session, so that
+   * leaders can tell before they have applied it.
+   */
+  public static boolean endsEpoch(byte[] entry, long epoch) {
+    if (isNoOp(entry) || entry[0] != VERSION_WITH_CHANGE) {
+      return false;
+    }
+    return decode(entry).batches().stream()
+        .flatMap(batch -> batch.commands().stream())
+        .anyMatch(
+            sent -> sent.command() instanceof Command.Configure change && change.from() == epoch);
+  }
+
+  /** Whether an entry changes nothing, not even the log's time. */
+  public static boolean isNoOp(byte[] entry) {
+    return entry.length == 0;
+  }
+
+  /**
+   * @param entry not a no-op
+   * @throws CodecException if the bytes are not those of an entry
+   */
+  public static Contents decode(byte[] entry) {
+    ByteReader from = new ByteReader(entry);
+    from.version(VERSION, VERSION_WITH_CHANGE, "a log entry");
+    long timestamp = from.varint();
+    if (timestamp < 0 || timestamp > MAX_TIMESTAMP_MILLIS) {
+      throw from.malformed("not a timestamp: " + timestamp);
+    }
+    List<CommandCodec.Batch> batches = from.list(reader -> CommandCodec.read(reader.part()));
+    from.end();
+    return new Contents(timestamp, batches);
+  }
+}

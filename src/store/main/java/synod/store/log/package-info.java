@@ -1,0 +1,2 @@
+/** The contents of a log entry and their encoding. */
+package synod.store.log;

@@ -1,0 +1,2 @@
+/** Keys, revisions, ranges and transactions. */
+package synod.store.mvcc;

@@ -1,0 +1,258 @@
+package synod.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.store.Replica.bytes;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import synod.model.AccessControl;
+import synod.model.AccessControl.Grant;
+import synod.model.AccessControl.Role;
+import synod.model.AccessControl.User;
+import synod.model.AccessControl.Verdict;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.Transaction;
+import synod.store.expiry.Leases;
+import synod.store.expiry.Sessions;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+class AccessControlTest {
+  private static final Principal ANN = new Principal("ann", 1);
+
+  private final Replica replica = new Replica();
+  private final Replica.Client client = replica.client();
+
+  private static AccessControl access(long revision, Grant... grants) {
+    TreeMap<String, User> users = new TreeMap<>();
+    users.put("root", new User("hash", 1, new TreeSet<>(List.of("root"))));
+    users.put("ann", new User("hash", 1, new TreeSet<>(List.of("app"))));
+    TreeMap<String, Role> roles = new TreeMap<>();
+    roles.put("app", new Role(List.of(grants)));
+    return new AccessControl(revision, true, new byte[0], users, roles);
+  }
+
+  private static Grant all(String from, String to) {
+    return new Grant(new KeyRange(bytes(from), bytes(to)), true, true);
+  }
+
+  private static Result denied(Verdict verdict) {
+    return new Result.NotPermitted(verdict);
+  }
+
+  private void begin(Grant... grants) {
+    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
+    assertThat(client.apply(new Command.SetAccess(access(1, grants)))).isEqualTo(new Result.Done());
+  }
+
+  private Result by(Principal principal, Command command) {
+    return client.apply(new Command.Authorized(principal, command));
+  }
+
+  @Test
+  void aWriteCheckedEarlierIsNotAppliedOnceTheRightIsGone() {
+    begin(all("a", "c"));
+    assertThat(by(ANN, Replica.put("b", "1"))).isInstanceOf(Result.Applied.class);
+    client.apply(new Command.SetAccess(access(2, all("a", "b"))));
+    assertThat(by(ANN, Replica.put("b", "2"))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(replica.get("b").value()).isEqualTo(bytes("1"));
+  }
+
+  /** A node that hasn't learnt yet that there are users sends commands without any. */
+  @Test
+  void whileItIsEnabledNothingIsAppliedThatNobodyHasSent() {
+    begin();
+    assertThat(client.put("a", "1")).isEqualTo(denied(Verdict.NO_USER));
+    assertThat(by(Principal.NOBODY, Replica.put("a", "1"))).isEqualTo(denied(Verdict.NO_USER));
+    assertThat(by(Principal.NODE, Replica.put("a", "1"))).isInstanceOf(Result.Applied.class);
+    assertThat(client.apply(new Command.KeepAlive())).isEqualTo(new Result.Done());
+  }
+
+  /** Else others' writes would be taken for repeats: answered, and never applied. */
+  @Test
+  void aNodesOwnSessionIsForThatNodeAlone() {
+    begin(all("a", "c"));
+    SessionCommand far = Replica.sent(client.session, 9_000, 8_999, new Command.KeepAlive());
+    byte[] fromOther = CommandCodec.encode(7, "n2", List.of(far));
+    assertThat(replica.apply(EntryCodec.encode(replica.time, List.of(fromOther))))
+        .containsExactly(new Result.SessionExpired());
+    Command named = new Command.Authorized(ANN, true, Replica.put("a", "1"));
+    assertThat(replica.applyOne(Replica.sent(client.session, 9_000, 8_999, named)))
+        .isEqualTo(new Result.SessionExpired());
+    replica.restart();
+    assertThat(by(ANN, Replica.put("a", "2"))).isInstanceOf(Result.Applied.class);
+  }
+
+  @Test
+  void aClientsSessionIsForItsUserAlone() {
+    begin(all("a", "c"));
+    Command open = new Command.Authorized(ANN, new Command.OpenSession(60_000, "10.0.0.1"));
+    SessionId session =
+        ((Result.SessionOpened) replica.applyOne(new SessionCommand(0, null, 0, 0, open)))
+            .session();
+    replica.restart();
+    Principal bob = new Principal("bob", 1);
+    for (Command command : List.of(new Command.KeepAlive(), new Command.CloseSession())) {
+      assertThat(in(session, 9, bob, command)).isEqualTo(new Result.SessionExpired());
+      assertThat(replica.applyOne(Replica.sent(session, 9, 8, command)))
+          .isEqualTo(new Result.SessionExpired());
+    }
+    assertThat(in(session, 1, ANN, Replica.put("a", "1"))).isInstanceOf(Result.Applied.class);
+    assertThat(in(session, 2, Principal.NODE, new Command.CloseSession()))
+        .isEqualTo(new Result.Done());
+  }
+
+  private Result in(SessionId session, long sequence, Principal who, Command command) {
+    Command by = new Command.Authorized(who, true, command);
+    return replica.applyOne(Replica.sent(session, sequence, sequence - 1, by));
+  }
+
+  @Test
+  void whoeverHasTheNameOfAFormerUserIsSomebodyElse() {
+    begin(all("a", "c"));
+    Principal former = new Principal("ann", 0);
+    assertThat(by(former, Replica.put("a", "1"))).isEqualTo(denied(Verdict.OUTDATED));
+  }
+
+  @Test
+  void aRangeMayLieInTheGrantsOfSeveralRolesTogether() {
+    AccessControl access = access(1, all("a", "c"), all("c", "e"), all("f", ""), all("g", "\0"));
+    assertThat(access.judge(ANN, new KeyRange(bytes("b"), bytes("e")), true))
+        .isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(ANN, new KeyRange(bytes("b"), bytes("f")), true))
+        .isEqualTo(Verdict.DENIED);
+    assertThat(access.judge(ANN, KeyRange.of(bytes("f")), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(ANN, KeyRange.of(bytes("fa")), true)).isEqualTo(Verdict.DENIED);
+    assertThat(access.judge(ANN, new KeyRange(bytes("h"), bytes("\0")), true))
+        .isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(ANN, new KeyRange(bytes("f"), bytes("\0")), true))
+        .isEqualTo(Verdict.DENIED);
+  }
+
+  @Test
+  void noRoleHasTheEmptyKey() {
+    assertThatThrownBy(() -> all("", "")).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aLeaseIsEndedOnlyByThoseWhoMayDeleteItsKeys() {
+    begin(all("a", "b"));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, putWithLease("b"));
+    assertThat(by(ANN, new Command.RevokeLease(7))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(replica.get("b")).isNotNull();
+    assertThat(by(new Principal("root", 1), new Command.RevokeLease(7)))
+        .isInstanceOf(Result.LeaseRevoked.class);
+  }
+
+  @Test
+  void nobodyFillsALeaseThatHeCannotEnd() {
+    begin(all("a", "b"));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
+    by(Principal.NODE, putWithLease("b"));
+    assertThat(by(ANN, putWithLease("a2"))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
+  }
+
+  @Test
+  void aLeaseIsRenewedOnlyByUsersWhoMayWriteItsKeys() {
+    begin(all("a", "b"));
+    Command renew = new Command.RenewLeases(List.of(6L, 7L));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, putWithLease("a1"));
+    assertThat(by(ANN, renew)).isEqualTo(new Result.LeasesRenewed(List.of(0L, 60_000L)));
+    by(Principal.NODE, putWithLease("b"));
+    assertThat(by(ANN, renew)).isEqualTo(denied(Verdict.DENIED));
+  }
+
+  /** Replicas must apply the log of an older version as the older program did. */
+  @Test
+  void onlyRootCompactsOnceTheFormatVersionHasBeenRaised() {
+    client.apply(new Command.RaiseVersion(FormatVersion.USERS));
+    client.apply(new Command.SetAccess(access(1)));
+    assertThat(by(ANN, new Command.Compact(1))).isInstanceOf(Result.Compacted.class);
+    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
+    assertThat(by(ANN, new Command.Compact(1))).isEqualTo(denied(Verdict.DENIED));
+    assertThat(by(new Principal("root", 1), new Command.Compact(1)))
+        .isInstanceOf(Result.Compacted.class);
+  }
+
+  /** The number of leases that ann gets when she asks from a new address each time. */
+  private long leasesOfAnn(int requests) {
+    return client
+        .applyMany(
+            requests,
+            i -> new Command.Authorized(ANN, new Command.GrantLease(0, 600_000, "host" + i)))
+        .stream()
+        .filter(Result.LeaseGranted.class::isInstance)
+        .count();
+  }
+
+  private Result open(Principal user, String address) {
+    Command open = new Command.Authorized(user, new Command.OpenSession(600_000, address));
+    return replica.applyOne(new SessionCommand(0, null, 0, 0, open));
+  }
+
+  private long sessionsOfAnn(int requests) {
+    return IntStream.range(0, requests)
+        .filter(i -> open(ANN, "host" + i) instanceof Result.SessionOpened)
+        .count();
+  }
+
+  @Test
+  void aUserWhoMayNotWriteGetsFewLeasesAndSessions() {
+    begin();
+    assertThat(leasesOfAnn(200)).isEqualTo(AccessControl.MAX_HELD_BY_READER);
+    assertThat(sessionsOfAnn(200)).isEqualTo(AccessControl.MAX_HELD_BY_READER);
+    replica.restart();
+    assertThat(leasesOfAnn(1) + sessionsOfAnn(1)).isZero();
+    assertThat(open(Principal.NOBODY, "host")).isEqualTo(denied(Verdict.NO_USER));
+  }
+
+  @Test
+  void aUserLeavesHalfOfTheLeasesAndSessionsToOthers() {
+    begin(all("a", "b"));
+    assertThat(sessionsOfAnn(5_000)).isEqualTo((Sessions.MAX_OPEN - Sessions.RESERVED) / 2);
+    assertThat(leasesOfAnn(61_000)).isEqualTo(Leases.MAX_OPEN / 2);
+  }
+
+  @Test
+  void aUserCannotUseUpTheSessionsOfOthersAtTheSameAddress() {
+    begin(all("a", "b"));
+    IntStream.range(0, Sessions.MAX_OF_CLIENT).forEach(i -> open(ANN, "host"));
+    assertThat(open(ANN, "host")).isEqualTo(new Result.TooManySessions());
+    assertThat(open(new Principal("root", 1), "host")).isInstanceOf(Result.SessionOpened.class);
+  }
+
+  private static Command putWithLease(String key) {
+    Transaction.Step put = new Transaction.Put(bytes(key), bytes("1"), 7, false);
+    return new Command.Transact(new Transaction(List.of(), List.of(put), List.of()));
+  }
+
+  @Test
+  void aChangeBasedOnAnOlderStateChangesNothing() {
+    begin();
+    assertThat(client.apply(new Command.SetAccess(access(1))))
+        .isEqualTo(new Result.ConditionFailed(1));
+    replica.restart();
+    assertThat(replica.machine.access()).isEqualTo(access(1));
+  }
+
+  @Test
+  void itCannotBeEnabledWithoutSomebodyWhoMayChangeIt() {
+    assertThatThrownBy(
+            () -> new AccessControl(1, true, new byte[0], new TreeMap<>(), new TreeMap<>()))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+}

@@ -1,0 +1,462 @@
+package synod.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.store.Replica.opening;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Assume;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.Size;
+import net.jqwik.api.statistics.Statistics;
+import net.jqwik.api.statistics.StatisticsReport;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.SessionId;
+import synod.store.Script.Part;
+import synod.store.backend.CachingStore;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.WriteBuffer;
+import synod.store.log.AppliedCommand;
+import synod.store.log.SessionCommand;
+
+/** Properties of the state machine for every log, checked against a simple model. */
+@PropertyDefaults(tries = 400, edgeCases = EdgeCasesMode.NONE)
+class KvStateMachinePropertiesTest {
+  private static final long DAY = KvLimits.MAX_TTL_MILLIS;
+
+  @Property
+  @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
+  void theStateMachineDoesWhatTheModelSays(@ForAll("logs") List<Part> parts) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    for (int i = 0; i < script.entries.size(); i++) {
+      assertThat(replica.machine.apply(i + 1, List.of(script.entries.get(i))))
+          .isEqualTo(script.expected.get(i));
+    }
+    assertThatStateIs(script, replica);
+    collect(script.expected);
+  }
+
+  /** Long after it was applied, as a retry would. */
+  @Property
+  void whatATransactionReadIsReadAgainUntilItIsCompacted(@ForAll("logs") List<Part> parts) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    replica.machine.apply(1, script.entries);
+    for (Model.Seen seen : script.model.seen) {
+      List<Query.Range> queries = seen.transaction().reads(seen.outcome());
+      assertThat(queries).hasSameSizeAs(seen.answers());
+      for (int i = 0; i < queries.size(); i++) {
+        Query.Answer answer = replica.read(queries.get(i));
+        Statistics.collect(answer.getClass());
+        if (answer instanceof Query.RangeAnswer again) {
+          Query.RangeAnswer first = seen.answers().get(i);
+          assertThat(again.entries()).isEqualTo(first.entries());
+          assertThat(again.count()).isEqualTo(first.count());
+          assertThat(again.more()).isEqualTo(first.more());
+        } else {
+          assertThat(queries.get(i).revision()).isLessThanOrEqualTo(script.model.compacted);
+        }
+      }
+    }
+    Statistics.coverage(
+        coverage -> coverage.check(Query.RangeAnswer.class).percentage(read -> read > 30));
+  }
+
+  /** Checks that the random logs are useful: every kind of result occurs often enough. */
+  private static void collect(List<List<AppliedCommand>> results) {
+    flat(results).forEach(applied -> Statistics.collect(applied.result().getClass()));
+    Statistics.coverage(
+        coverage -> {
+          Set<Class<?>> needMuch =
+              Set.of(
+                  Result.TooManySessions.class,
+                  Result.RangeTooLarge.class,
+                  Result.TooManyLeases.class,
+                  Result.LeaseFull.class);
+          for (Class<?> kind : Result.class.getPermittedSubclasses()) {
+            if (!needMuch.contains(kind)) {
+              coverage.check(kind).percentage(percentage -> percentage > 0.5);
+            }
+          }
+        });
+  }
+
+  @Property
+  void rangesAreWhatTheModelSaysAsOfEveryRevision(
+      @ForAll("logs") List<Part> parts,
+      @ForAll("selections") @Size(10) List<Selection> selections) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    replica.machine.apply(1, script.entries);
+    for (long revision = -1; revision <= script.model.revision + 1; revision++) {
+      for (Selection selection : selections) {
+        Query.Range query = new Query.Range(selection, revision);
+        Query.Answer answer = replica.read(query);
+        assertThat(answer).isEqualTo(script.model.read(query));
+        Statistics.collect(
+            answer instanceof Query.RangeAnswer part && part.readAt() < part.revision());
+      }
+    }
+    Statistics.coverage(coverage -> coverage.check(true).percentage(past -> past > 10));
+  }
+
+  @Property
+  void groupingIsInvisible(@ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica oneByOne = new Replica();
+    Replica grouped = new Replica();
+    for (int from = 0; from < script.entries.size(); ) {
+      int to = from + 1 + random.nextInt(script.entries.size() - from);
+      for (int i = from; i < to; i++) {
+        oneByOne.machine.apply(i + 1, List.of(script.entries.get(i)));
+      }
+      assertThat(grouped.machine.apply(from + 1, script.entries.subList(from, to)))
+          .isEqualTo(flat(script.expected.subList(from, to)));
+      assertThat(grouped.machine.digest()).isEqualTo(oneByOne.machine.digest());
+      assertThat(grouped.machine.report()).isEqualTo(oneByOne.machine.report());
+      from = to;
+    }
+    assertThatStateIs(script, grouped);
+  }
+
+  @Property
+  void restartsAndCrashesAreInvisible(@ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica steady = new Replica();
+    steady.machine.apply(1, script.entries);
+    Replica crashing = new Replica();
+    int last = script.entries.size();
+    while (crashing.machine.applied() < last) {
+      int from = (int) crashing.machine.applied();
+      int to = from + 1 + random.nextInt(Math.min(4, last - from));
+      assertThat(crashing.machine.apply(from + 1, script.entries.subList(from, to)))
+          .isEqualTo(flat(script.expected.subList(from, to)));
+      if (random.nextInt(3) == 0) {
+        crashing.store.flush();
+      }
+      if (random.nextInt(3) == 0) {
+        crashing.store.crash(random);
+        crashing.restart();
+      }
+    }
+    assertThat(crashing.machine.digest()).isEqualTo(steady.machine.digest());
+    assertThat(crashing.machine.report()).isEqualTo(steady.machine.report());
+    assertThat(crashing.isSound(random.nextInt(200))).isTrue();
+    assertThatStateIs(script, crashing);
+    crashing.restart();
+    assertThatStateIs(script, crashing);
+  }
+
+  /** The store may have the failed commit or not, and comes back without its unflushed end. */
+  @Property
+  void aStoreThatIsOpenedAnewAfterFailedCommitsIsSound(
+      @ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica steady = new Replica();
+    steady.machine.apply(1, script.entries);
+    MemoryStore flaky =
+        new MemoryStore() {
+          @Override
+          public void commit(List<OrderedStore.Change> changes) {
+            if (random.nextInt(3) == 0) {
+              if (random.nextBoolean()) {
+                super.commit(changes);
+              }
+              throw new IllegalStateException("no files");
+            }
+            super.commit(changes);
+          }
+        };
+    long commitBytes = random.nextInt(3) * 500L;
+    WriteBuffer store = new WriteBuffer(new CachingStore(flaky, 10_000), commitBytes);
+    KvStateMachine machine = new KvStateMachine(store);
+    int last = script.entries.size();
+    while (machine.applied() < last) {
+      int from = (int) machine.applied();
+      int to = from + 1 + random.nextInt(Math.min(4, last - from));
+      try {
+        machine.apply(from + 1, script.entries.subList(from, to));
+        if (machine.wantsWrite()) {
+          machine.write();
+        }
+        if (random.nextInt(4) == 0) {
+          store.flush();
+        }
+      } catch (IllegalStateException e) {
+        flaky.crash(random);
+        store = new WriteBuffer(new CachingStore(flaky, 10_000), commitBytes);
+        machine = new KvStateMachine(store);
+      }
+    }
+    assertThat(machine.digest()).isEqualTo(steady.machine.digest());
+    Optional<Boolean> sound = machine.scrub(100);
+    while (sound.isEmpty()) {
+      sound = machine.scrub(100);
+    }
+    assertThat(sound).contains(true);
+  }
+
+  @Property
+  void theDiskIsOnlyNeededWhereThatWasForetold(
+      @ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    boolean[] mayBlock = {true};
+    MemoryStore disk =
+        new MemoryStore() {
+          @Override
+          public byte[] get(byte[] key) {
+            assertThat(mayBlock[0]).isTrue();
+            return super.get(key);
+          }
+
+          @Override
+          public Cursor scan(byte[] from, byte[] to) {
+            assertThat(mayBlock[0]).isTrue();
+            return super.scan(from, to);
+          }
+
+          @Override
+          public void commit(List<OrderedStore.Change> changes) {
+            assertThat(mayBlock[0]).isTrue();
+            super.commit(changes);
+          }
+        };
+    KvStateMachine machine =
+        new KvStateMachine(
+            new WriteBuffer(new CachingStore(disk, 100_000), random.nextInt(3) * 500L));
+    for (int from = 0; from < script.entries.size(); ) {
+      int to = from + 1 + random.nextInt(Math.min(3, script.entries.size() - from));
+      List<byte[]> entries = script.entries.subList(from, to);
+      mayBlock[0] = machine.mayBlock(entries);
+      Statistics.collect(mayBlock[0]);
+      machine.apply(from + 1, entries);
+      byte[] key = {(byte) ('a' + random.nextInt(3))};
+      Selection selection = Selection.all(KeyRange.of(key));
+      for (Query query :
+          List.of(
+              new Query.Get(key),
+              new Query.Range(selection, random.nextInt(3) - 1),
+              new Query.Range(selection, Math.max(1, machine.revision() - random.nextInt(3))))) {
+        mayBlock[0] = machine.mayBlock(query);
+        machine.read(query);
+      }
+      mayBlock[0] = true;
+      if (machine.wantsWrite()) {
+        machine.write();
+      }
+      from = to;
+    }
+    Statistics.coverage(coverage -> coverage.check(false).percentage(inMemory -> inMemory > 5));
+  }
+
+  /**
+   * Three sessions send commands once; then the same log comes with copies of any of them at any
+   * later place.
+   */
+  @Property
+  void retriesAreAnsweredTheSameAndChangeNothing(
+      @ForAll("commandLists") @Size(max = 20) List<List<Command>> commands, @ForAll Random random) {
+    Replica once = new Replica();
+    Replica repeating = new Replica();
+    SessionCommand[] openings = {opening(DAY), opening(DAY), opening(DAY)};
+    once.apply(openings);
+    repeating.apply(openings);
+    Map<SessionId, Long> acknowledged = new HashMap<>();
+    long[] sequences = new long[openings.length];
+    List<SessionCommand> sent = new ArrayList<>();
+    List<Result> results = new ArrayList<>();
+    for (List<Command> together : commands) {
+      List<SessionCommand> fresh = new ArrayList<>();
+      for (Command command : together) {
+        int session = random.nextInt(openings.length);
+        SessionId id = new SessionId(1, session);
+        long sequence = ++sequences[session];
+        long known = Math.max(0, sequence - 1 - random.nextInt(20));
+        acknowledged.merge(id, known, Math::max);
+        fresh.add(Replica.sent(id, sequence, known, command));
+      }
+      sent.addAll(fresh);
+      results.addAll(once.apply(fresh.toArray(SessionCommand[]::new)));
+
+      List<SessionCommand> withCopies = new ArrayList<>(fresh);
+      List<Result> expected =
+          new ArrayList<>(results.subList(results.size() - fresh.size(), results.size()));
+      for (int copies = random.nextInt(10); copies > 0 && !sent.isEmpty(); copies--) {
+        int which = random.nextInt(sent.size());
+        SessionCommand copy = sent.get(which);
+        boolean forgotten = copy.sequence() <= acknowledged.get(copy.session());
+        withCopies.add(copy);
+        expected.add(forgotten ? new Result.AlreadyAcknowledged() : results.get(which));
+      }
+      assertThat(repeating.apply(withCopies.toArray(SessionCommand[]::new))).isEqualTo(expected);
+      assertThat(repeating.machine.digest()).isEqualTo(once.machine.digest());
+      if (random.nextInt(4) == 0) {
+        repeating.restart();
+      }
+    }
+  }
+
+  @Property
+  void theLogIsReadBackWhateverThePartSizesAre(
+      @ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    replica.machine.apply(1, script.entries);
+    List<byte[]> log = new ArrayList<>();
+    while (log.size() < script.entries.size()) {
+      List<byte[]> part = replica.machine.log(log.size() + 1, random.nextInt(500));
+      assertThat(part).isNotEmpty();
+      log.addAll(part);
+    }
+    assertThat(log).usingElementComparator(Arrays::compare).isEqualTo(script.entries);
+  }
+
+  /**
+   * The scrub continues between the entries, so that records change before, after and at its
+   * position.
+   */
+  @Property
+  void theSumIsThatOfTheRecordsWhereverTheWalkStands(
+      @ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    for (int i = 0; i < script.entries.size(); i++) {
+      replica.machine.apply(i + 1, List.of(script.entries.get(i)));
+      assertThat(replica.machine.scrub(random.nextInt(300)).orElse(true)).isTrue();
+    }
+    assertThat(replica.isSound(100)).isTrue();
+    assertThat(replica.isSound(Long.MAX_VALUE)).isTrue();
+  }
+
+  @Property
+  void aRecordChangedByAnythingButTheLogIsFound(
+      @ForAll("logs") List<Part> parts, @ForAll Random random) {
+    Script script = new Script(parts);
+    Replica replica = new Replica();
+    replica.machine.apply(1, script.entries);
+    List<OrderedStore.Change> records = new ArrayList<>();
+    for (byte space :
+        new byte[] {
+          StoreKeys.LEASED,
+          StoreKeys.LEASES,
+          StoreKeys.HISTORY,
+          StoreKeys.KEYS,
+          StoreKeys.SESSIONS,
+          StoreKeys.ACCESS,
+          StoreKeys.VALUES
+        }) {
+      try (OrderedStore.Cursor cursor =
+          replica.store.scan(StoreKeys.start(space), StoreKeys.end(space))) {
+        while (cursor.next()) {
+          records.add(new OrderedStore.Change(cursor.key(), cursor.value()));
+        }
+      }
+    }
+    // A log may leave nothing behind that could be damaged.
+    Assume.that(!records.isEmpty());
+    OrderedStore.Change record = records.get(random.nextInt(records.size()));
+    byte[] damaged = record.value().clone();
+    damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
+    boolean isLost = random.nextInt(4) == 0;
+    replica.store.commit(List.of(new OrderedStore.Change(record.key(), isLost ? null : damaged)));
+    assertThat(replica.isSound(200)).isFalse();
+  }
+
+  private static void assertThatStateIs(Script script, Replica replica) {
+    Model model = script.model;
+    assertThat(replica.machine.applied()).isEqualTo(model.slot);
+    assertThat(replica.machine.revision()).isEqualTo(model.revision);
+    assertThat(replica.machine.version()).isEqualTo(model.version);
+    assertThat(replica.machine.epoch().number()).isEqualTo(model.epoch);
+    assertThat(replica.machine.epoch().members()).asString(UTF_8).isEqualTo(model.members);
+    assertThat(replica.keys()).isEqualTo(model.allKeys());
+    assertThat(replica.machine.access()).isEqualTo(model.users.access);
+    assertThat(replica.machine.compacted()).isEqualTo(model.compacted);
+    for (int limit : new int[] {1, 3, 1_000}) {
+      assertThat(replica.changes("", model.compacted + 1, limit)).isEqualTo(model.changes);
+    }
+    for (long from = 1; from <= model.revision + 2; from += 3) {
+      long first = from;
+      boolean isCompacted = from <= model.compacted;
+      assertThat(replica.page("b", from, 1_000).changes())
+          .isEqualTo(
+              model.changes.stream()
+                  .filter(change -> !isCompacted && change.revision() >= first)
+                  .filter(change -> change.key()[0] == 'b')
+                  .toList());
+      assertThat(replica.page("b", from, 1).compacted()).isEqualTo(model.compacted);
+    }
+    for (long id = 1; id <= 3; id++) {
+      assertThat(replica.machine.read(new Query.GetLease(id, new byte[0], 10)))
+          .usingRecursiveComparison()
+          .isEqualTo(model.lease(id));
+    }
+    script.used.forEach(
+        (id, sequences) -> {
+          Set<Long> around = new TreeSet<>(sequences);
+          sequences.forEach(sequence -> around.add(sequence + KvLimits.SESSION_WINDOW));
+          for (long sequence : around) {
+            assertThat(replica.machine.lookup(id, sequence)).isEqualTo(known(model, id, sequence));
+          }
+        });
+  }
+
+  private static Optional<Result> known(Model model, SessionId id, long sequence) {
+    if (id.slot() > model.slot) {
+      return Optional.empty();
+    }
+    Model.OpenSession session = model.sessions.get(id);
+    if (session == null) {
+      return Optional.of(new Result.SessionExpired());
+    }
+    if (sequence <= session.acknowledged) {
+      return Optional.of(new Result.AlreadyAcknowledged());
+    }
+    return Optional.ofNullable(session.results.get(sequence));
+  }
+
+  private static List<AppliedCommand> flat(List<List<AppliedCommand>> results) {
+    return results.stream().flatMap(List::stream).toList();
+  }
+
+  @Provide
+  Arbitrary<List<Part>> logs() {
+    return Script.parts();
+  }
+
+  @Provide
+  Arbitrary<List<Selection>> selections() {
+    return Script.selections().list();
+  }
+
+  @Provide
+  Arbitrary<List<List<Command>>> commandLists() {
+    return Script.commands()
+        .filter(command -> command instanceof Command.Put || command instanceof Command.Delete)
+        .list()
+        .ofMaxSize(8)
+        .list()
+        .ofMaxSize(20);
+  }
+}

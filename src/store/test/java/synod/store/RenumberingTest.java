@@ -1,0 +1,165 @@
+package synod.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.store.Replica.bytes;
+import static synod.store.Replica.put;
+import static synod.store.Replica.sent;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.store.backend.MemoryStore;
+
+/** Session ids and revisions from a cluster, used at one that was restored from its backup. */
+class RenumberingTest {
+  private static final long FORMED = 1_800_000_000_000L;
+  private static final long TTL = 60_000;
+
+  private final Replica old = new Replica();
+  private Replica.Client writer;
+  private SessionId early;
+  private MemoryStore backup;
+
+  @BeforeEach
+  void takeABackupAndGoOn() {
+    writer = old.client();
+    early = old.open(TTL);
+    writer.put("kept", "1");
+    writer.put("lock", "nobody");
+    old.applyOne(sent(early, 1, 0, put("once", "1")));
+    backup = old.store.copy();
+    for (int i = 0; i < 5; i++) {
+      old.open(TTL);
+      writer.put("lock", "old " + i);
+    }
+  }
+
+  private Replica restored(long formedAtMillis) {
+    Replica restored = new Replica(backup.copy());
+    Renumbering.require(restored.store);
+    Renumbering.carryOut(restored.store, formedAtMillis);
+    restored.restart();
+    return restored;
+  }
+
+  @Test
+  void noSessionThatTheOldClusterOpenedAfterTheBackupIsAnothersNow() {
+    Replica restored = restored(FORMED);
+    Set<SessionId> fresh = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      fresh.add(restored.open(TTL));
+    }
+    assertThat(fresh).hasSize(20);
+    for (long slot = 1; slot <= old.machine.applied(); slot++) {
+      SessionId id = new SessionId(slot, 0);
+      assertThat(fresh).doesNotContain(id);
+      if (!id.equals(early) && !id.equals(writer.session)) {
+        assertThat(restored.machine.lookup(id, 1)).contains(new Result.SessionExpired());
+        assertThat(restored.applyOne(sent(id, 1, 0, put("x", "1"))))
+            .isEqualTo(new Result.SessionExpired());
+      }
+    }
+  }
+
+  @Test
+  void aSessionThatTheBackupKnowsGoesOn() {
+    Replica restored = restored(FORMED);
+    assertThat(restored.applyOne(sent(early, 1, 0, put("once", "1"))))
+        .isEqualTo(new Result.Applied(3, 1, null));
+    assertThat(restored.applyOne(sent(early, 2, 0, put("twice", "1"))))
+        .isInstanceOf(Result.Applied.class);
+  }
+
+  @Test
+  void aRevisionOfTheOldClusterIsNoKeysNow() {
+    Replica restored = restored(FORMED);
+    Replica.Client client = restored.client();
+    client.put("lock", "new");
+    for (long revision = 4; revision <= old.machine.revision() + 10; revision++) {
+      Command.Condition condition = new Command.Condition.ModRevision(revision);
+      assertThat(client.apply(new Command.Put(bytes("lock"), bytes("old"), condition, false)))
+          .isEqualTo(new Result.ConditionFailed(restored.get("lock").modRevision()));
+    }
+    assertThat(restored.get("kept").modRevision()).isEqualTo(1);
+  }
+
+  @Test
+  void aWatcherOfTheOldClusterLearnsThatItMissedSomething() {
+    Replica restored = restored(FORMED);
+    for (long from = 1; from <= old.machine.revision() + 10; from++) {
+      assertThat(from).isLessThanOrEqualTo(restored.page("", from, 10).compacted());
+    }
+    long seen = restored.machine.revision();
+    restored.client().put("a", "1");
+    assertThat(restored.changes("", seen + 1, 10)).hasSize(1);
+    assertThat(restored.machine.isSweeping()).isFalse();
+  }
+
+  @Test
+  void aRevisionThatTheBackupDoesNotHaveIsNeverReached() {
+    Replica restored = restored(FORMED);
+    assertThat(restored.machine.neverHad(0)).isFalse();
+    assertThat(restored.machine.neverHad(3)).isFalse();
+    for (long revision = 4; revision <= old.machine.revision(); revision++) {
+      assertThat(restored.machine.neverHad(revision)).isTrue();
+    }
+    assertThat(restored.machine.neverHad(restored.machine.revision())).isFalse();
+    assertThat(restored.machine.neverHad(restored.machine.revision() + 1)).isFalse();
+  }
+
+  @Test
+  void twoClustersOfTheSameBackupHaveNothingInCommonButTheBackup() {
+    Replica first = restored(FORMED);
+    Replica second = restored(FORMED + 1);
+    long seen = 0;
+    Replica.Client client = first.client();
+    for (int i = 0; i < 100; i++) {
+      seen = ((Result.Applied) client.put("lock", "first")).revision();
+    }
+    SessionId id = first.open(TTL);
+
+    assertThat(second.machine.revision()).isGreaterThan(seen);
+    assertThat(second.machine.neverHad(seen)).isTrue();
+    assertThat(second.open(TTL)).isGreaterThan(id);
+    assertThat(second.machine.lookup(id, 1)).contains(new Result.SessionExpired());
+  }
+
+  @Test
+  void aRestoredStoreCanBeRestoredAgainWhateverTheClockSays() {
+    Replica first = restored(FORMED);
+    long before = first.machine.revision();
+    backup = first.store.copy();
+    first.client().put("a", "1");
+    for (long clock : new long[] {FORMED + 60_000, FORMED, 0}) {
+      Replica again = restored(clock);
+      assertThat(again.machine.revision()).isGreaterThan(before + 1_000_000);
+      assertThat(again.open(TTL)).isGreaterThan(first.open(TTL));
+      assertThat(again.machine.neverHad(before)).isFalse();
+      assertThat(again.machine.neverHad(before + 1)).isTrue();
+      assertThat(again.machine.neverHad(4)).isTrue();
+      assertThat(again.isSound(100)).isTrue();
+    }
+  }
+
+  @Test
+  void allReplicasAreRenumberedAlikeAndOnce() {
+    Replica one = restored(FORMED);
+    Replica other = restored(FORMED);
+    Renumbering.carryOut(other.store, FORMED + 5);
+    other.restart();
+
+    for (Replica replica : List.of(one, other)) {
+      replica.client().put("a", "1");
+      assertThat(replica.isSound(100)).isTrue();
+    }
+    assertThat(other.machine.digest()).isEqualTo(one.machine.digest());
+    assertThat(other.machine.report()).isEqualTo(one.machine.report());
+    assertThat(one.machine.version()).isEqualTo(FormatVersion.HOLDERS);
+  }
+}

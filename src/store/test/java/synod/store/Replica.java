@@ -1,0 +1,220 @@
+package synod.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import synod.model.Command;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.SessionId;
+import synod.store.backend.MemoryStore;
+import synod.store.log.AppliedCommand;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** A state machine on a store of its own, for tests: applies one entry at a time and restarts. */
+public final class Replica {
+  public final MemoryStore store;
+  public KvStateMachine machine;
+  public long time = 1_000_000;
+
+  public Replica() {
+    this(new MemoryStore());
+  }
+
+  public Replica(MemoryStore store) {
+    this.store = store;
+    restart();
+  }
+
+  /** The results of the commands of an entry with a single batch. */
+  public List<Result> apply(SessionCommand... commands) {
+    return apply(entry(time, commands));
+  }
+
+  public List<Result> apply(byte[] entry) {
+    return machine.apply(machine.applied() + 1, List.of(entry)).stream()
+        .map(AppliedCommand::result)
+        .toList();
+  }
+
+  public Result applyOne(SessionCommand command) {
+    return apply(command).get(0);
+  }
+
+  public SessionId open(long ttlMillis) {
+    return ((Result.SessionOpened) applyOne(opening(ttlMillis))).session();
+  }
+
+  /** A client with a session of its own that acknowledges each command before the next. */
+  public Client client() {
+    return new Client(open(KvLimits.MAX_TTL_MILLIS));
+  }
+
+  public void restart() {
+    machine = new KvStateMachine(store);
+  }
+
+  public KeyValue get(String key) {
+    return ((Query.KeyAnswer) machine.read(new Query.Get(bytes(key)))).found();
+  }
+
+  public List<KeyValue> keys() {
+    List<KeyValue> all = new ArrayList<>();
+    byte[] after = {};
+    while (true) {
+      Query query = new Query.ListKeys(new byte[0], after, KvLimits.MAX_LIST_LIMIT);
+      Query.PageAnswer page = (Query.PageAnswer) machine.read(query);
+      all.addAll(page.entries());
+      if (!page.more()) {
+        return all;
+      }
+      after = all.get(all.size() - 1).key();
+    }
+  }
+
+  /** The answer to a query for a range, put together from its parts. */
+  public Query.Answer read(Query.Range query) {
+    Selection selection = query.selection();
+    List<KeyValue> entries = new ArrayList<>();
+    long count = 0;
+    boolean more = false;
+    Query.Range next = query;
+    while (true) {
+      if (!(machine.read(next) instanceof Query.RangeAnswer part)) {
+        return machine.read(next);
+      }
+      entries.addAll(part.entries());
+      count += part.count();
+      more |= part.more();
+      if (part.next() == null) {
+        entries.sort(selection.comparator());
+        if (selection.limit() > 0 && entries.size() > selection.limit()) {
+          entries = entries.subList(0, selection.limit());
+          more = true;
+        }
+        return new Query.RangeAnswer(entries, more, count, null, part.readAt(), part.revision());
+      }
+      KeyRange rest = new KeyRange(part.next(), selection.range().end());
+      next =
+          new Query.Range(
+              new Selection(
+                  rest,
+                  selection.limit(),
+                  selection.order(),
+                  selection.descending(),
+                  selection.modified(),
+                  selection.created(),
+                  selection.content()),
+              part.readAt(),
+              query.changes());
+    }
+  }
+
+  /** All available changes from a revision on, read in pages of at most this many. */
+  public List<KeyChange> changes(String prefix, long from, int limit) {
+    List<KeyChange> all = new ArrayList<>();
+    long next = from;
+    while (next <= machine.revision()) {
+      Query.ChangesAnswer page = page(prefix, next, limit);
+      all.addAll(page.changes());
+      next = page.next();
+    }
+    return all;
+  }
+
+  public Query.ChangesAnswer page(String prefix, long from, int limit) {
+    return (Query.ChangesAnswer) machine.read(new Query.ListChanges(bytes(prefix), from, limit));
+  }
+
+  /** Whether a complete scrub finds the store sound. */
+  public boolean isSound(long stepBytes) {
+    while (true) {
+      Optional<Boolean> sound = machine.scrub(stepBytes);
+      if (sound.isPresent()) {
+        return sound.get();
+      }
+    }
+  }
+
+  public final class Client {
+    public final SessionId session;
+    private long sequence;
+
+    private Client(SessionId session) {
+      this.session = session;
+    }
+
+    public Result apply(Command command) {
+      sequence++;
+      return applyOne(sent(session, sequence, sequence - 1, command));
+    }
+
+    public Result put(String key, String value) {
+      return apply(Replica.put(key, value));
+    }
+
+    public void putMany(int keys) {
+      applyMany(keys, key -> Replica.put("many" + key, ""));
+    }
+
+    /** The results of this many commands, a thousand with each entry. */
+    public List<Result> applyMany(int count, IntFunction<Command> commands) {
+      List<Result> results = new ArrayList<>();
+      while (results.size() < count) {
+        int first = results.size();
+        long acknowledged = sequence;
+        SessionCommand[] together = new SessionCommand[Math.min(1_000, count - first)];
+        for (int i = 0; i < together.length; i++) {
+          sequence++;
+          together[i] = sent(session, sequence, acknowledged, commands.apply(first + i));
+        }
+        results.addAll(Replica.this.apply(together));
+      }
+      return results;
+    }
+
+    public Result delete(String key) {
+      return apply(Replica.delete(key));
+    }
+  }
+
+  public static byte[] entry(long timestamp, SessionCommand... commands) {
+    return EntryCodec.encode(timestamp, List.of(CommandCodec.encode(7, "n1", List.of(commands))));
+  }
+
+  public static SessionCommand opening(long ttlMillis) {
+    return new SessionCommand(0, null, 0, 0, new Command.OpenSession(ttlMillis));
+  }
+
+  public static SessionCommand sent(
+      SessionId id, long sequence, long acknowledged, Command command) {
+    return new SessionCommand(sequence, id, sequence, acknowledged, command);
+  }
+
+  public static Command.Put put(String key, String value) {
+    return new Command.Put(bytes(key), bytes(value), Command.Condition.NONE, false);
+  }
+
+  public static Command.Delete delete(String key) {
+    return new Command.Delete(bytes(key), Command.Condition.NONE, false);
+  }
+
+  public static KeyValue keyValue(
+      String key, String value, long created, long modified, long version) {
+    return new KeyValue(bytes(key), bytes(value), created, modified, version);
+  }
+
+  public static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

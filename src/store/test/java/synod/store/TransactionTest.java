@@ -1,0 +1,273 @@
+package synod.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.store.Replica.bytes;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Step;
+import synod.model.Transaction.Target;
+
+/** etcd's rules for transactions. */
+class TransactionTest {
+  private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {0});
+
+  private final Replica replica = new Replica();
+  private final Replica.Client client = replica.client();
+
+  @BeforeEach
+  void raise() {
+    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
+  }
+
+  @Test
+  void allChangesHaveOneRevisionAndKeepTheirOrder() {
+    client.put("old", "1");
+    assertThat(apply(put("b", "2"), put("a", "3"), delete("old")))
+        .isEqualTo(new Result.Transacted(3, 3, List.of(true), List.of(1)));
+
+    assertThat(replica.machine.revision()).isEqualTo(3);
+    assertThat(replica.changes("", 3, 1))
+        .containsExactly(
+            new KeyChange(3, bytes("b"), bytes("2"), 3, 1),
+            new KeyChange(3, bytes("a"), bytes("3"), 3, 1),
+            new KeyChange(3, bytes("old"), null, 0, 0));
+    client.put("c", "4");
+    assertThat(replica.page("", 1, 1).next()).isEqualTo(3);
+    assertThat(replica.page("", 1, 2).next()).isEqualTo(4);
+    assertThat(replica.page("", 3, 1).next()).isEqualTo(4);
+  }
+
+  @Test
+  void nothingChangedMakesNoRevision() {
+    client.put("a", "1");
+    assertThat(apply(delete("b"), read(0)))
+        .isEqualTo(new Result.Transacted(2, 0, List.of(true), List.of(0)));
+    assertThat(client.put("a", "2")).isEqualTo(new Result.Applied(3, 2, null));
+  }
+
+  @Test
+  void aMissingKeyHasZerosAndNoValue() {
+    assertThat(holds("a", Target.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
+    assertThat(holds("a", Target.VERSION, Relation.LESS, 1, "")).isTrue();
+    assertThat(holds("a", Target.MOD_REVISION, Relation.GREATER, 0, "")).isFalse();
+    for (Relation relation : Relation.values()) {
+      assertThat(holds("a", Target.VALUE, relation, 0, "x")).isFalse();
+    }
+    client.put("a", "1");
+    assertThat(holds("a", Target.VALUE, Relation.NOT_EQUAL, 0, "x")).isTrue();
+    client.delete("a");
+    assertThat(holds("a", Target.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
+    assertThat(holds("a", Target.VALUE, Relation.EQUAL, 0, "1")).isFalse();
+  }
+
+  /** Mistake 49: comparisons must not see what the transaction itself does. */
+  @Test
+  void nestedComparisonsAreMadeBeforeAnyStep() {
+    Comparison isAbsent =
+        new Comparison(KeyRange.of(bytes("a")), Target.VERSION, Relation.EQUAL, 0, new byte[0]);
+    Transaction nested =
+        new Transaction(List.of(isAbsent), List.of(put("b", "absent")), List.of(put("b", "there")));
+    assertThat(apply(put("a", "1"), new Transaction.Nested(nested)))
+        .isEqualTo(new Result.Transacted(2, 2, List.of(true, true), List.of()));
+    assertThat(replica.get("b").value()).isEqualTo(bytes("absent"));
+  }
+
+  @Test
+  void aFaultyStepRefusesTheWhole() {
+    client.put("a", "1");
+    Step keepsValue = new Transaction.Put(bytes("none"), null, false);
+    assertThat(apply(put("b", "1"), read(9), keepsValue)).isEqualTo(new Result.NotFound());
+    assertThat(apply(put("b", "1"), read(9))).isEqualTo(new Result.Unreadable(1, 2));
+    client.apply(new Command.Compact(1));
+    client.put("a", "2");
+    client.apply(new Command.Compact(2));
+    assertThat(apply(put("b", "1"), read(1))).isEqualTo(new Result.Unreadable(2, 3));
+    assertThat(replica.keys()).hasSize(1);
+    assertThat(replica.machine.revision()).isEqualTo(3);
+  }
+
+  @Test
+  void aPutWithoutValueKeepsThePresentOne() {
+    client.put("a", "1");
+    apply(new Transaction.Put(bytes("a"), null, false));
+    assertThat(replica.get("a")).isEqualTo(Replica.keyValue("a", "1", 2, 3, 2));
+  }
+
+  @Test
+  void aStepReadsWhatEarlierOnesChanged() {
+    client.put("a", "1");
+    client.put("b", "1");
+    Transaction transaction =
+        new Transaction(
+            List.of(),
+            List.of(
+                read(0),
+                new Transaction.Put(bytes("a"), bytes("2"), true),
+                read(0),
+                new Transaction.Delete(new KeyRange(bytes("b"), ALL.end()), true),
+                read(0)),
+            List.of());
+    Result.Transacted outcome = (Result.Transacted) client.apply(new Command.Transact(transaction));
+    client.put("a", "later");
+
+    assertThat(
+            transaction.reads(outcome).stream()
+                .map(query -> ((Query.RangeAnswer) replica.read(query)).entries())
+                .map(TransactionTest::values))
+        .containsExactly("1,1", "1", "2,1", "1", "2");
+  }
+
+  @Test
+  void rangesThatKeepEverybodyWaitingAreRefused() {
+    String large = "x".repeat(KvLimits.MAX_VALUE_BYTES);
+    for (int i = 0; i < 17; i++) {
+      client.put("k" + i, large);
+    }
+    Comparison valuesDiffer = new Comparison(ALL, Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
+    Transaction reading = new Transaction(List.of(valuesDiffer), List.of(), List.of());
+    assertThat(client.apply(new Command.Transact(reading))).isEqualTo(new Result.RangeTooLarge());
+    Step deleteAll = new Transaction.Delete(ALL, false);
+    assertThat(apply(deleteAll))
+        .isEqualTo(new Result.Transacted(19, 17, List.of(true), List.of(17)));
+
+    client.putMany(KvLimits.MAX_TRANSACTION_KEYS);
+    client.put("one more", "");
+    long revision = replica.machine.revision();
+    assertThat(apply(deleteAll)).isEqualTo(new Result.RangeTooLarge());
+    assertThat(replica.machine.revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void deletedKeysDoNotCount() {
+    client.putMany(KvLimits.MAX_TRANSACTION_KEYS);
+    assertThat(apply(new Transaction.Delete(ALL, false))).isInstanceOf(Result.Transacted.class);
+    client.put("left", "1");
+    assertThat(((Result.Transacted) apply(new Transaction.Delete(ALL, false))).deleted())
+        .containsExactly(1);
+  }
+
+  /** A few bytes can ask for values of any size, all of which are in memory at once. */
+  @Test
+  void valuesThatAreReadOrKeptCountHoweverFewBytesAskForThem() {
+    client.put("large", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
+    Comparison differs =
+        new Comparison(
+            KeyRange.of(bytes("large")), Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
+    assertThat(holds(Collections.nCopies(16, differs))).isEqualTo(succeeded());
+    assertThat(holds(Collections.nCopies(17, differs))).isEqualTo(new Result.RangeTooLarge());
+
+    Command keep = new Command.Transact(new Transaction(List.of(), List.of(kept()), List.of()));
+    List<Result> together = client.applyMany(17, number -> keep);
+    assertThat(together.subList(0, 16)).allMatch(Result.Transacted.class::isInstance);
+    assertThat(together.get(16)).isEqualTo(new Result.RangeTooLarge());
+    assertThat(client.apply(keep)).isInstanceOf(Result.Transacted.class);
+  }
+
+  private static Step kept() {
+    return new Transaction.Put(bytes("large"), null, false);
+  }
+
+  private Result holds(List<Comparison> comparisons) {
+    return client.apply(new Command.Transact(new Transaction(comparisons, List.of(), List.of())));
+  }
+
+  private Result succeeded() {
+    return new Result.Transacted(replica.machine.revision(), 0, List.of(true), List.of());
+  }
+
+  @Test
+  void noWayThroughItChangesAKeyTwice() {
+    Step putA = put("a", "1");
+    Step deleteAll = new Transaction.Delete(ALL, false);
+    assertThat(problem(List.of(putA, put("b", "1")), List.of(putA))).isEmpty();
+    assertThat(problem(List.of(deleteAll, delete("a")), List.of())).isEmpty();
+    assertThat(problem(List.of(putA, nested(List.of(delete("b")), List.of())), List.of()))
+        .isEmpty();
+    assertThat(problem(List.of(nested(List.of(putA), List.of(putA, delete("b")))), List.of()))
+        .isEmpty();
+    for (List<Step> twice :
+        List.of(
+            List.of(putA, putA),
+            List.of(putA, deleteAll),
+            List.of(deleteAll, putA),
+            List.of(putA, nested(List.of(), List.of(putA))),
+            List.of(nested(List.of(putA), List.of()), deleteAll),
+            List.of(nested(List.of(putA), List.of()), nested(List.of(), List.of(delete("a")))))) {
+      assertThat(problem(twice, List.of())).contains("the transaction changes a key twice");
+      assertThat(problem(List.of(), twice)).contains("the transaction changes a key twice");
+    }
+  }
+
+  @Test
+  void itHasABoundedNumberOfStepsAndBytes() {
+    List<Step> most = Collections.nCopies(128, read(0));
+    assertThat(problem(most, most)).isEmpty();
+    assertThat(problem(Collections.nCopies(129, read(0)), List.of())).isPresent();
+    Step two = nested(List.of(read(0), read(0)), List.of());
+    assertThat(problem(Collections.nCopies(126, two), List.of())).isEmpty();
+    assertThat(problem(Collections.nCopies(127, two), List.of())).isPresent();
+    Step ten = nested(Collections.nCopies(10, read(0)), List.of());
+    assertThat(problem(Collections.nCopies(90, ten), List.of())).isEmpty();
+    assertThat(problem(Collections.nCopies(91, ten), List.of())).isPresent();
+    Step large = put("a", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
+    Step half = put("b", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES / 2));
+    assertThat(problem(List.of(large), List.of())).isEmpty();
+    assertThat(problem(List.of(large, half), List.of())).isPresent();
+    assertThat(problem(List.of(put("", "1")), List.of())).isPresent();
+  }
+
+  private static Optional<String> problem(List<Step> success, List<Step> failure) {
+    return KvLimits.check(new Command.Transact(new Transaction(List.of(), success, failure)));
+  }
+
+  private Result apply(Step... steps) {
+    return client.apply(
+        new Command.Transact(new Transaction(List.of(), List.of(steps), List.of())));
+  }
+
+  private boolean holds(String key, Target target, Relation relation, long number, String value) {
+    Comparison comparison =
+        new Comparison(KeyRange.of(bytes(key)), target, relation, number, bytes(value));
+    Transaction transaction = new Transaction(List.of(comparison), List.of(), List.of());
+    Result result = client.apply(new Command.Transact(transaction));
+    return ((Result.Transacted) result).succeeded().get(0);
+  }
+
+  private static Step put(String key, String value) {
+    return new Transaction.Put(bytes(key), bytes(value), false);
+  }
+
+  private static Step delete(String key) {
+    return new Transaction.Delete(KeyRange.of(bytes(key)), false);
+  }
+
+  private static Step read(long revision) {
+    return new Transaction.Read(Selection.all(ALL), revision);
+  }
+
+  private static Step nested(List<Step> success, List<Step> failure) {
+    return new Transaction.Nested(new Transaction(List.of(), success, failure));
+  }
+
+  private static String values(List<KeyValue> entries) {
+    return String.join(
+        ",", entries.stream().map(entry -> new String(entry.value(), UTF_8)).toList());
+  }
+}

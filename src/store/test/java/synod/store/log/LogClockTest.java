@@ -1,0 +1,93 @@
+package synod.store.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.store.Replica;
+
+class LogClockTest {
+  private static final long YEAR = 365L * 24 * 3_600_000;
+
+  private final Replica replica = new Replica();
+
+  /** The leader's monotonic clock, in milliseconds. */
+  private long monotonic = -123_456;
+
+  @Test
+  void theLogsTimeGoesOnAsTheMonotonicClockDoes() {
+    LogClock leader = elected();
+    write(leader);
+    long before = replica.machine.logTime();
+    monotonic += 7_000;
+    write(leader);
+
+    assertThat(replica.machine.logTime()).isEqualTo(before + 7_000);
+  }
+
+  @Test
+  void afterALeaderWhoseClockWasAYearAheadSessionsExpireInTimeAndNotBefore() {
+    replica.time = YEAR;
+    SessionId id = replica.open(9_000);
+
+    LogClock right = elected();
+    monotonic += 8_000;
+    write(right);
+    assertThat(replica.machine.lookup(id, 1)).isEmpty();
+    monotonic += 2_000;
+    write(right);
+    assertThat(replica.machine.lookup(id, 1)).isEqualTo(Optional.of(new Result.SessionExpired()));
+  }
+
+  @Test
+  void theTimeWithoutALeaderDoesNotCount() {
+    write(elected());
+    long before = replica.machine.logTime();
+    monotonic += 3_600_000;
+    write(elected());
+
+    assertThat(replica.machine.logTime()).isEqualTo(before);
+  }
+
+  @Test
+  void writesAfterAQuietTimeExpireNoSessionThatIsUsed() {
+    LogClock leader = elected();
+    write(leader);
+    for (int entries = 0; entries < 60; entries++) {
+      monotonic += 60_000;
+      write(leader);
+    }
+    replica.time = replica.machine.logTime();
+    SessionId id = replica.open(60_000);
+    for (int entries = 0; entries < 100; entries++) {
+      monotonic += 10;
+      write(leader);
+    }
+
+    assertThat(replica.machine.lookup(id, 1)).isEmpty();
+  }
+
+  @Test
+  void entriesOfAnEarlierLeaderThatAreAppliedLateSetTheClockRight() {
+    LogClock leader = elected();
+    monotonic += 1_000;
+    replica.time = 50_000;
+    replica.apply();
+    write(leader);
+    monotonic += 500;
+    write(leader);
+
+    assertThat(replica.machine.logTime()).isEqualTo(50_500);
+  }
+
+  private LogClock elected() {
+    return new LogClock(() -> replica.machine.logTime(), () -> monotonic * 1_000_000);
+  }
+
+  private void write(LogClock leader) {
+    replica.apply(leader.entry(List.of()));
+  }
+}

@@ -1,0 +1,323 @@
+package synod.store.mvcc;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.store.Replica.bytes;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.store.Replica;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
+import synod.store.log.SessionCommand;
+
+class HistoryTest {
+  private final Replica replica = new Replica();
+  private final Replica.Client client = replica.client();
+
+  @Test
+  void everyChangeStandsUnderItsRevision() {
+    client.put("a", "1");
+    client.put("a", "2");
+    client.delete("a");
+    client.delete("a");
+    client.put("a", "3");
+
+    assertThat(replica.changes("", 1, 10))
+        .containsExactly(
+            new KeyChange(1, bytes("a"), bytes("1"), 1, 1),
+            new KeyChange(2, bytes("a"), bytes("2"), 1, 2),
+            new KeyChange(3, bytes("a"), null, 0, 0),
+            new KeyChange(4, bytes("a"), bytes("3"), 4, 1));
+    assertThat(replica.page("", 3, 10).next()).isEqualTo(5);
+    assertThat(replica.page("", 5, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 5, 0, 4));
+    assertThat(replica.page("", 50, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 50, 0, 4));
+  }
+
+  @Test
+  void aChangeTellsTheVersionThatItHasEndedIfAskedFor() {
+    raise();
+    client.put("a", "1");
+    client.put("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1));
+    client.delete("a");
+    client.put("a", "2");
+    Query query = new Query.ListChanges(bytes("a"), 1, 10, true);
+
+    assertThat(((Query.ChangesAnswer) replica.machine.read(query)).previous())
+        .containsExactly(
+            null,
+            Replica.keyValue("a", "1", 2, 2, 1),
+            Replica.keyValue("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1), 2, 3, 2),
+            null);
+  }
+
+  @Test
+  void theChangesOfOneEntryAreOneRecordThatCanBeReadFromItsMiddle() {
+    SessionCommand[] puts = new SessionCommand[10];
+    for (int i = 0; i < puts.length; i++) {
+      puts[i] = Replica.sent(client.session, i + 1, 0, Replica.put("k" + i, "v"));
+    }
+    replica.apply(puts);
+
+    assertThat(records()).isEqualTo(1);
+    assertThat(revisions(replica.changes("", 4, 3))).isEqualTo(range(4, 10));
+    assertThat(replica.page("", 4, 3).next()).isEqualTo(7);
+    assertThat(revisions(replica.changes("k7", 1, 3))).containsExactly(8L);
+  }
+
+  @Test
+  void aPageEndsBeforeItGetsTooLarge() {
+    byte[] large = new byte[KvLimits.MAX_VALUE_BYTES / 2];
+    for (int i = 0; i < 3; i++) {
+      client.apply(new Command.Put(bytes("k" + i), large, Command.Condition.NONE, false));
+    }
+    assertThat(replica.page("", 1, 1_000).changes()).hasSize(1);
+    assertThat(revisions(replica.changes("", 1, 1_000))).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void aQueryWithoutMatchesStillMakesProgress() {
+    byte[] large = new byte[KvLimits.OLD_MAX_VALUE_BYTES];
+    for (int i = 0; i < 10; i++) {
+      client.apply(new Command.Put(bytes("k"), large, Command.Condition.NONE, false));
+    }
+    Query.ChangesAnswer page = replica.page("other", 1, 10);
+    assertThat(page.changes()).isEmpty();
+    assertThat(page.next()).isBetween(4L, 6L);
+    assertThat(replica.changes("other", 1, 10)).isEmpty();
+  }
+
+  @Test
+  void aCompactionIsSeenAtOnceAndSweptAFewRecordsAtATime() {
+    replica.apply(
+        Replica.sent(client.session, 1_000, 999, new Command.RaiseVersion(FormatVersion.LATEST)));
+    int changes = 3 * History.SWEEP_RECORDS;
+    for (int i = 1; i <= changes; i++) {
+      replica.apply(Replica.sent(client.session, 1_000 + i, 999 + i, Replica.put("k", "v" + i)));
+    }
+    long last = changes + 1;
+    long compacted = last - 10;
+    long sequence = 1_000 + changes + 1;
+    assertThat(replica.apply(Replica.sent(client.session, sequence, 1_000, compact(compacted))))
+        .containsExactly(new Result.Compacted(compacted));
+
+    assertThat(replica.machine.isSweeping()).isTrue();
+    assertThat(records()).isEqualTo(changes - History.SWEEP_RECORDS);
+    assertThat(replica.page("", compacted, 10).changes()).isEmpty();
+    assertThat(replica.page("", compacted, 10).compacted()).isEqualTo(compacted);
+    assertThat(revisions(replica.changes("", compacted + 1, 7)))
+        .isEqualTo(range(compacted + 1, last));
+
+    replica.restart();
+    replica.apply(new byte[0]);
+    replica.apply(new byte[0]);
+    assertThat(replica.machine.isSweeping()).isFalse();
+    assertThat(records()).isEqualTo(10);
+    assertThat(replica.isSound(1_000)).isTrue();
+    assertThat(replica.get("k").value()).isEqualTo(bytes("v" + changes));
+    assertThat(replica.machine.historyBytes()).isEqualTo(recordBytes());
+  }
+
+  @Test
+  void anEntryHalfCompactedKeepsItsOtherHalf() {
+    raise();
+    SessionCommand[] puts = new SessionCommand[10];
+    for (int i = 0; i < puts.length; i++) {
+      puts[i] = Replica.sent(client.session, i + 10, 9, Replica.put("k" + i, "v"));
+    }
+    replica.apply(puts);
+    replica.apply(Replica.sent(client.session, 30, 19, compact(5)));
+    assertThat(revisions(replica.changes("", 6, 3))).isEqualTo(range(6, 11));
+    assertThat(replica.page("", 5, 3).changes()).isEmpty();
+    replica.apply(Replica.sent(client.session, 31, 19, compact(11)));
+    assertThat(records()).isZero();
+    assertThat(replica.machine.historyBytes()).isZero();
+  }
+
+  @Test
+  void aCompactionNeverGoesBackAndNotIntoTheFuture() {
+    raise();
+    client.put("a", "1");
+    client.put("a", "2");
+    assertThat(client.apply(compact(4))).isEqualTo(new Result.FutureRevision(3));
+    assertThat(client.apply(compact(3))).isEqualTo(new Result.Compacted(3));
+    assertThat(client.apply(compact(2))).isEqualTo(new Result.Compacted(3));
+  }
+
+  @Test
+  void theHistoryFromBeforeAnUpgradeStaysReadable() {
+    client.apply(new Command.RaiseVersion(FormatVersion.PAST_VERSIONS - 1));
+    client.put("a", "1");
+    client.put("b", "1");
+    client.put("a", "2");
+    raise();
+    client.put("a", "3");
+    client.delete("b");
+
+    assertThat(replica.changes("", 1, 2))
+        .containsExactly(
+            new KeyChange(1, bytes("a"), bytes("1"), 1, 1),
+            new KeyChange(2, bytes("b"), bytes("1"), 2, 1),
+            new KeyChange(3, bytes("a"), bytes("2"), 1, 2),
+            new KeyChange(4, bytes("a"), bytes("3"), 1, 3),
+            new KeyChange(5, bytes("b"), null, 0, 0));
+  }
+
+  @Test
+  void eachValueIsStoredOnce() {
+    raise();
+    for (String value : List.of("value-1", "value-2", "value-3")) {
+      client.put("a", value);
+      client.put("b", value + "b");
+    }
+    client.delete("b");
+    for (String value : List.of("value-1", "value-2", "value-3")) {
+      assertThat(timesStored(value + "b")).isEqualTo(1);
+      assertThat(timesStored(value)).isEqualTo(2);
+    }
+  }
+
+  /** In keys and history: the log has them too, until it is trimmed. */
+  private int timesStored(String text) {
+    int times = 0;
+    for (byte space : new byte[] {StoreKeys.KEYS, StoreKeys.HISTORY}) {
+      try (OrderedStore.Cursor cursor = scan(space)) {
+        while (cursor.next()) {
+          String record = new String(cursor.value(), ISO_8859_1);
+          times += record.split(Pattern.quote(text), -1).length - 1;
+        }
+      }
+    }
+    return times;
+  }
+
+  @Test
+  void nothingIsLeftOfADeletedKeyOnceItsDeletionIsCompacted() {
+    raise();
+    for (String key : List.of("a", "b", "c")) {
+      client.put(key, "1");
+      client.delete(key);
+    }
+    client.put("c", "2");
+    client.apply(compact(5));
+    assertThat(records(StoreKeys.KEYS)).isEqualTo(1);
+    client.delete("c");
+    assertThat(records(StoreKeys.KEYS)).isEqualTo(1);
+    client.apply(compact(9));
+    assertThat(records(StoreKeys.KEYS)).isZero();
+    assertThat(records(StoreKeys.HISTORY)).isZero();
+    assertThat(client.put("c", "3")).isEqualTo(new Result.Applied(10, 1, null));
+  }
+
+  @Test
+  void aLargeValueStaysInItsPlaceUntilItsEndIsCompacted() {
+    raise();
+    byte[] large = new byte[KvLimits.MAX_INLINE_BYTES + 1];
+    for (int i = 0; i < 3; i++) {
+      client.apply(new Command.Put(bytes("a"), large, Command.Condition.NONE, false));
+    }
+    assertThat(records(StoreKeys.VALUES)).isEqualTo(3);
+    assertThat(replica.machine.historyBytes()).isEqualTo(recordBytes() + 2 * large.length);
+    client.delete("a");
+    assertThat(replica.changes("", 1, 10)).hasSize(4);
+    assertThat(replica.changes("", 4, 10).get(0).value()).isEqualTo(large);
+    client.apply(compact(4));
+    assertThat(records(StoreKeys.VALUES)).isEqualTo(1);
+    client.apply(compact(5));
+    assertThat(records(StoreKeys.VALUES)).isZero();
+    assertThat(replica.machine.historyBytes()).isZero();
+    assertThat(replica.isSound(1_000)).isTrue();
+  }
+
+  /** An entry may delete any number of them, and all would have to be in memory. */
+  @Test
+  void manyLargeVersionsFromBeforeAnUpgradeAreGivenUpWithThePast() {
+    client.apply(new Command.RaiseVersion(FormatVersion.PAST_VERSIONS - 1));
+    for (int i = 0; i < 4; i++) {
+      client.put("a" + i, "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
+    }
+    raise();
+    client.delete("a3");
+    Selection all = Selection.all(new KeyRange(bytes("a"), new byte[] {0}));
+    assertThat(replica.machine.read(new Query.Range(all, 4))).isInstanceOf(Query.RangeAnswer.class);
+    client.applyMany(3, number -> Replica.delete("a" + number));
+    assertThat(replica.machine.read(new Query.Range(all, 5))).isEqualTo(new Query.Unreadable(8, 8));
+    assertThat(replica.machine.read(new Query.Range(all, 8))).isInstanceOf(Query.RangeAnswer.class);
+    assertThat(replica.changes("", 1, 10)).hasSize(8);
+  }
+
+  @Test
+  void manyDeletionsAreSweptAFewEntriesAtATime() {
+    raise();
+    SessionCommand[] commands = new SessionCommand[2 * 200];
+    for (int entry = 0; entry < 4; entry++) {
+      for (int i = 0; i < commands.length; i += 2) {
+        long sequence = 10 + entry * commands.length + i;
+        commands[i] =
+            Replica.sent(client.session, sequence, sequence - 1, Replica.put("k" + i, "v"));
+        commands[i + 1] =
+            Replica.sent(client.session, sequence + 1, sequence, Replica.delete("k" + i));
+      }
+      replica.apply(commands);
+    }
+    replica.apply(Replica.sent(client.session, 2_000, 1_999, compact(replica.machine.revision())));
+    assertThat(records(StoreKeys.HISTORY)).isEqualTo(2);
+    replica.apply(new byte[0]);
+    assertThat(records(StoreKeys.HISTORY)).isZero();
+    assertThat(records(StoreKeys.KEYS)).isZero();
+  }
+
+  private void raise() {
+    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
+  }
+
+  private static Command compact(long revision) {
+    return new Command.Compact(revision);
+  }
+
+  private int records() {
+    return records(StoreKeys.HISTORY);
+  }
+
+  private int records(byte space) {
+    int records = 0;
+    try (OrderedStore.Cursor cursor = scan(space)) {
+      while (cursor.next()) {
+        records++;
+      }
+    }
+    return records;
+  }
+
+  private long recordBytes() {
+    long bytes = 0;
+    try (OrderedStore.Cursor cursor = scan(StoreKeys.HISTORY)) {
+      while (cursor.next()) {
+        bytes += cursor.key().length + cursor.value().length;
+      }
+    }
+    return bytes;
+  }
+
+  private OrderedStore.Cursor scan(byte space) {
+    return replica.store.scan(StoreKeys.start(space), StoreKeys.end(space));
+  }
+
+  private static List<Long> revisions(List<KeyChange> changes) {
+    return changes.stream().map(KeyChange::revision).toList();
+  }
+
+  private static List<Long> range(long first, long last) {
+    return LongStream.rangeClosed(first, last).boxed().toList();
+  }
+}

@@ -1,0 +1,128 @@
+package synod.store.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.store.Replica.bytes;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Selection;
+import synod.model.Selection.Bounds;
+import synod.model.Selection.Content;
+import synod.model.Selection.Order;
+import synod.store.Replica;
+
+class RangesTest {
+  private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {0});
+
+  private final Replica replica = new Replica();
+  private final Replica.Client client = replica.client();
+
+  @BeforeEach
+  void raise() {
+    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
+  }
+
+  @Test
+  void theCompactedRevisionCanBeReadAndNothingBelowIt() {
+    client.put("kept", "1");
+    client.put("changed", "1");
+    client.put("deleted", "1");
+    client.put("changed", "2");
+    client.delete("deleted");
+    client.apply(new Command.Compact(4));
+    replica.apply(new byte[0]);
+
+    assertThat(replica.machine.isSweeping()).isFalse();
+    assertThat(read(ALL, 4).entries())
+        .extracting(KeyValue::value)
+        .containsExactly(bytes("1"), bytes("1"), bytes("1"));
+    assertThat(read(ALL, 6).entries())
+        .extracting(KeyValue::value)
+        .containsExactly(bytes("2"), bytes("1"));
+    for (long revision : new long[] {3, 7}) {
+      assertThat(replica.machine.read(new Query.Range(Selection.all(ALL), revision)))
+          .isEqualTo(new Query.Unreadable(4, 6));
+    }
+  }
+
+  @Test
+  void aRangeInPartsIsReadAtOneRevision() {
+    String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2);
+    for (String key : List.of("a", "b", "c")) {
+      client.put(key, half);
+    }
+    Query.RangeAnswer first = read(ALL, Query.Range.PRESENT);
+    client.delete("a");
+    client.put("b", "");
+    client.put("c", "");
+
+    assertThat(first.entries()).hasSize(1);
+    assertThat(first.count()).isEqualTo(1);
+    assertThat(first.next()).isEqualTo(bytes("b"));
+    Query.RangeAnswer second = read(new KeyRange(first.next(), ALL.end()), first.readAt());
+    assertThat(second.entries()).extracting(KeyValue::value).containsExactly(bytes(half));
+    assertThat(second.revision()).isEqualTo(7);
+    assertThat(second.next()).isEqualTo(bytes("c"));
+  }
+
+  /** Locks rely on it: whoever created his key first. */
+  @Test
+  void theFirstOfAnOrderIsFoundAmongLargeOnes() {
+    String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2);
+    for (String key : List.of("d", "c", "b", "a")) {
+      client.put(key, half);
+    }
+    Selection oldest =
+        new Selection(ALL, 1, Order.CREATE_REVISION, false, Bounds.NONE, Bounds.NONE, Content.ALL);
+    Query.RangeAnswer answer =
+        (Query.RangeAnswer) replica.machine.read(new Query.Range(oldest, Query.Range.PRESENT));
+    assertThat(answer.entries()).extracting(KeyValue::key).containsExactly(bytes("d"));
+    assertThat(answer.more()).isTrue();
+    assertThat(answer.count()).isEqualTo(4);
+    assertThat(answer.next()).isNull();
+  }
+
+  @Test
+  void aQueryLooksAtABoundedNumberOfKeys() {
+    client.putMany(50_000);
+    Selection number =
+        new Selection(ALL, 0, Order.KEY, false, Bounds.NONE, Bounds.NONE, Content.COUNT);
+    Query.RangeAnswer part =
+        (Query.RangeAnswer) replica.machine.read(new Query.Range(number, Query.Range.PRESENT));
+    assertThat(part.count()).isBetween(20_000L, 49_000L);
+    assertThat(part.next()).isNotNull();
+    assertThat(
+            ((Query.RangeAnswer) replica.read(new Query.Range(number, Query.Range.PRESENT)))
+                .count())
+        .isEqualTo(50_000);
+  }
+
+  @Test
+  void aLargerPartThanAskedForIsNotGiven() {
+    client.put("a", "x".repeat(500));
+    client.put("b", "x".repeat(500));
+    KeyRange one = KeyRange.of(bytes("a"));
+
+    assertThat(readUpTo(1_300, ALL)).isInstanceOf(Query.RangeAnswer.class);
+    assertThat(readUpTo(1_000, ALL)).isEqualTo(new Query.LargeValue(3));
+    assertThat(readUpTo(700, one)).isInstanceOf(Query.RangeAnswer.class);
+    assertThat(readUpTo(500, one)).isEqualTo(new Query.LargeValue(3));
+  }
+
+  private Query.Answer readUpTo(int bytes, KeyRange range) {
+    return replica.machine.read(
+        new Query.Range(Selection.all(range), Query.Range.PRESENT, Query.Range.ALL_CHANGES, bytes));
+  }
+
+  private Query.RangeAnswer read(KeyRange range, long revision) {
+    return (Query.RangeAnswer)
+        replica.machine.read(new Query.Range(Selection.all(range), revision));
+  }
+}

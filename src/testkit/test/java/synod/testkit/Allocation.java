@@ -1,0 +1,18 @@
+package synod.testkit;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+
+/** Measures the memory that code allocates, whether or not it becomes garbage. */
+public final class Allocation {
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  private Allocation() {}
+
+  /** The number of bytes that the calling thread allocates while it runs a task. */
+  public static long of(Runnable task) {
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    task.run();
+    return THREADS.getCurrentThreadAllocatedBytes() - before;
+  }
+}

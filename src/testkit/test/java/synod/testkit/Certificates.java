@@ -1,0 +1,129 @@
+package synod.testkit;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Certificates for tests, made by {@code scripts/certs}, and bad ones, made by openssl. */
+public record Certificates(Path directory) {
+  /** A program's exit code and output. */
+  public record Ended(int exitCode, String said) {}
+
+  /** Makes certificates, and the authority in this directory if there is none yet. */
+  public static Certificates make(Path directory, String... names) {
+    Ended ended = certs(directory, names);
+    assertThat(ended.exitCode()).as(ended.said()).isZero();
+    return new Certificates(directory);
+  }
+
+  public static Ended certs(Path directory, String... arguments) {
+    List<String> command = new ArrayList<>(List.of("scripts/certs", "--dir", directory.toString()));
+    command.addAll(List.of(arguments));
+    return run(command);
+  }
+
+  public Path ca() {
+    return directory.resolve("ca.crt");
+  }
+
+  public Path certificate(String name) {
+    return directory.resolve(name + ".crt");
+  }
+
+  public Path key(String name) {
+    return directory.resolve(name + ".key");
+  }
+
+  /** Replaces a certificate by one that has expired, which the script doesn't make. */
+  public void expire(String name) throws IOException {
+    issue(name, -1);
+  }
+
+  /** Makes a certificate with an RSA key, which the script doesn't either. */
+  public void makeWithRsaKey(String name) throws IOException {
+    openssl("genpkey", "-algorithm", "RSA", "-out", key(name).toString());
+    issue(name, 1);
+  }
+
+  private void issue(String name, int days) throws IOException {
+    Path request = directory.resolve(name + ".csr");
+    Path extensions =
+        Files.writeString(
+            directory.resolve(name + ".ext"), "subjectAltName=DNS:synod-cluster,IP:127.0.0.1\n");
+    openssl(
+        "req",
+        "-new",
+        "-key",
+        key(name).toString(),
+        "-subj",
+        "/CN=" + name,
+        "-out",
+        request.toString());
+    openssl(
+        "x509",
+        "-req",
+        "-in",
+        request.toString(),
+        "-CA",
+        ca().toString(),
+        "-CAkey",
+        directory.resolve("ca.key").toString(),
+        "-days",
+        Integer.toString(days),
+        "-extfile",
+        extensions.toString(),
+        "-out",
+        certificate(name).toString());
+  }
+
+  /** Writes the CA's revocation list, after adding these certificates to it. */
+  public Path revoke(String... names) throws IOException {
+    Path index = Files.write(directory.resolve("index"), new byte[0], CREATE, APPEND);
+    String settings =
+        "[ca]\ndefault_ca=c\n[c]\ndatabase=%s\ndefault_md=sha256\ndefault_crl_days=2\ncertificate=%s\nprivate_key=%s\n"
+            .formatted(index, ca(), directory.resolve("ca.key"));
+    String config = Files.writeString(directory.resolve("ca.cnf"), settings).toString();
+    for (String name : names) {
+      openssl("ca", "-config", config, "-revoke", certificate(name).toString());
+    }
+    Path list = directory.resolve("crl");
+    openssl("ca", "-config", config, "-gencrl", "-out", list.toString());
+    return list;
+  }
+
+  /** The settings of a node's TLS. */
+  public String settings() {
+    return """
+    synod.security.tls { certificate = "%1$s/{node}.crt", key = "%1$s/{node}.key", ca = "%1$s/ca.crt" }
+    """
+        .formatted(directory);
+  }
+
+  public static void openssl(String... arguments) {
+    List<String> command = new ArrayList<>(List.of("openssl"));
+    command.addAll(List.of(arguments));
+    Ended ended = run(command);
+    assertThat(ended.exitCode()).as(ended.said()).isZero();
+  }
+
+  private static Ended run(List<String> command) {
+    try {
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      process.getOutputStream().close();
+      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return new Ended(process.waitFor(), said);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(e);
+    }
+  }
+}

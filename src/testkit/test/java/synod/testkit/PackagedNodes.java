@@ -1,0 +1,153 @@
+package synod.testkit;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+
+/**
+ * For tests that start real nodes: these run from a package, with the class data archive that
+ * {@code scripts/lib.sh} makes beside it, as users' nodes do. That halves the processor time of a
+ * start. The package is made of the classes under test when they are newer, so that no test needs
+ * the build to have packaged anything.
+ */
+public final class PackagedNodes {
+  /** The class path of new processes; read again at each start. */
+  private static final String CLASS_PATH = "java.class.path";
+
+  private static final List<Path> TESTED =
+      Stream.of(System.getProperty(CLASS_PATH).split(File.pathSeparator))
+          .map(part -> Path.of(part).toAbsolutePath())
+          .filter(Files::exists)
+          .toList();
+
+  private static final Path SCRIPTS = Path.of("scripts");
+
+  /** The package of the module under test, since each module has a different class path. */
+  private static final Path PACKAGE =
+      Path.of(System.getProperty("basedir", ""), "target", "package").toAbsolutePath();
+
+  private static final Path ARCHIVE = PACKAGE.resolve("synod.jsa");
+
+  private PackagedNodes() {}
+
+  /** From now on the processes that tests start run from the package, tests' own classes too. */
+  public static void use() throws IOException, InterruptedException {
+    System.setProperty(CLASS_PATH, directory().resolve("synod.jar").toString());
+  }
+
+  /** The package, laid out as an installed one; the libraries are where the tests have them. */
+  public static synchronized Path directory() throws IOException, InterruptedException {
+    Files.createDirectories(PACKAGE.resolve(SCRIPTS));
+    // Tests run in several processes.
+    try (FileChannel lock =
+        FileChannel.open(
+            PACKAGE.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      lock.lock();
+      if (!isUpToDate()) {
+        make();
+      }
+    }
+    return PACKAGE;
+  }
+
+  private static boolean isUpToDate() throws IOException {
+    if (!Files.exists(ARCHIVE)) {
+      return false;
+    }
+    FileTime made = Files.getLastModifiedTime(ARCHIVE);
+    for (Path part : Stream.concat(TESTED.stream(), Stream.of(SCRIPTS)).toList()) {
+      try (Stream<Path> files = Files.walk(part)) {
+        for (Path file : files.toList()) {
+          if (Files.getLastModifiedTime(file).compareTo(made) > 0) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  private static void make() throws IOException, InterruptedException {
+    Files.deleteIfExists(ARCHIVE);
+    copy(SCRIPTS, PACKAGE.resolve(SCRIPTS));
+    List<Path> libraries = new ArrayList<>();
+    for (Path part : TESTED) {
+      if (Files.isDirectory(part)) {
+        // An archive takes classes from jars alone.
+        Path classes = PACKAGE.resolve("classes" + libraries.size() + ".jar");
+        pack(part, classes);
+        libraries.add(classes);
+      } else {
+        libraries.add(part);
+      }
+    }
+    makeJar(PACKAGE.resolve("synod.jar"), libraries);
+    makeArchive();
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(
+            file,
+            to.resolve(file.getFileName()),
+            StandardCopyOption.REPLACE_EXISTING,
+            StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+  }
+
+  private static void pack(Path classes, Path file) throws IOException {
+    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file));
+        Stream<Path> files = Files.walk(classes)) {
+      jar.setLevel(Deflater.NO_COMPRESSION);
+      for (Path each : files.filter(Files::isRegularFile).toList()) {
+        jar.putNextEntry(new ZipEntry(classes.relativize(each).toString()));
+        Files.copy(each, jar);
+      }
+    }
+  }
+
+  private static void makeJar(Path file, List<Path> libraries) throws IOException {
+    Manifest manifest = new Manifest();
+    Attributes main = manifest.getMainAttributes();
+    main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    main.put(Attributes.Name.MAIN_CLASS, "synod.cli.Main");
+    main.put(
+        Attributes.Name.CLASS_PATH,
+        libraries.stream().map(jar -> jar.toUri().toString()).collect(Collectors.joining(" ")));
+    new JarOutputStream(Files.newOutputStream(file), manifest).close();
+  }
+
+  private static void makeArchive() throws IOException, InterruptedException {
+    ProcessBuilder script =
+        new ProcessBuilder(
+                "bash",
+                "-c",
+                ". scripts/lib.sh && ensure_archive && mv \"$SYNOD_ARCHIVE\" synod.jsa")
+            .directory(PACKAGE.toFile())
+            .inheritIO();
+    script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    // A package's archive goes to the user's cache otherwise.
+    script.environment().put("SYNOD_CACHE", PACKAGE.toString());
+    int exitCode = script.start().waitFor();
+    if (exitCode != 0 || !Files.exists(ARCHIVE) || Files.size(ARCHIVE) == 0) {
+      Files.deleteIfExists(ARCHIVE);
+      throw new AssertionError("no class data archive was made, see the log in " + PACKAGE);
+    }
+  }
+}
