@@ -28,7 +28,7 @@ import synod.cli.io.AddedCommand;
       FailoverCommand.class,
       RecoveryCommand.class,
       SoakCommand.class,
-      WatchCommand.class
+      WatchBenchCommand.class
     },
     description = {
       "Measure the throughput, latency and resource use of stores under load.",

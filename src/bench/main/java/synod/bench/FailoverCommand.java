@@ -14,17 +14,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.bench.load.Distribution;
 import synod.bench.load.Driver;
-import synod.bench.load.Keys;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
-import synod.bench.scenario.Failover;
 import synod.bench.scenario.FailoverReport;
+import synod.bench.scenario.FailoverRun;
 import synod.bench.scenario.ProgressBar;
 import synod.bench.target.EtcdFault;
 import synod.bench.target.EtcdServers;
-import synod.bench.target.Fault;
 import synod.bench.target.ReplacementFault;
 import synod.bench.target.RunDirectory;
+import synod.bench.target.ServerFault;
 import synod.bench.target.SynodDriver;
 import synod.bench.target.SynodFault;
 import synod.bench.target.SynodServers;
@@ -181,11 +181,11 @@ final class FailoverCommand implements Callable<Integer> {
   private void play(RunDirectory runDirectory, FailoverReport report, ProgressBar progress)
       throws InterruptedException {
     Workload workload =
-        new Workload(new Keys(KEYS, KEY_BYTES), VALUE_BYTES, Distribution.uniform(KEYS), 1);
-    Failover failover = new Failover(workload, clients, attempt, progress);
+        new Workload(new KeyGenerator(KEYS, KEY_BYTES), VALUE_BYTES, Distribution.uniform(KEYS), 1);
+    FailoverRun failover = new FailoverRun(workload, clients, attempt, progress);
     List<Plan> plans = plans(runDirectory, report);
     for (Plan plan : plans) {
-      try (Fault fault = plan.making().get()) {
+      try (ServerFault fault = plan.making().get()) {
         fault.prepare(progress::begin);
         for (int trial = 1; trial <= trials; trial++) {
           double done = plans.indexOf(plan) + (trial - 1.0) / trials;
@@ -207,7 +207,7 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   /** One measurement, on a new cluster. */
-  private record Plan(String name, Supplier<Fault> making) {}
+  private record Plan(String name, Supplier<ServerFault> making) {}
 
   private List<Plan> plans(RunDirectory runDirectory, FailoverReport report) {
     List<Plan> plans = new ArrayList<>();
@@ -248,7 +248,7 @@ final class FailoverCommand implements Callable<Integer> {
     }
   }
 
-  private Fault synod(RunDirectory runDirectory, String way) {
+  private ServerFault synod(RunDirectory runDirectory, String way) {
     boolean isReplacement = way.startsWith(ReplacementFault.OF_LEADER);
     SynodServers servers =
         runDirectory.hold(
@@ -265,7 +265,7 @@ final class FailoverCommand implements Callable<Integer> {
     return runDirectory.directory().resolve("synod-" + way);
   }
 
-  private Fault etcd(RunDirectory runDirectory) {
+  private ServerFault etcd(RunDirectory runDirectory) {
     Path directory = runDirectory.directory().resolve(TargetName.ETCD);
     return new EtcdFault(runDirectory.hold(EtcdServers.create(directory, nodes, etcd)));
   }

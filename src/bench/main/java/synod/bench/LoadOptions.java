@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import synod.bench.load.Distribution;
-import synod.bench.load.Keys;
-import synod.bench.load.Kind;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Size;
 import synod.bench.load.Workload;
 import synod.bench.load.Zipf;
@@ -222,7 +222,7 @@ final class LoadOptions {
 
   /** Whether any load has transactions. */
   private boolean hasTransactions() {
-    return loads().stream().anyMatch(load -> load.mix().weights().containsKey(Kind.TXN));
+    return loads().stream().anyMatch(load -> load.mix().weights().containsKey(OperationKind.TXN));
   }
 
   /** The maximum number of operations in flight in any load. */
@@ -241,9 +241,9 @@ final class LoadOptions {
     return new Workload(all(size.keys()), size.valueBytes(), choice(size.keys()), seed);
   }
 
-  private Keys all(int count) {
+  private KeyGenerator all(int count) {
     try {
-      return new Keys(count, keyBytes);
+      return new KeyGenerator(count, keyBytes);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--keys: " + e.getMessage(), e);
     }

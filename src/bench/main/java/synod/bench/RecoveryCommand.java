@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import synod.bench.load.Distribution;
-import synod.bench.load.Keys;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.report.RecoveryReport;
@@ -191,7 +191,8 @@ final class RecoveryCommand implements Callable<Integer> {
   }
 
   private static Workload workload(int keys, int keyBytes, int valueBytes) {
-    return new Workload(new Keys(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
+    return new Workload(
+        new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
   }
 
   /** Fails early instead of filling a disk that others may use. */

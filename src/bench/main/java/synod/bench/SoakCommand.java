@@ -12,11 +12,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.bench.load.Distribution;
-import synod.bench.load.Keys;
-import synod.bench.load.Kind;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
 import synod.bench.report.SoakReport;
@@ -151,7 +151,7 @@ final class SoakCommand implements Callable<Integer> {
   private void play(SynodServers servers, SoakReport report, ProgressBar progress)
       throws InterruptedException {
     servers.start(progress::begin);
-    Mix puts = Mix.of(Kind.PUT);
+    Mix puts = Mix.of(OperationKind.PUT);
     Load load =
         rate != null
             ? Load.open("put", puts, outstanding, rate)
@@ -168,7 +168,9 @@ final class SoakCommand implements Callable<Integer> {
               new Soak.Plan(duration, every),
               report,
               progress)
-          .run(new Workload(new Keys(keys, KEY_BYTES), valueBytes, Distribution.uniform(keys), 1));
+          .run(
+              new Workload(
+                  new KeyGenerator(keys, KEY_BYTES), valueBytes, Distribution.uniform(keys), 1));
     } catch (LostException e) {
       report.markIncomplete(e.getMessage());
     }

@@ -3,7 +3,8 @@ package synod.bench;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -21,8 +22,16 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Checks the dependencies between packages that Maven's modules cannot express. */
-@AnalyzeClasses(packages = "synod", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "synod", importOptions = ArchitectureTest.MainCode.class)
 class ArchitectureTest {
+  /** Excludes the tests of all modules, which Maven supplies as directories or as jars. */
+  static final class MainCode implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+    }
+  }
+
   private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
 
   /** The actors, the simulator and the explorer all run these classes. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
 import synod.cli.remote.ClientStore;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpAccess;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.Store;
@@ -14,7 +14,7 @@ import synod.client.SynodClient;
 import synod.client.config.ClientSettings.Failover;
 
 /** The console's access to the cluster while it runs. */
-final class ConsoleAccess implements Access, AutoCloseable {
+final class ConsoleAccess implements ClusterAccess, AutoCloseable {
   private final HttpAccess http;
   private final HttpNodes nodes;
   private final KnownKeys store;

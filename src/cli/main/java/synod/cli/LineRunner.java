@@ -14,7 +14,7 @@ import synod.cli.io.Failures;
 import synod.cli.io.Spelling;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 
 /** Runs one line of the console, typed or from a pipe. */
 final class LineRunner {
@@ -33,7 +33,10 @@ final class LineRunner {
    * @param history the earlier lines
    */
   LineRunner(
-      Access access, Streams streams, Consumer<String> complain, Supplier<List<String>> history) {
+      ClusterAccess access,
+      Streams streams,
+      Consumer<String> complain,
+      Supplier<List<String>> history) {
     this.commands = StoreCommands.forConsole(access, streams);
     this.streams = streams;
     this.complain = complain;

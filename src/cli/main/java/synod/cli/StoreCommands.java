@@ -30,13 +30,13 @@ import synod.cli.kv.LockCommand;
 import synod.cli.kv.PutCommand;
 import synod.cli.kv.TxnCommand;
 import synod.cli.kv.WatchCommand;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpAccess;
 import synod.cli.remote.StoreCommand;
 
 /** Registers the commands that use a running cluster. */
 public final class StoreCommands {
-  private static final List<BiFunction<Access, Streams, StoreCommand>> COMMANDS =
+  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> COMMANDS =
       List.of(
           PutCommand::new,
           GetCommand::new,
@@ -57,14 +57,14 @@ public final class StoreCommands {
           ImportEtcdCommand::new,
           StatusCommand::new);
 
-  private static final List<BiFunction<Access, Streams, StoreCommand>> CHAOS =
+  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> CHAOS =
       List.of(
           ChaosCommand.On::new,
           ChaosCommand.Off::new,
           ChaosCommand.Status::new,
           ChaosCommand.Kill::new);
 
-  private static final List<BiFunction<Access, Streams, StoreCommand>> LEASE =
+  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> LEASE =
       List.of(
           LeaseCommand.Grant::new,
           LeaseCommand.Listing::new,
@@ -72,7 +72,7 @@ public final class StoreCommands {
           LeaseCommand.Renew::new,
           LeaseCommand.Revoke::new);
 
-  private static final List<BiFunction<Access, Streams, StoreCommand>> MEMBER =
+  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> MEMBER =
       List.of(
           MemberCommand.ListMembers::new,
           MemberCommand.Add::new,
@@ -89,7 +89,7 @@ public final class StoreCommands {
    * @param wanted chooses from the classes of the commands
    */
   public static void addOneShot(CommandLine parent, Streams streams, Predicate<Class<?>> wanted) {
-    for (BiFunction<Access, Streams, StoreCommand> command : COMMANDS) {
+    for (BiFunction<ClusterAccess, Streams, StoreCommand> command : COMMANDS) {
       HttpAccess access = new HttpAccess();
       StoreCommand made = command.apply(access, streams);
       if (wanted.test(made.getClass())) {
@@ -104,12 +104,12 @@ public final class StoreCommands {
   private static void addOneShot(
       CommandLine parent,
       Runnable group,
-      List<BiFunction<Access, Streams, StoreCommand>> commands,
+      List<BiFunction<ClusterAccess, Streams, StoreCommand>> commands,
       Streams streams,
       Predicate<Class<?>> wanted) {
     if (wanted.test(group.getClass())) {
       CommandLine line = new CommandLine(group);
-      for (BiFunction<Access, Streams, StoreCommand> command : commands) {
+      for (BiFunction<ClusterAccess, Streams, StoreCommand> command : commands) {
         HttpAccess access = new HttpAccess();
         line.addSubcommand(oneShot(command.apply(access, streams), access));
       }
@@ -126,7 +126,7 @@ public final class StoreCommands {
    *
    * @return factories by command name; every use needs a new instance
    */
-  static Map<String, Supplier<CommandLine>> forConsole(Access access, Streams streams) {
+  static Map<String, Supplier<CommandLine>> forConsole(ClusterAccess access, Streams streams) {
     List<Supplier<CommandLine>> all = new ArrayList<>();
     COMMANDS.forEach(command -> all.add(() -> new CommandLine(command.apply(access, streams))));
     all.add(

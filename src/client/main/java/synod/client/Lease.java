@@ -112,7 +112,7 @@ public final class Lease implements AutoCloseable {
     }
     Long spare = spareSince;
     if (spare != null
-        && scheduler.nanoTime() - spare > Leases.IDLE.toNanos()
+        && scheduler.nanoTime() - spare > LeaseKeeper.IDLE.toNanos()
         && client.leases().removeSpare(this)) {
       revoke();
       return;

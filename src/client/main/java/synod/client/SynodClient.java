@@ -56,7 +56,7 @@ public final class SynodClient implements AutoCloseable {
   private final Scheduler scheduler;
   private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
   private final Revisions revisions;
-  private final Leases leases = new Leases();
+  private final LeaseKeeper leases = new LeaseKeeper();
 
   /** A client whose operations another part of the program carries out, as an actor may. */
   public SynodClient(Worker worker) {
@@ -356,7 +356,7 @@ public final class SynodClient implements AutoCloseable {
     return revisions;
   }
 
-  Leases leases() {
+  LeaseKeeper leases() {
     return leases;
   }
 

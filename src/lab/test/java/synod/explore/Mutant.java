@@ -6,7 +6,7 @@ import synod.explore.world.World;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * A deliberate mistake, made between the cores and the rest of the world. Without one, everything
@@ -32,7 +32,7 @@ public interface Mutant {
   }
 
   /** What proposers know about values. */
-  default Values values() {
+  default ValueInspector values() {
     return World::endsEpoch;
   }
 

@@ -11,7 +11,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * The classic mistakes that exploration must find.
@@ -82,7 +82,7 @@ record Mutants(
   /** Leaders propose behind a change as if it were none. */
   private static final class NoEnd implements Mutant {
     @Override
-    public Values values() {
+    public ValueInspector values() {
       return (value, epoch) -> false;
     }
   }

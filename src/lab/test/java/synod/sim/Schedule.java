@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import synod.lab.check.LinearizabilityChecker;
 import synod.lab.check.Verdict;
-import synod.lab.history.History;
+import synod.lab.history.OperationHistory;
 import synod.lab.search.Budget;
 import synod.model.Command;
 import synod.model.Query;
@@ -44,7 +44,7 @@ public abstract class Schedule {
   private final Swarm swarm;
   private final EventQueue queue = new EventQueue();
   private final Trace trace;
-  private final History history = new History();
+  private final OperationHistory history = new OperationHistory();
   private final Watchers watchers;
   private final SimNetwork network;
   private final List<Computer> nodes = new ArrayList<>();
@@ -244,7 +244,7 @@ public abstract class Schedule {
     return trace;
   }
 
-  public final History history() {
+  public final OperationHistory history() {
     return history;
   }
 

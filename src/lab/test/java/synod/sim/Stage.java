@@ -19,7 +19,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 import synod.paxos.acceptor.Acceptor;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
@@ -60,7 +60,7 @@ final class Stage {
   private final List<Configuration> epochs = new ArrayList<>();
   private final List<Long> readIndexes = new ArrayList<>();
   private Mutant mutant = Mutant.NONE;
-  private Values knownToProposers = EntryCodec::endsEpoch;
+  private ValueInspector knownToProposers = EntryCodec::endsEpoch;
   private long submissions;
 
   /**
@@ -85,7 +85,7 @@ final class Stage {
 
   /** Proposers keep primary order, as those of nodes do. */
   Stage inPrimaryOrder() {
-    knownToProposers = Values.inPrimaryOrder(knownToProposers);
+    knownToProposers = ValueInspector.inPrimaryOrder(knownToProposers);
     return this;
   }
 

@@ -97,10 +97,12 @@ public record AccessControl(
   /**
    * @param readable all keys that it may read; like the next, it follows from the grants
    */
-  public record Role(List<Grant> grants, Spans readable, Spans writable) {
+  public record Role(List<Grant> grants, KeyRangeSet readable, KeyRangeSet writable) {
     public Role(List<Grant> grants) {
       this(
-          List.copyOf(grants), Spans.of(grants, Grant::mayRead), Spans.of(grants, Grant::mayWrite));
+          List.copyOf(grants),
+          KeyRangeSet.of(grants, Grant::mayRead),
+          KeyRangeSet.of(grants, Grant::mayWrite));
     }
   }
 
@@ -145,7 +147,7 @@ public record AccessControl(
 
   /** Whether a command is neither upkeep nor about sessions: see {@code Session.admits}. */
   private static boolean concernsKeys(Command command) {
-    return !(command instanceof Command.Upkeep
+    return !(command instanceof Command.Internal
         || command instanceof Command.OpenSession
         || command instanceof Command.KeepAlive
         || command instanceof Command.CloseSession);
@@ -186,21 +188,21 @@ public record AccessControl(
 
   /** Whether the roles of a user together have all keys of a range. */
   boolean covers(User user, KeyRange range, boolean writes) {
-    KeyRange wanted = Spans.withEnd(range);
+    KeyRange wanted = KeyRangeSet.withEnd(range);
     byte[] from = wanted.key();
     while (true) {
       byte[] furthest = null;
       for (String name : user.roles()) {
         Role role = roles.get(name);
         byte[] end = (writes ? role.writable() : role.readable()).endFrom(from);
-        if (end != null && (furthest == null || Spans.isBehind(end, furthest))) {
+        if (end != null && (furthest == null || KeyRangeSet.isBehind(end, furthest))) {
           furthest = end;
         }
       }
       if (furthest == null) {
         return false;
       }
-      if (!Spans.isBehind(wanted.end(), furthest)) {
+      if (!KeyRangeSet.isBehind(wanted.end(), furthest)) {
         return true;
       }
       from = furthest;
@@ -213,7 +215,7 @@ public record AccessControl(
    * @param choosesSession see {@link Command.Authorized}
    */
   public Command authorized(Principal principal, boolean choosesSession, Command command) {
-    return isEnabled && !(command instanceof Command.Upkeep)
+    return isEnabled && !(command instanceof Command.Internal)
         ? new Command.Authorized(principal, choosesSession, command)
         : command;
   }

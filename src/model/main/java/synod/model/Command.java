@@ -248,10 +248,10 @@ public sealed interface Command {
   }
 
   /** A command that only nodes may send, most of them for the upkeep of the whole cluster. */
-  sealed interface Upkeep extends Command {}
+  sealed interface Internal extends Command {}
 
   /** From here on the log may hold what {@link FormatVersion} lists up to this version. */
-  record RaiseVersion(int version) implements Upkeep {
+  record RaiseVersion(int version) implements Internal {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.raiseVersion(this);
@@ -264,7 +264,7 @@ public sealed interface Command {
    *
    * @param fingerprint see {@code Agreement}
    */
-  record ReportState(long slot, long fingerprint) implements Upkeep {
+  record ReportState(long slot, long fingerprint) implements Internal {
     @Override
     public int since() {
       return FormatVersion.COMPACTION;
@@ -277,7 +277,7 @@ public sealed interface Command {
   }
 
   /** Changes nothing but the log's time, so that leases end though nobody writes. */
-  record Tick() implements Upkeep {
+  record Tick() implements Internal {
     @Override
     public int since() {
       return FormatVersion.LEASES;
@@ -293,7 +293,7 @@ public sealed interface Command {
    * Replaces the users and roles, if nobody has changed them since: {@link AccessControl#revision}
    * must be the one behind the present one.
    */
-  record SetAccess(AccessControl access) implements Upkeep {
+  record SetAccess(AccessControl access) implements Internal {
     public SetAccess {
       Objects.requireNonNull(access, "access");
     }
@@ -320,13 +320,13 @@ public sealed interface Command {
    *
    * @param choosesSession whether the client has named the command's session; if not, it is the
    *     gateway's own, which clients may not name
-   * @param command none of {@link Upkeep}
+   * @param command none of {@link Internal}
    */
   record Authorized(Principal principal, boolean choosesSession, Command command)
-      implements Upkeep {
+      implements Internal {
     public Authorized {
       Objects.requireNonNull(principal, "principal");
-      if (command instanceof Upkeep) {
+      if (command instanceof Internal) {
         throw new IllegalArgumentException("it doesn't matter who sends " + command);
       }
     }
@@ -363,7 +363,7 @@ public sealed interface Command {
    * @param from the epoch whose members it replaces; in any other one it changes nothing
    * @param members opaque here
    */
-  record Configure(long from, byte[] members) implements Upkeep {
+  record Configure(long from, byte[] members) implements Internal {
     public Configure {
       Objects.requireNonNull(members, "members");
     }

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 import synod.model.FormatVersion;
+import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.CredentialRenewal;
-import synod.node.cluster.LeaderActor;
-import synod.node.cluster.MembersActor;
-import synod.node.cluster.MembershipActor;
+import synod.node.cluster.LeaderTransferActor;
+import synod.node.cluster.ReconfigurationActor;
 import synod.node.cluster.RelayActor;
 import synod.node.config.ConfigReader;
 import synod.node.config.Members;
@@ -36,7 +36,7 @@ import synod.node.config.NodeConfig;
 import synod.node.framing.FrameReader;
 import synod.node.message.ChaosMessage;
 import synod.node.message.RoleMessage;
-import synod.node.runtime.Disturbance;
+import synod.node.runtime.NetworkFaults;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Peers;
@@ -149,7 +149,7 @@ public final class Node {
       CompletableFuture<ActorRef<ChaosMessage>> started = new CompletableFuture<>();
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
-              NodeGuardian.create(node, MembershipActor.create(node), started),
+              NodeGuardian.create(node, AkkaMembershipListener.create(node), started),
               config.clusterName(),
               BootstrapSetup.create(withSeeds(akka, config.clusterName(), node.members()))
                   .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
@@ -171,11 +171,13 @@ public final class Node {
               chaos,
               node.role(Role.LEARNER),
               system.systemActorOf(
-                  Supervision.resuming(MembersActor.create(node)),
-                  MembersActor.NAME,
+                  Supervision.resuming(ReconfigurationActor.create(node)),
+                  ReconfigurationActor.NAME,
                   Props.empty()),
               system.systemActorOf(
-                  Supervision.resuming(LeaderActor.create(node)), LeaderActor.NAME, Props.empty()),
+                  Supervision.resuming(LeaderTransferActor.create(node)),
+                  LeaderTransferActor.NAME,
+                  Props.empty()),
               storage.snapshots()::read,
               system.systemActorOf(
                   Supervision.resuming(RelayActor.create(config, node::members)),
@@ -324,7 +326,7 @@ public final class Node {
     return services;
   }
 
-  void disturb(Disturbance disturbance) {
+  void disturb(NetworkFaults disturbance) {
     peers.disturb(disturbance);
   }
 

@@ -20,9 +20,9 @@ import synod.node.actor.GatewayShell;
 import synod.node.actor.LearnerShell;
 import synod.node.actor.ProposerShell;
 import synod.node.actor.RoleActor;
+import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.FormationActor;
-import synod.node.cluster.MembershipActor;
-import synod.node.cluster.UpkeepActor;
+import synod.node.cluster.HousekeepingActor;
 import synod.node.message.ChaosMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
@@ -60,7 +60,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       NodeContext node,
-      Behavior<MembershipActor.Command> membership,
+      Behavior<AkkaMembershipListener.Command> membership,
       CompletableFuture<ActorRef<ChaosMessage>> started) {
     super(context);
     this.node = node;
@@ -74,7 +74,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         FormationActor.NAME,
         NodeDispatchers.STORAGE);
     context.spawn(Supervision.restarting(membership), "membership");
-    context.spawn(Supervision.restarting(UpkeepActor.create(node)), UpkeepActor.NAME);
+    context.spawn(Supervision.restarting(HousekeepingActor.create(node)), HousekeepingActor.NAME);
     started.complete(context.spawn(Supervision.resuming(ChaosActor.create(node)), "chaos"));
     timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
   }
@@ -85,7 +85,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    */
   static Behavior<Command> create(
       NodeContext node,
-      Behavior<MembershipActor.Command> membership,
+      Behavior<AkkaMembershipListener.Command> membership,
       CompletableFuture<ActorRef<ChaosMessage>> started) {
     return Behaviors.setup(
         context ->

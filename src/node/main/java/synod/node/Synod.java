@@ -11,7 +11,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
-import synod.node.runtime.Disturbance;
+import synod.node.runtime.NetworkFaults;
 import synod.node.service.Endpoint;
 import synod.node.service.LocalWorker;
 import synod.node.service.NodeServices;
@@ -120,7 +120,7 @@ public final class Synod implements AutoCloseable {
    * For tests of applications: loses or delays messages that this replica's roles send to those of
    * others, from now on. What it receives is disturbed where it is sent.
    */
-  public void disturb(Disturbance disturbance) {
+  public void disturb(NetworkFaults disturbance) {
     node.disturb(disturbance);
   }
 

@@ -14,7 +14,8 @@ public final class Effects {
   public static final PaxosSettings SETTINGS = settings(2, 100, 1_000);
 
   /** The text {@code end 3} ends epoch 3. */
-  public static final Values VALUES = (value, epoch) -> Arrays.equals(value, value("end " + epoch));
+  public static final ValueInspector VALUES =
+      (value, epoch) -> Arrays.equals(value, value("end " + epoch));
 
   private Effects() {}
 

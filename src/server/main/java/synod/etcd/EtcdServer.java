@@ -30,11 +30,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
-import synod.etcd.admin.OwnVote;
-import synod.etcd.rpc.Access;
+import synod.etcd.rpc.CallAuthorization;
 import synod.etcd.rpc.Clients;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Format;
 import synod.etcd.rpc.GrpcFormat;
 import synod.etcd.rpc.JsonFormat;
@@ -43,7 +44,6 @@ import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.etcd.rpc.Method;
 import synod.etcd.rpc.OpenCalls;
-import synod.etcd.rpc.Refusal;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
@@ -109,7 +109,8 @@ public final class EtcdServer {
     services = resources.services();
     methods = new Methods(resources, options);
     calls =
-        new OpenCalls(resources, new Access(resources.callers(), options.certificatesNameUsers()));
+        new OpenCalls(
+            resources, new CallAuthorization(resources.callers(), options.certificatesNameUsers()));
   }
 
   /**
@@ -153,7 +154,7 @@ public final class EtcdServer {
     for (Listener listener : options.listeners()) {
       listening = listening.thenCompose(before -> server.listen(listener));
     }
-    return listening.thenRun(() -> new OwnVote(resources.services()));
+    return listening.thenRun(() -> new AutoPromotion(resources.services()));
   }
 
   private CompletionStage<?> listen(Listener listener) {
@@ -287,7 +288,7 @@ public final class EtcdServer {
       calls.open(request, stream, GRPC, method.get(), timeout(request));
     } else {
       String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
-      GRPC.fail(request.response(), false, new Refusal(Refusal.Code.UNIMPLEMENTED, why));
+      GRPC.fail(request.response(), false, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
     }
   }
 

@@ -24,12 +24,12 @@ import synod.etcd.admin.ClusterService;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
 import synod.etcd.admin.SnapshotCall;
-import synod.etcd.kv.Identity;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.LeaseService;
+import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.RangeReader;
-import synod.etcd.lock.Contender;
 import synod.etcd.lock.ElectionService;
+import synod.etcd.lock.LockCandidate;
 import synod.etcd.lock.LockService;
 import synod.etcd.messages.AlarmRequest;
 import synod.etcd.messages.CampaignRequest;
@@ -84,13 +84,13 @@ final class Methods {
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
 
   Methods(SharedResources resources, EtcdOptions options) {
-    Identity identity = new Identity(resources.services().status());
+    MemberIds identity = new MemberIds(resources.services().status());
     RangeReader ranges = new RangeReader(resources);
     KvService keys = new KvService(resources, ranges, identity);
     addKeys(keys);
     Watches watches =
         new Watches(new ReplicaChanges(resources), resources.answers(), options.progressInterval());
-    Contender.Watching watching =
+    LockCandidate.Watching watching =
         answers ->
             new WatchCall(
                 watches,
@@ -139,7 +139,7 @@ final class Methods {
             request -> health(resources.services().status().view().ready())));
   }
 
-  private void addWatch(Contender.Watching watching) {
+  private void addWatch(LockCandidate.Watching watching) {
     add(
         "etcdserverpb.Watch/Watch",
         "watch",

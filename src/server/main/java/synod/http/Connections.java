@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.http.io.Exchange;
+import synod.http.io.HttpExchange;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.NettyAdapter;
@@ -57,7 +57,7 @@ final class Connections {
   /** The state of one connection. */
   private static final class Client {
     /** The request that is being answered; null while the connection is idle. */
-    private Exchange exchange;
+    private HttpExchange exchange;
 
     /** Whether it was accepted beyond the limit. */
     private final boolean isExtra;
@@ -87,7 +87,7 @@ final class Connections {
     ChannelConfig config = channel.channel().config();
     config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     config.setWriteBufferWaterMark(
-        new WriteBufferWaterMark(Exchange.PART_BYTES / 2, Exchange.PART_BYTES));
+        new WriteBufferWaterMark(HttpExchange.PART_BYTES / 2, HttpExchange.PART_BYTES));
     if (clients.size() >= maxConnections) {
       makeRoom();
     }
@@ -126,7 +126,7 @@ final class Connections {
     for (Iterator<Map.Entry<HttpConnection, Client>> all = clients.entrySet().iterator();
         idle == null && all.hasNext(); ) {
       Map.Entry<HttpConnection, Client> next = all.next();
-      Exchange exchange = next.getValue().exchange;
+      HttpExchange exchange = next.getValue().exchange;
       if (exchange == null || exchange.isWaiting()) {
         idle = next.getKey();
       }
@@ -144,7 +144,7 @@ final class Connections {
   void requestElsewhere(
       HttpServerRequest wire, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
     if (!isRefused(wire)) {
-      Exchange exchange = new Exchange(loop, wire, ended -> {});
+      HttpExchange exchange = new HttpExchange(loop, wire, ended -> {});
       router.apply(exchange.request()).thenAccept(exchange::send);
     }
   }
@@ -171,7 +171,7 @@ final class Connections {
       wire.connection().close();
       return;
     }
-    Exchange exchange = new Exchange(loop, wire, ended -> client.exchange = null);
+    HttpExchange exchange = new HttpExchange(loop, wire, ended -> client.exchange = null);
     client.exchange = exchange;
     if (client.inputEnded) {
       exchange.whenSent(() -> closeIfIdle(wire.connection(), client));
@@ -216,7 +216,7 @@ final class Connections {
   }
 
   private void refuse(HttpServerRequest wire, HttpResponse answer) {
-    new Exchange(loop, wire, done -> {}).send(answer.addHeader("Connection", "close"));
+    new HttpExchange(loop, wire, done -> {}).send(answer.addHeader("Connection", "close"));
   }
 
   /** Ends all streams that have no end of their own. */
@@ -226,6 +226,6 @@ final class Connections {
             List.copyOf(clients.values()).stream()
                 .map(client -> client.exchange)
                 .filter(Objects::nonNull)
-                .forEach(Exchange::stopStream));
+                .forEach(HttpExchange::stopStream));
   }
 }

@@ -23,7 +23,7 @@ import synod.node.config.NodeConfig;
 import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
-import synod.server.Callers;
+import synod.server.Authenticator;
 import synod.server.EventLoop;
 import synod.server.MemoryBudgets;
 import synod.server.RequestMemory;
@@ -88,7 +88,7 @@ public final class HttpServer {
     RemoteChaos remoteChaos = new RemoteChaos(services.config());
     ClusterView view = new ClusterView(services, remoteChaos::receive);
     ClientGateway clients = new ClientGateway(gateway, services.status());
-    Callers callers = new Callers(services, loop::next, metrics.audit(loop));
+    Authenticator callers = new Authenticator(services, loop::next, metrics.audit(loop));
     Routes routes =
         new Routes(
             services,

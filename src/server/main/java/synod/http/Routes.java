@@ -50,7 +50,7 @@ import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.http.kv.BatchHandler;
 import synod.http.kv.CompactHandler;
 import synod.http.kv.KeyHandler;
@@ -72,7 +72,7 @@ import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
-import synod.server.Callers;
+import synod.server.Authenticator;
 import synod.server.MemoryBudgets;
 import synod.server.Requirement;
 
@@ -130,7 +130,7 @@ final class Routes {
       NodeServices services,
       LocalGateway own,
       ClientGateway gateway,
-      Callers callers,
+      Authenticator callers,
       MemoryBudgets budgets,
       Bodies bodies,
       Metrics metrics,
@@ -198,7 +198,7 @@ final class Routes {
   }
 
   private CompletionStage<HttpResponse> routeMonitoring(HttpRequest request) {
-    return switch (request.isRead() ? Target.path(request) : "") {
+    return switch (request.isRead() ? RequestTarget.path(request) : "") {
       case "/metrics" -> scrape(request);
       case "/health/live" -> live();
       case "/health/ready" -> ready();
@@ -231,15 +231,15 @@ final class Routes {
    * busy.
    */
   boolean isForOperators(HttpRequest request) {
-    return FOR_OPERATORS.contains(Target.path(request));
+    return FOR_OPERATORS.contains(RequestTarget.path(request));
   }
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {
-    Target.check(request);
-    String path = Target.path(request);
+    RequestTarget.check(request);
+    String path = RequestTarget.path(request);
     if (path.startsWith(KeyHandler.PREFIX)) {
       authorization.require(request.isRead() ? READ_KEYS : WRITE_KEYS, request);
-      return keys.handle(request, Target.of(request));
+      return keys.handle(request, RequestTarget.of(request));
     }
     Resource resource = resource(path);
     Action action = resource.actions.get(request.method());
@@ -251,7 +251,7 @@ final class Routes {
     authorization.require(action.needed, request);
     return action
         .handler
-        .handle(request, Target.of(request).only(action.parameters), resource.name)
+        .handle(request, RequestTarget.of(request).only(action.parameters), resource.name)
         .thenApply(
             response -> response.guardedBy(() -> request.caller().mayContinue(action.needed)));
   }
@@ -267,7 +267,7 @@ final class Routes {
 
   private HttpResponse instrumented(HttpRequest request, HttpResponse response, long start) {
     long nanos = System.nanoTime() - start;
-    String path = Target.path(request);
+    String path = RequestTarget.path(request);
     metrics.answered(request.method(), path, response.status(), nanos);
     if (path.startsWith(KeyHandler.PREFIX)) {
       view.answered(nanos);
@@ -426,7 +426,7 @@ final class Routes {
 
   /** A handler that gets the part of the path that {@link #ANY} matched. */
   private interface Named {
-    CompletionStage<HttpResponse> handle(HttpRequest request, Target target, String name);
+    CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target, String name);
   }
 
   private Action answer(Requirement needed, Set<String> parameters, Named handler) {
@@ -436,7 +436,7 @@ final class Routes {
   private Action answer(
       Requirement needed,
       Set<String> parameters,
-      BiFunction<HttpRequest, Target, CompletionStage<HttpResponse>> handler) {
+      BiFunction<HttpRequest, RequestTarget, CompletionStage<HttpResponse>> handler) {
     return answer(needed, parameters, (request, target, name) -> handler.apply(request, target));
   }
 
@@ -446,7 +446,7 @@ final class Routes {
   }
 
   /** Users may have been enabled since this node's last state: so it is checked again. */
-  private CompletionStage<HttpResponse> snapshot(HttpRequest request, Target target) {
+  private CompletionStage<HttpResponse> snapshot(HttpRequest request, RequestTarget target) {
     return snapshot
         .handle(request, target)
         .thenApply(
@@ -472,7 +472,7 @@ final class Routes {
   }
 
   /** A checksum of this replica's state: equal wherever the same slots were applied. */
-  private CompletionStage<HttpResponse> digest(HttpRequest request, Target target) {
+  private CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
     return Actors.<RoleMessage, RoleMessage.StateDigest>ask(
             services.system(),
             "learner",
@@ -524,7 +524,7 @@ final class Routes {
                     budgets.metrics(),
                     request,
                     METRICS_BYTES,
-                    options.timeout(request, Target.of(request)),
+                    options.timeout(request, RequestTarget.of(request)),
                     () -> CompletableFuture.supplyAsync(() -> metrics(fault.isEmpty()), executor)));
   }
 
@@ -552,7 +552,7 @@ final class Routes {
       boolean isRefusal =
           problem.type() == Problem.Type.UNAUTHORIZED || problem.type() == Problem.Type.FORBIDDEN;
       // A failed login has been recorded as such.
-      if (isRefusal && !Target.path(request).equals(LoginHandler.PATH)) {
+      if (isRefusal && !RequestTarget.path(request).equals(LoginHandler.PATH)) {
         authorization.refused(request, problem.getMessage());
       }
       String why = Problems.whyNotReady(services.status().view());

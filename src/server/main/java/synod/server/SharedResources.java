@@ -21,7 +21,7 @@ public record SharedResources(
     NodeServices services,
     EventLoop loop,
     ClientGateway gateway,
-    Callers callers,
+    Authenticator callers,
     RequestMemory requests,
     MemoryBudget answers,
     Consumer<HttpServerRequest> http,

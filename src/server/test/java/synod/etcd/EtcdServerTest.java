@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.etcd.lock.Contender;
+import synod.etcd.lock.LockCandidate;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
@@ -322,8 +322,8 @@ class EtcdServerTest {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addSuccess(read)
-            .addSuccess(Contender.delete(bytes("inner/none")))
-            .addSuccess(Contender.delete(bytes("inner/a")))
+            .addSuccess(LockCandidate.delete(bytes("inner/none")))
+            .addSuccess(LockCandidate.delete(bytes("inner/a")))
             .addSuccess(read)
             .build();
     List<ResponseOp> done =

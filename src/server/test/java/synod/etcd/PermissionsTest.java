@@ -45,7 +45,7 @@ import synod.client.SynodClient;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.etcd.admin.EtcdOptions;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
@@ -339,7 +339,7 @@ class PermissionsTest {
       assertThat(seen.take()).isEqualTo("app/after");
       // etcd's clients retry this status, and authenticate before they do.
       assertThat(rest(anonymous))
-          .contains(Refusal.RECONNECT.getMessage())
+          .contains(EtcdError.RECONNECT.getMessage())
           .doesNotContain(base64("app/after"));
     } finally {
       operate("auth/enable", "{}");

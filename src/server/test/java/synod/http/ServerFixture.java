@@ -166,7 +166,7 @@ public final class ServerFixture implements AutoCloseable {
             Duration.ofSeconds(3),
             1),
         security,
-        NodeConfig.Upkeep.DEFAULT);
+        NodeConfig.Housekeeping.DEFAULT);
   }
 
   public URI uri(String target) {

@@ -15,9 +15,9 @@ import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.store.backend.Changes;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.RecordHash;
-import synod.store.backend.Records;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
@@ -79,16 +79,16 @@ public final class KvStateMachine {
   private final int known;
   private final Changes changes;
   private final Scrub scrub;
-  private final Records records;
+  private final ChecksummedStore records;
   private final History history;
   private final Keys keys;
   private final Ranges ranges;
   private final Leases leases;
   private final Sessions sessions;
   private final Restores restores;
-  private final DiskForecast forecast;
+  private final BlockingPredictor forecast;
   private final EntryBudget budget = new EntryBudget();
-  private final Agreement agreement = new Agreement();
+  private final ReplicaComparison agreement = new ReplicaComparison();
   private final Command.Visitor<Result> effect = new Effect();
   private AccessControl access;
 
@@ -129,7 +129,7 @@ public final class KvStateMachine {
     requireKnown(state.version());
     changes = new Changes(store);
     scrub = new Scrub(store);
-    records = new Records(changes, scrub, state.sum());
+    records = new ChecksummedStore(changes, scrub, state.sum());
     history = new History(store, records, state);
     leases = Leases.load(store, records, state.logTime());
     keys = new Keys(store, records, history, leases);
@@ -137,7 +137,7 @@ public final class KvStateMachine {
     sessions = Sessions.load(store, records);
     restores = Restores.load(store);
     access = AccessControl.decode(store.get(StoreKeys.access()));
-    forecast = new DiskForecast(store, sessions, leases, history);
+    forecast = new BlockingPredictor(store, sessions, leases, history);
     applied = state.applied();
     revision = state.revision();
     logTime = state.logTime();
@@ -287,7 +287,7 @@ public final class KvStateMachine {
   }
 
   /** How this replica compares with the others. */
-  public Agreement agreement() {
+  public ReplicaComparison agreement() {
     return agreement;
   }
 
@@ -532,7 +532,7 @@ public final class KvStateMachine {
       if (!session.admits(sent.command(), node, access)) {
         return new Result.SessionExpired();
       }
-      if (command instanceof Command.Upkeep) {
+      if (command instanceof Command.Internal) {
         // Nodes send it in their own sessions alone.
         sessions.ofGateway(session, node);
       }

@@ -3,8 +3,8 @@ package synod.store;
 import java.util.List;
 import synod.model.FormatVersion;
 import synod.store.backend.Changes;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
-import synod.store.backend.Records;
 import synod.store.backend.Scrub;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
@@ -65,7 +65,7 @@ public final class Renumbering {
     long base = now > highest ? now : highest + LEAST_GAP;
 
     Changes changes = new Changes(store);
-    Records records = new Records(changes, new Scrub(store), state.sum());
+    ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state.sum());
     Restores.Restore restore = new Restores.Restore(base, state.revision(), state.applied());
     records.put(StoreKeys.restore(base), null, restore.encode());
     changes.put(StoreKeys.state(), state.restored(base, records.sum()).encode());

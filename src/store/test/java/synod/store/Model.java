@@ -157,7 +157,7 @@ final class Model {
     if (version >= 7 && session.node != null && !mayUse(session, sent.command(), by, node)) {
       return new Result.SessionExpired();
     }
-    if (version >= 7 && session.node == null && sent.command().bare() instanceof Command.Upkeep) {
+    if (version >= 7 && session.node == null && sent.command().bare() instanceof Command.Internal) {
       session.node = node;
       session.client = "";
     }

@@ -295,7 +295,7 @@ final class Script {
             Combinators.combine(
                     UsersModel.principals(),
                     Arbitraries.of(false, false, false, false, false, false, true),
-                    ofClients.filter(command -> !(command instanceof Command.Upkeep)))
+                    ofClients.filter(command -> !(command instanceof Command.Internal)))
                 .as(Command.Authorized::new)),
         Tuple.of(1, changes));
   }

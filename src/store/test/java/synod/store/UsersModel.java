@@ -27,7 +27,7 @@ final class UsersModel {
   Verdict judge(Principal who, Command command) {
     if (!access.isEnabled()
         || who.equals(Principal.NODE)
-        || command instanceof Command.Upkeep
+        || command instanceof Command.Internal
         || command instanceof Command.KeepAlive) {
       return Verdict.ALLOWED;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 public final class ClosedLoop implements Generator {
   private final List<Driver> clients;
   private final Workload.Source[] sources;
-  private final Outcomes outcomes;
+  private final OutcomeCounts outcomes;
   private final ScheduledExecutorService timer;
   private final CountDownLatch running;
   private volatile boolean stopped;
@@ -26,7 +26,7 @@ public final class ClosedLoop implements Generator {
   public ClosedLoop(
       List<Driver> clients,
       Workload.Source[] sources,
-      Outcomes outcomes,
+      OutcomeCounts outcomes,
       ScheduledExecutorService timer) {
     this.clients = clients;
     this.sources = sources;

@@ -6,4 +6,4 @@ package synod.bench.load;
  * @param other a second key that a transaction puts; null otherwise
  * @param value of a put, or of both puts of a transaction; null otherwise
  */
-public record KeyAccess(Kind kind, byte[] key, byte[] other, byte[] value) {}
+public record KeyAccess(OperationKind kind, byte[] key, byte[] other, byte[] value) {}

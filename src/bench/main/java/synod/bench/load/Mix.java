@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
  *
  * @param weights at least one above zero, none below
  */
-public record Mix(Map<Kind, Integer> weights) {
+public record Mix(Map<OperationKind, Integer> weights) {
   public Mix {
     weights = Map.copyOf(new EnumMap<>(weights));
   }
 
-  public static Mix of(Kind kind) {
+  public static Mix of(OperationKind kind) {
     return new Mix(Map.of(kind, 1));
   }
 
@@ -26,10 +26,10 @@ public record Mix(Map<Kind, Integer> weights) {
    * @throws IllegalArgumentException naming the error
    */
   public static Mix parse(String text) {
-    Map<Kind, Integer> weights = new EnumMap<>(Kind.class);
+    Map<OperationKind, Integer> weights = new EnumMap<>(OperationKind.class);
     for (String part : text.split(",", -1)) {
       String[] words = part.split(":", -1);
-      Kind kind = kind(words[0]);
+      OperationKind kind = kind(words[0]);
       if (words.length != 2 || !words[1].matches("\\d{1,6}")) {
         throw new IllegalArgumentException(
             "\"" + part + "\" is not a kind with its weight, as in get:90");
@@ -47,8 +47,8 @@ public record Mix(Map<Kind, Integer> weights) {
   /**
    * @throws IllegalArgumentException if there is no such kind; the message lists the kinds
    */
-  public static Kind kind(String label) {
-    return Arrays.stream(Kind.values())
+  public static OperationKind kind(String label) {
+    return Arrays.stream(OperationKind.values())
         .filter(kind -> kind.label().equals(label))
         .findAny()
         .orElseThrow(
@@ -57,7 +57,7 @@ public record Mix(Map<Kind, Integer> weights) {
                     "unknown operation \"" + label + "\": there are put, get, delete and txn"));
   }
 
-  Kind pick(SplittableRandom random) {
+  OperationKind pick(SplittableRandom random) {
     if (weights.size() == 1) {
       return weights.keySet().iterator().next();
     }
@@ -66,7 +66,7 @@ public record Mix(Map<Kind, Integer> weights) {
       sum += weight;
     }
     int left = random.nextInt(sum);
-    for (Kind kind : Kind.values()) {
+    for (OperationKind kind : OperationKind.values()) {
       left -= weights.getOrDefault(kind, 0);
       if (left < 0) {
         return kind;
@@ -77,7 +77,7 @@ public record Mix(Map<Kind, Integer> weights) {
 
   @Override
   public String toString() {
-    return Arrays.stream(Kind.values())
+    return Arrays.stream(OperationKind.values())
         .filter(weights::containsKey)
         .map(kind -> kind.label() + ":" + weights.get(kind))
         .collect(Collectors.joining(","));

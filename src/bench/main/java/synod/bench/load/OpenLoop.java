@@ -16,7 +16,7 @@ public final class OpenLoop implements Generator {
   private static final long LOOK_MILLIS = 50;
 
   private final Workload.Source source;
-  private final Outcomes outcomes;
+  private final OutcomeCounts outcomes;
   private final int rate;
   private final Worker[] workers;
   private final ArrayBlockingQueue<Worker> idle;
@@ -31,7 +31,7 @@ public final class OpenLoop implements Generator {
   public OpenLoop(
       List<Driver> clients,
       Workload.Source source,
-      Outcomes outcomes,
+      OutcomeCounts outcomes,
       int outstandingMax,
       int rate) {
     this.source = source;

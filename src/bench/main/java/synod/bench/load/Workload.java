@@ -12,7 +12,7 @@ public final class Workload {
   private static final int VALUES_MAX = 256;
   private static final int VALUES_BYTES_MAX = 16 << 20;
 
-  private final Keys keys;
+  private final KeyGenerator keys;
   private final byte[][] values;
   private final Distribution distribution;
   private final SplittableRandom seeds;
@@ -25,7 +25,7 @@ public final class Workload {
     KeyAccess next();
   }
 
-  public Workload(Keys keys, int valueBytes, Distribution distribution, long seed) {
+  public Workload(KeyGenerator keys, int valueBytes, Distribution distribution, long seed) {
     this.keys = keys;
     this.values = values(valueBytes, seed);
     this.distribution = distribution;
@@ -42,7 +42,7 @@ public final class Workload {
     return values;
   }
 
-  public Keys keys() {
+  public KeyGenerator keys() {
     return keys;
   }
 
@@ -54,7 +54,7 @@ public final class Workload {
   public synchronized Source draw(Mix mix) {
     SplittableRandom random = seeds.split();
     return () -> {
-      Kind kind = mix.pick(random);
+      OperationKind kind = mix.pick(random);
       return operation(kind, distribution.next(random), random.nextInt(values.length));
     };
   }
@@ -64,15 +64,17 @@ public final class Workload {
     AtomicInteger next = new AtomicInteger();
     return () -> {
       int number = next.getAndIncrement();
-      return number < keys.count() ? operation(Kind.PUT, number, number % values.length) : null;
+      return number < keys.count()
+          ? operation(OperationKind.PUT, number, number % values.length)
+          : null;
     };
   }
 
-  private KeyAccess operation(Kind kind, int key, int value) {
+  private KeyAccess operation(OperationKind kind, int key, int value) {
     return new KeyAccess(
         kind,
         keys.key(key),
-        kind == Kind.TXN ? keys.key((key + 1) % keys.count()) : null,
-        kind == Kind.PUT || kind == Kind.TXN ? values[value] : null);
+        kind == OperationKind.TXN ? keys.key((key + 1) % keys.count()) : null,
+        kind == OperationKind.PUT || kind == OperationKind.TXN ? values[value] : null);
   }
 }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import synod.bench.report.Report;
 import synod.bench.report.Results;
-import synod.bench.target.Fault;
 import synod.bench.target.Machine;
+import synod.bench.target.ServerFault;
 import synod.cli.io.Table;
 
 /** Results of the failover trials. One thread adds; any thread may read at any time. */
@@ -20,7 +20,7 @@ public final class FailoverReport extends Report {
   private final Machine machine;
   private final String description;
   private final Set<String> versions = new LinkedHashSet<>();
-  private final Map<List<String>, List<Failover.Trial>> trials = new LinkedHashMap<>();
+  private final Map<List<String>, List<FailoverRun.Trial>> trials = new LinkedHashMap<>();
   private final List<String> without = new ArrayList<>();
 
   /**
@@ -31,7 +31,7 @@ public final class FailoverReport extends Report {
     this.description = description;
   }
 
-  public synchronized void add(Fault fault, Failover.Trial trial) {
+  public synchronized void add(ServerFault fault, FailoverRun.Trial trial) {
     versions.add(fault.version());
     trials.computeIfAbsent(List.of(fault.target(), fault.how()), f -> new ArrayList<>()).add(trial);
   }
@@ -66,8 +66,8 @@ public final class FailoverReport extends Report {
         List.of("TARGET", "FAULT", "TRIALS", "MEDIAN", "LEAST", "WORST", "ONE CLIENT'S", "WORST"));
     trials.forEach(
         (of, all) -> {
-          Results.Spread gap = spread(all, Failover.Trial::gapMillis);
-          Results.Spread client = spread(all, Failover.Trial::clientGapMillis);
+          Results.Spread gap = spread(all, FailoverRun.Trial::gapMillis);
+          Results.Spread client = spread(all, FailoverRun.Trial::clientGapMillis);
           lines.add(
               List.of(
                   of.get(0),
@@ -83,7 +83,7 @@ public final class FailoverReport extends Report {
   }
 
   private static Results.Spread spread(
-      List<Failover.Trial> trials, ToDoubleFunction<Failover.Trial> of) {
+      List<FailoverRun.Trial> trials, ToDoubleFunction<FailoverRun.Trial> of) {
     return Results.Spread.of(trials.stream().mapToDouble(of));
   }
 
@@ -103,13 +103,13 @@ public final class FailoverReport extends Report {
     List<Map<String, Object>> measured = new ArrayList<>();
     trials.forEach(
         (of, all) -> {
-          Results.Spread gap = spread(all, Failover.Trial::gapMillis);
+          Results.Spread gap = spread(all, FailoverRun.Trial::gapMillis);
           Map<String, Object> one = new LinkedHashMap<>();
           one.put("target", of.get(0));
           one.put("how", of.get(1));
           one.put("medianMillis", gap.median());
           one.put("worstMillis", gap.most());
-          one.put("clientWorstMillis", spread(all, Failover.Trial::clientGapMillis).most());
+          one.put("clientWorstMillis", spread(all, FailoverRun.Trial::clientGapMillis).most());
           one.put("trials", all);
           measured.add(one);
         });

@@ -15,7 +15,7 @@ import synod.bench.load.Generator;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.OpenLoop;
-import synod.bench.load.Outcomes;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
@@ -61,7 +61,7 @@ final class Meter implements AutoCloseable {
    * @param meanwhile called periodically
    */
   void fill(Target target, Runnable meanwhile) throws LostException, InterruptedException {
-    Outcomes outcomes = new Outcomes();
+    OutcomeCounts outcomes = new OutcomeCounts();
     Workload.Source all = workload.fill();
     int fillers = Math.max(1, Math.min(FILLERS, FILL_BYTES / Math.max(1, workload.valueBytes())));
     List<Driver> clients = clients(target, 1, fillers);
@@ -100,7 +100,7 @@ final class Meter implements AutoCloseable {
    */
   Measurement measure(Target target, Load load, int round, Duration window, Runnable meanwhile)
       throws LostException, InterruptedException {
-    Outcomes outcomes = new Outcomes();
+    OutcomeCounts outcomes = new OutcomeCounts();
     Generator generator = generator(target, load, outcomes);
     Servers.Counters countersBefore = target.servers().counters();
     generator.start();
@@ -136,7 +136,7 @@ final class Meter implements AutoCloseable {
   }
 
   /** Connects the load's clients, and creates its generator without starting it. */
-  Generator generator(Target target, Load load, Outcomes outcomes) {
+  Generator generator(Target target, Load load, OutcomeCounts outcomes) {
     List<Driver> clients = clients(target, load.clients(), load.outstanding());
     if (load.isOpen()) {
       return new OpenLoop(
@@ -154,7 +154,7 @@ final class Meter implements AutoCloseable {
    *
    * @param what the evidence, following the target's name
    */
-  static LostException lost(Target target, Outcomes outcomes, String what) {
+  static LostException lost(Target target, OutcomeCounts outcomes, String what) {
     StringBuilder message = new StringBuilder(target.name()).append(' ').append(what);
     target.servers().problem().ifPresent(problem -> message.append("; ").append(problem));
     if (!outcomes.lastFailure().isEmpty()) {

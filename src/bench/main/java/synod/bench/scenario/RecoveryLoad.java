@@ -9,10 +9,10 @@ import synod.bench.load.ClosedLoop;
 import synod.bench.load.Driver;
 import synod.bench.load.Generator;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Kind;
 import synod.bench.load.Mix;
 import synod.bench.load.OpenLoop;
-import synod.bench.load.Outcomes;
+import synod.bench.load.OperationKind;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 
@@ -24,7 +24,7 @@ final class RecoveryLoad implements AutoCloseable {
   private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(15);
 
   private final ScheduledExecutorService timer = Timers.create("bench-retries");
-  private final Outcomes outcomes = new Outcomes();
+  private final OutcomeCounts outcomes = new OutcomeCounts();
   private final Gaps gaps = new Gaps(1, System.nanoTime());
   private final Driver driver;
   private final Generator generator;
@@ -43,7 +43,7 @@ final class RecoveryLoad implements AutoCloseable {
   private RecoveryLoad(Driver plain, Workload workload, int outstanding, int rate) {
     driver = plain;
     List<Driver> watched = List.of(new Watched());
-    Mix puts = Mix.of(Kind.PUT);
+    Mix puts = Mix.of(OperationKind.PUT);
     if (rate > 0) {
       generator = new OpenLoop(watched, workload.draw(puts), outcomes, outstanding, rate);
     } else {

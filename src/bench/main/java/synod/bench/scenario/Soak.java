@@ -9,7 +9,7 @@ import org.HdrHistogram.Histogram;
 import synod.bench.load.Generator;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
-import synod.bench.load.Outcomes;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
 import synod.bench.report.SoakReport;
@@ -28,7 +28,7 @@ public final class Soak {
   private final SoakReport report;
   private final ProgressBar progress;
 
-  private final Outcomes outcomes = new Outcomes();
+  private final OutcomeCounts outcomes = new OutcomeCounts();
   private Generator generator;
   private long startNanos;
   private Meter.Reading last;

@@ -21,9 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Kind;
 import synod.bench.load.LostException;
-import synod.bench.load.Outcomes;
+import synod.bench.load.OperationKind;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Schedule;
 
 /**
@@ -41,10 +41,10 @@ public final class Watchers implements AutoCloseable {
   private final List<ManagedChannel> clients = new ArrayList<>();
 
   /** Its successes are watches that have begun. */
-  private final Outcomes begun = new Outcomes();
+  private final OutcomeCounts begun = new OutcomeCounts();
 
   /** Its successes are events, with their delays. */
-  private final Outcomes events = new Outcomes();
+  private final OutcomeCounts events = new OutcomeCounts();
 
   /**
    * Begins the watches.
@@ -122,7 +122,7 @@ public final class Watchers implements AutoCloseable {
       throws LostException, InterruptedException {
     events.take();
     long expected = events.successes();
-    Outcomes puts = new Outcomes();
+    OutcomeCounts puts = new OutcomeCounts();
     Schedule schedule = new Schedule(System.nanoTime(), rate);
     long number = Math.max(1, window.toMillis() * rate / 1_000);
     for (int i = 0; i < number; i++) {
@@ -140,10 +140,11 @@ public final class Watchers implements AutoCloseable {
 
   private KeyAccess put(int key, long due) {
     byte[] value = Arrays.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(due).array(), VALUE_BYTES);
-    return new KeyAccess(Kind.PUT, (prefix + key).getBytes(StandardCharsets.US_ASCII), null, value);
+    return new KeyAccess(
+        OperationKind.PUT, (prefix + key).getBytes(StandardCharsets.US_ASCII), null, value);
   }
 
-  private record Counting(Outcomes outcomes) implements Driver.Reply {
+  private record Counting(OutcomeCounts outcomes) implements Driver.Reply {
     @Override
     public void succeeded() {
       outcomes.succeeded(0);
@@ -155,11 +156,11 @@ public final class Watchers implements AutoCloseable {
     }
   }
 
-  private void await(Outcomes outcomes, long expected, String what)
+  private void await(OutcomeCounts outcomes, long expected, String what)
       throws LostException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (outcomes.successes() < expected) {
-      for (Outcomes each : List.of(outcomes, begun)) {
+      for (OutcomeCounts each : List.of(outcomes, begun)) {
         if (each.failures() > 0) {
           throw new LostException(each.lastFailure());
         }

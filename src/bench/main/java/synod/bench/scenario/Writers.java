@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Kind;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 
@@ -31,7 +31,7 @@ final class Writers {
     this.gaps = gaps;
     this.patienceNanos = patience.toNanos();
     for (int i = 0; i < drivers.size(); i++) {
-      writers.add(new Writer(i, drivers.get(i), workload.draw(Mix.of(Kind.PUT))));
+      writers.add(new Writer(i, drivers.get(i), workload.draw(Mix.of(OperationKind.PUT))));
     }
     writers.forEach(Writer::next);
     timer.scheduleWithFixedDelay(

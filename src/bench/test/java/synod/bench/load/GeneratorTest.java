@@ -17,9 +17,9 @@ class GeneratorTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Workload workload =
-      new Workload(new Keys(100, 16), 10, Distribution.uniform(100), 1);
+      new Workload(new KeyGenerator(100, 16), 10, Distribution.uniform(100), 1);
   private final HeldDriver driver = new HeldDriver();
-  private final Outcomes outcomes = new Outcomes();
+  private final OutcomeCounts outcomes = new OutcomeCounts();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
   @AfterEach
@@ -32,7 +32,7 @@ class GeneratorTest {
   }
 
   private Workload.Source puts() {
-    return workload.draw(Mix.of(Kind.PUT));
+    return workload.draw(Mix.of(OperationKind.PUT));
   }
 
   @Test

@@ -16,9 +16,9 @@ class MixTest {
     SplittableRandom random = new SplittableRandom(1);
     int gets = 0;
     for (int i = 0; i < 100_000; i++) {
-      Kind kind = mix.pick(random);
-      assertThat(kind).isNotEqualTo(Kind.DELETE);
-      gets += kind == Kind.GET ? 1 : 0;
+      OperationKind kind = mix.pick(random);
+      assertThat(kind).isNotEqualTo(OperationKind.DELETE);
+      gets += kind == OperationKind.GET ? 1 : 0;
     }
 
     assertThat((double) gets).isCloseTo(75_000, within(1_000.0));

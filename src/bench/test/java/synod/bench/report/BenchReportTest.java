@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.bench.load.Kind;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Size;
 import synod.bench.target.Machine;
 
 class BenchReportTest {
-  private static final Load PUT_1 = Load.closed("put", Mix.of(Kind.PUT), 1);
-  private static final Load PUT_64 = Load.closed("put", Mix.of(Kind.PUT), 64);
-  private static final Load PACED = Load.open("a<b", Mix.of(Kind.GET), 100, 2_000);
+  private static final Load PUT_1 = Load.closed("put", Mix.of(OperationKind.PUT), 1);
+  private static final Load PUT_64 = Load.closed("put", Mix.of(OperationKind.PUT), 64);
+  private static final Load PACED = Load.open("a<b", Mix.of(OperationKind.GET), 100, 2_000);
 
   @TempDir private Path directory;
   private final Results results = new Results();

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import synod.bench.load.Distribution;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Keys;
-import synod.bench.load.Kind;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
 import synod.bench.report.Measurement;
@@ -28,8 +28,8 @@ import synod.bench.target.Target;
 
 @Timeout(120)
 class BenchRunTest {
-  private static final Load PUT = Load.closed("put", Mix.of(Kind.PUT), 2);
-  private static final Load GET = Load.closed("get", Mix.of(Kind.GET), 3);
+  private static final Load PUT = Load.closed("put", Mix.of(OperationKind.PUT), 2);
+  private static final Load GET = Load.closed("get", Mix.of(OperationKind.GET), 3);
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
   private final Results results = new Results();
@@ -72,7 +72,7 @@ class BenchRunTest {
             List.of(dying, steady),
             List.of(PUT, GET),
             new BenchRun.Plan(3, Duration.ofMillis(100), Duration.ofMillis(200)),
-            new Workload(new Keys(10, 16), 10, Distribution.uniform(10), 1),
+            new Workload(new KeyGenerator(10, 16), 10, Distribution.uniform(10), 1),
             results,
             new ProgressBar(new PrintWriter(err), false))
         .play();

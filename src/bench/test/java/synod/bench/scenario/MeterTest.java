@@ -12,11 +12,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.bench.load.Distribution;
 import synod.bench.load.Generator;
 import synod.bench.load.HeldDriver;
-import synod.bench.load.Keys;
-import synod.bench.load.Kind;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
-import synod.bench.load.Outcomes;
+import synod.bench.load.OperationKind;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.target.NoServers;
 import synod.bench.target.Target;
@@ -31,7 +31,8 @@ class MeterTest {
   void fillingKeepsFourMebibytesUnderWayAtMost(int valueBytes, int underWay) throws Exception {
     HeldDriver driver = new HeldDriver();
     List<Integer> seen = new ArrayList<>();
-    Workload workload = new Workload(new Keys(KEYS, 16), valueBytes, Distribution.uniform(KEYS), 1);
+    Workload workload =
+        new Workload(new KeyGenerator(KEYS, 16), valueBytes, Distribution.uniform(KEYS), 1);
     try (Meter meter = new Meter(workload);
         Target target = new Target("held", NoServers.of("a"), number -> driver)) {
       meter.fill(
@@ -51,13 +52,13 @@ class MeterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void clientsShareTheOperationsInFlightEvenly(boolean open) throws Exception {
-    Mix puts = Mix.of(Kind.PUT);
+    Mix puts = Mix.of(OperationKind.PUT);
     Load load = (open ? Load.open("put", puts, 7, 1_000) : Load.closed("put", puts, 7)).by(3);
-    Workload workload = new Workload(new Keys(KEYS, 16), 10, Distribution.uniform(KEYS), 1);
+    Workload workload = new Workload(new KeyGenerator(KEYS, 16), 10, Distribution.uniform(KEYS), 1);
     List<HeldDriver> clients = List.of(new HeldDriver(), new HeldDriver(), new HeldDriver());
     try (Meter meter = new Meter(workload);
         Target target = new Target("held", NoServers.of("a"), clients::get)) {
-      Generator generator = meter.generator(target, load, new Outcomes());
+      Generator generator = meter.generator(target, load, new OutcomeCounts());
       generator.start();
       awaitInFlight(clients, 3, 2, 2);
 

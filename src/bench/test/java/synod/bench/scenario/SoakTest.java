@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Timeout;
 import synod.bench.load.Distribution;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Keys;
-import synod.bench.load.Kind;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
 import synod.bench.report.SoakReport;
@@ -79,12 +79,12 @@ class SoakTest {
     new Soak(
             new Target("synod", store, number -> store),
             () -> Map.of("n1", Map.of(Figure.DISK, (double) asked.incrementAndGet())),
-            Load.closed("put", Mix.of(Kind.PUT), 2),
+            Load.closed("put", Mix.of(OperationKind.PUT), 2),
             new Soak.Plan(
                 dies ? Duration.ofHours(1) : Duration.ofMillis(500), Duration.ofMillis(100)),
             report,
             new ProgressBar(new PrintWriter(new StringWriter()), false))
-        .run(new Workload(new Keys(10, 16), 10, Distribution.uniform(10), 1));
+        .run(new Workload(new KeyGenerator(10, 16), 10, Distribution.uniform(10), 1));
   }
 
   @Test

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.bench.load.Distribution;
 import synod.bench.load.HeldDriver;
-import synod.bench.load.Keys;
+import synod.bench.load.KeyGenerator;
 import synod.bench.load.Workload;
 
 @Timeout(60)
 class WritersTest {
   private final Workload workload =
-      new Workload(new Keys(100, 16), 10, Distribution.uniform(100), 1);
+      new Workload(new KeyGenerator(100, 16), 10, Distribution.uniform(100), 1);
   private final HeldDriver driver = new HeldDriver();
   private final Gaps gaps = new Gaps(1, System.nanoTime());
 

@@ -20,10 +20,10 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
-import synod.cli.remote.Access;
 import synod.cli.remote.Address;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
@@ -69,7 +69,7 @@ public final class BackupCommand extends StoreCommand {
       description = "Copy one node's replica without asking the others: may be outdated.")
   private boolean stale;
 
-  public BackupCommand(Access access, Streams streams) {
+  public BackupCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -147,7 +147,7 @@ public final class BackupCommand extends StoreCommand {
     if (wantsJson()) {
       streams()
           .line(
-              Json.object()
+              JsonOutput.object()
                   .put("file", file.toString())
                   .put("bytes", backup.snapshot().bytes())
                   .put("slot", backup.snapshot().slot())

@@ -14,12 +14,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.Durations;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
 import synod.cli.remote.Address;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
@@ -47,7 +47,7 @@ public final class ChaosCommand implements Runnable {
    * Base of the chaos commands: sends a request to some nodes and prints a line for each answer.
    */
   abstract static class Chaos extends StoreCommand {
-    Chaos(Access access, Streams streams) {
+    Chaos(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -83,7 +83,7 @@ public final class ChaosCommand implements Runnable {
     }
 
     static ObjectNode json(List<NodeAnswer> answers) {
-      ObjectNode json = Json.object();
+      ObjectNode json = JsonOutput.object();
       ArrayNode nodes = json.putArray("nodes");
       for (NodeAnswer answer : answers) {
         ObjectNode node = nodes.addObject().put("name", answer.node().name());
@@ -110,14 +110,14 @@ public final class ChaosCommand implements Runnable {
                 + " node's configuration has the other defaults.")
     private List<String> words = List.of();
 
-    public On(Access access, Streams streams) {
+    public On(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
     @Override
     public int run() {
       ChaosWords.Schedule schedule = ChaosWords.schedule(words);
-      ObjectNode body = Json.object();
+      ObjectNode body = JsonOutput.object();
       ArrayNode roles = body.putArray("roles");
       schedule.roles().forEach(role -> roles.add(role.label()));
       put(body, "meanTimeBetweenFailures", schedule.every());
@@ -139,13 +139,13 @@ public final class ChaosCommand implements Runnable {
       sortOptions = false,
       description = "Stop chaos. Roles that are down restart by themselves.")
   public static final class Off extends Chaos {
-    public Off(Access access, Streams streams) {
+    public Off(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
     @Override
     public int run() {
-      ObjectNode body = Json.object();
+      ObjectNode body = JsonOutput.object();
       body.putArray("roles");
       return tell(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
     }
@@ -154,7 +154,7 @@ public final class ChaosCommand implements Runnable {
   /** {@code chaos status}. */
   @Command(name = "status", sortOptions = false, description = "Show each node's chaos schedule.")
   public static final class Status extends Chaos {
-    public Status(Access access, Streams streams) {
+    public Status(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -207,7 +207,7 @@ public final class ChaosCommand implements Runnable {
                 + " has configured.")
     private List<String> words;
 
-    public Kill(Access access, Streams streams) {
+    public Kill(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -223,7 +223,7 @@ public final class ChaosCommand implements Runnable {
                 .formatted(
                     kill.node(), String.join(", ", all.stream().map(Address::name).toList())));
       }
-      ObjectNode body = Json.object().put("role", kill.role().label());
+      ObjectNode body = JsonOutput.object().put("role", kill.role().label());
       put(body, "downtime", kill.downtime());
       return tell(node, "POST", KILL, body);
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code compact}: deletes old changes from the history. */
@@ -26,7 +26,7 @@ public final class CompactCommand extends StoreCommand {
       description = "The last revision to delete from the history.")
   private long revision;
 
-  public CompactCommand(Access access, Streams streams) {
+  public CompactCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.kv.HeldLease;
 import synod.cli.kv.LeaseCommand;
@@ -228,7 +228,7 @@ final class EtcdImport {
   }
 
   private void startBatch() {
-    batch = Json.object();
+    batch = JsonOutput.object();
     batch.putArray("if");
     batch.putArray("then");
     batchBytes = 0;

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import synod.cli.io.CancelledException;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 
@@ -68,7 +68,7 @@ final class EtcdSource {
   }
 
   void logIn(String user, String password) {
-    ObjectNode request = Json.object().put("name", user).put("password", password);
+    ObjectNode request = JsonOutput.object().put("name", user).put("password", password);
     token = call("auth/authenticate", request).path("token").asText();
   }
 
@@ -86,7 +86,7 @@ final class EtcdSource {
   }
 
   private void readPage() {
-    ObjectNode request = Json.object().put("key", from).put("range_end", end);
+    ObjectNode request = JsonOutput.object().put("key", from).put("range_end", end);
     JsonNode answer = call("kv/range", request.put("revision", revision).put("limit", limit));
     if (answer == null) {
       limit = Math.max(1, limit / 4);
@@ -125,7 +125,7 @@ final class EtcdSource {
 
   /** The ttl that a lease was granted; empty if it has ended. */
   Optional<Duration> ttl(long lease) {
-    JsonNode answer = call("lease/timetolive", Json.object().put("ID", Long.toString(lease)));
+    JsonNode answer = call("lease/timetolive", JsonOutput.object().put("ID", Long.toString(lease)));
     return answer.path("TTL").asLong() <= 0
         ? Optional.empty()
         : Optional.of(Duration.ofSeconds(answer.path("grantedTTL").asLong()));

@@ -11,10 +11,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpStore;
 import synod.cli.remote.StoreCommand;
 import synod.client.ReadOptions;
@@ -50,7 +50,7 @@ public final class ExportCommand extends StoreCommand {
   private long exported;
   private long leased;
 
-  public ExportCommand(Access access, Streams streams) {
+  public ExportCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -118,7 +118,7 @@ public final class ExportCommand extends StoreCommand {
     streams()
         .line(
             wantsJson()
-                ? Json.object()
+                ? JsonOutput.object()
                     .put("revision", revision)
                     .put("exported", exported)
                     .put("leased", leased)

@@ -16,10 +16,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.Pending;
 import synod.client.SynodClient;
@@ -62,7 +62,7 @@ public final class ImportCommand extends StoreCommand {
   private long differing;
   private byte[] lastDiffering;
 
-  public ImportCommand(Access access, Streams streams) {
+  public ImportCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -82,7 +82,7 @@ public final class ImportCommand extends StoreCommand {
     streams()
         .line(
             wantsJson()
-                ? Json.object()
+                ? JsonOutput.object()
                     .put("imported", imported)
                     .put("same", same)
                     .put("differing", differing)

@@ -12,11 +12,11 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
@@ -88,7 +88,7 @@ public final class ImportEtcdCommand extends StoreCommand {
   /** When to tell how far it is. */
   private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
 
-  public ImportEtcdCommand(Access access, Streams streams) {
+  public ImportEtcdCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -172,7 +172,7 @@ public final class ImportEtcdCommand extends StoreCommand {
   }
 
   private static ObjectNode json(EtcdImport.Report report) {
-    return Json.object()
+    return JsonOutput.object()
         .put("revision", report.revision())
         .put("copied", report.written())
         .put("leases", report.leases())

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.model.Command;
 import synod.model.KvLimits;
@@ -21,7 +21,7 @@ record KeyLine(byte[] key, byte[] value) {
   static KeyLine parse(String line) {
     JsonNode json;
     try {
-      json = Json.parseWhole(line);
+      json = JsonOutput.parseWhole(line);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "not one JSON object like {\"key\":\"a\",\"value\":\"b\"}", e);
@@ -46,7 +46,7 @@ record KeyLine(byte[] key, byte[] value) {
 
   /** The line, without a line break. */
   String text() {
-    return put(put(Json.object(), "key", key), "value", value).toString();
+    return put(put(JsonOutput.object(), "key", key), "value", value).toString();
   }
 
   private static ObjectNode put(ObjectNode json, String field, byte[] bytes) {

@@ -11,13 +11,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
 import synod.cli.remote.Address;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
@@ -49,7 +49,7 @@ public final class LogLevelCommand extends StoreCommand {
       description = "trace, debug, info, warn, error, or inherit.")
   private String level;
 
-  public LogLevelCommand(Access access, Streams streams) {
+  public LogLevelCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -62,7 +62,7 @@ public final class LogLevelCommand extends StoreCommand {
         NodeAnswers.ask(
             access().nodes(), PresentMembers.addresses(access()), timeout(), node -> request(node));
     if (wantsJson()) {
-      ObjectNode json = Json.object();
+      ObjectNode json = JsonOutput.object();
       answers.stream()
           .filter(NodeAnswer::isOk)
           .forEach(answer -> json.set(answer.node().name(), answer.json().path("levels")));

@@ -26,7 +26,7 @@ import synod.cli.io.Durations;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpNodes;
 import synod.cli.remote.HttpNodes.Answer;
 import synod.cli.remote.StoreCommand;
@@ -88,7 +88,7 @@ public final class MemberCommand implements Runnable {
     /** The last reason for waiting that was printed. */
     private String said = "";
 
-    Change(Access access, Streams streams) {
+    Change(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -286,7 +286,7 @@ public final class MemberCommand implements Runnable {
       sortOptions = false,
       description = "Show who takes part, who votes, and how far behind each node is.")
   public static final class ListMembers extends StoreCommand {
-    public ListMembers(Access access, Streams streams) {
+    public ListMembers(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -374,7 +374,7 @@ public final class MemberCommand implements Runnable {
   abstract static class Bringing extends Change {
     @Mixin private final AddressOptions address = new AddressOptions();
 
-    Bringing(Access access, Streams streams) {
+    Bringing(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -429,7 +429,7 @@ public final class MemberCommand implements Runnable {
     @Parameters(paramLabel = "NODE", description = "The new node's name.")
     private String name;
 
-    public Add(Access access, Streams streams) {
+    public Add(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -454,7 +454,7 @@ public final class MemberCommand implements Runnable {
     @Parameters(arity = "1..*", paramLabel = "NODE", description = "Their names.")
     private List<String> names;
 
-    public Promote(Access access, Streams streams) {
+    public Promote(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -492,7 +492,7 @@ public final class MemberCommand implements Runnable {
         description = "The node that takes its place; needs --host if it is no member yet.")
     private String successor;
 
-    public Replace(Access access, Streams streams) {
+    public Replace(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -554,7 +554,7 @@ public final class MemberCommand implements Runnable {
     @Parameters(arity = "1..*", paramLabel = "NODE", description = "Their names.")
     private List<String> names;
 
-    public Remove(Access access, Streams streams) {
+    public Remove(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -579,7 +579,7 @@ public final class MemberCommand implements Runnable {
     @Parameters(paramLabel = "NODE", description = "Its name.")
     private String name;
 
-    public Update(Access access, Streams streams) {
+    public Update(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 

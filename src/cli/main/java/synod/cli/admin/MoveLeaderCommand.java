@@ -7,7 +7,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code move-leader}: transfers leadership to another node. */
@@ -26,7 +26,7 @@ public final class MoveLeaderCommand extends StoreCommand {
       description = "The new leader's name; the node must run a proposer.")
   private String node;
 
-  public MoveLeaderCommand(Access access, Streams streams) {
+  public MoveLeaderCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

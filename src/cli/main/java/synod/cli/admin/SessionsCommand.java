@@ -11,12 +11,12 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpNodes.Answer;
 import synod.cli.remote.StoreCommand;
 
@@ -52,7 +52,7 @@ public final class SessionsCommand extends StoreCommand {
       description = "Close the sessions with the given ids, or all of --client.")
   private boolean close;
 
-  public SessionsCommand(Access access, Streams streams) {
+  public SessionsCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -75,7 +75,7 @@ public final class SessionsCommand extends StoreCommand {
     streams()
         .line(
             wantsJson()
-                ? Json.object().put("closed", closed).toString()
+                ? JsonOutput.object().put("closed", closed).toString()
                 : "closed " + closed + (closed == 1 ? " session" : " sessions"));
     return ExitCode.OK;
   }
@@ -107,7 +107,7 @@ public final class SessionsCommand extends StoreCommand {
   }
 
   private static ObjectNode json(List<JsonNode> sessions) {
-    ObjectNode json = Json.object();
+    ObjectNode json = JsonOutput.object();
     ArrayNode list = json.putArray("sessions");
     sessions.forEach(list::add);
     return json;

@@ -11,10 +11,10 @@ import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
@@ -30,7 +30,7 @@ public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of("NODE", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
 
-  public StatusCommand(Access access, Streams streams) {
+  public StatusCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -81,7 +81,7 @@ public final class StatusCommand extends StoreCommand {
   }
 
   private static ObjectNode json(List<NodeAnswer> answers) {
-    ObjectNode json = Json.object();
+    ObjectNode json = JsonOutput.object();
     ArrayNode nodes = json.putArray("nodes");
     for (NodeAnswer answer : answers) {
       ObjectNode node = nodes.addObject().put("name", answer.node().name());

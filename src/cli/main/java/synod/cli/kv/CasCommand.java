@@ -6,7 +6,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 
 /** {@code cas}: sets a key unless it has changed since it was read. */
 @Command(
@@ -37,7 +37,7 @@ public final class CasCommand extends WriteCommand {
   @Option(names = "--prev", description = "Print the previous value too.")
   private boolean previous;
 
-  public CasCommand(Access access, Streams streams) {
+  public CasCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

@@ -9,7 +9,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.model.Command.Condition;
 
 /** {@code delete}: deletes a key. */
@@ -45,7 +45,7 @@ public final class DeleteCommand extends WriteCommand {
       description = "Delete all keys that begin with KEY, together; '' stands for all there are.")
   private boolean all;
 
-  public DeleteCommand(Access access, Streams streams) {
+  public DeleteCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

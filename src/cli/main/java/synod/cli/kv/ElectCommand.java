@@ -6,9 +6,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.client.SynodClient;
 import synod.client.recipe.LeaderElection;
 import synod.model.KeyValue;
@@ -49,7 +49,7 @@ public final class ElectCommand extends OwnerCommand {
       description = "The command with its arguments, after --.")
   private List<String> command = List.of();
 
-  public ElectCommand(Access access, Streams streams) {
+  public ElectCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -66,7 +66,7 @@ public final class ElectCommand extends OwnerCommand {
       return fail(ExitCodes.NOT_FOUND, "nobody leads " + name);
     }
     if (wantsJson()) {
-      streams().line(Json.of(leader.get()).toString());
+      streams().line(JsonOutput.of(leader.get()).toString());
     } else {
       streams().value(leader.get().value());
     }

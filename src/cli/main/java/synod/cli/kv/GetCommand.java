@@ -6,10 +6,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpStore;
 import synod.cli.remote.StoreCommand;
 import synod.model.KeyValue;
@@ -34,7 +34,7 @@ public final class GetCommand extends StoreCommand {
 
   @Mixin private ReadOption read;
 
-  public GetCommand(Access access, Streams streams) {
+  public GetCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -49,7 +49,7 @@ public final class GetCommand extends StoreCommand {
       return fail(ExitCodes.NOT_FOUND, "there is no key " + Text.printable(Text.utf8(key)));
     }
     if (wantsJson()) {
-      streams().line(Json.of(found).put("revision", answer.revision()).toString());
+      streams().line(JsonOutput.of(found).put("revision", answer.revision()).toString());
     } else {
       streams().value(found.value());
     }

@@ -16,11 +16,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.Durations;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code lease}: grants, shows, renews and revokes leases. */
@@ -51,7 +51,7 @@ public final class LeaseCommand implements Runnable {
 
   /** Pages of leases or keys, until there are no more. */
   private abstract static class Leases extends StoreCommand {
-    Leases(Access access, Streams streams) {
+    Leases(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -62,7 +62,7 @@ public final class LeaseCommand implements Runnable {
      * @return the last page, with the whole list
      */
     final ObjectNode readAll(String path, String field) {
-      ArrayNode all = Json.object().arrayNode();
+      ArrayNode all = JsonOutput.object().arrayNode();
       String after = "";
       while (true) {
         String target = path + "?limit=1000" + after;
@@ -93,7 +93,7 @@ public final class LeaseCommand implements Runnable {
         description = "How long it lasts unless it is renewed, as in 30s; at least 1s.")
     private Duration ttl;
 
-    public Grant(Access access, Streams streams) {
+    public Grant(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -110,7 +110,7 @@ public final class LeaseCommand implements Runnable {
   /** {@code lease list}. */
   @Command(name = "list", sortOptions = false, description = "List the open leases.")
   public static final class Listing extends Leases {
-    public Listing(Access access, Streams streams) {
+    public Listing(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -143,7 +143,7 @@ public final class LeaseCommand implements Runnable {
     @Parameters(paramLabel = "ID")
     private String id;
 
-    public Show(Access access, Streams streams) {
+    public Show(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -180,7 +180,7 @@ public final class LeaseCommand implements Runnable {
     @Option(names = "--keep", description = "Keep it alive until Ctrl-C.")
     private boolean keep;
 
-    public Renew(Access access, Streams streams) {
+    public Renew(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
@@ -204,7 +204,7 @@ public final class LeaseCommand implements Runnable {
     @Parameters(paramLabel = "ID")
     private String id;
 
-    public Revoke(Access access, Streams streams) {
+    public Revoke(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 

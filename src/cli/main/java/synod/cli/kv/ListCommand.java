@@ -9,11 +9,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpStore;
 import synod.cli.remote.StoreCommand;
 import synod.client.ReadOptions;
@@ -72,7 +72,7 @@ public final class ListCommand extends StoreCommand {
 
   @Mixin private ReadOption read;
 
-  public ListCommand(Access access, Streams streams) {
+  public ListCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -81,7 +81,8 @@ public final class ListCommand extends StoreCommand {
     ReadOptions options = read.with(timeout());
     if (count) {
       long number = new HttpStore(access().nodes()).count(range(), options);
-      streams().line(wantsJson() ? Json.object().put("count", number).toString() : "" + number);
+      streams()
+          .line(wantsJson() ? JsonOutput.object().put("count", number).toString() : "" + number);
       return ExitCode.OK;
     }
     boolean isPlain = from == null && to == null && revision == null && !keysOnly;
@@ -125,10 +126,10 @@ public final class ListCommand extends StoreCommand {
   }
 
   private ObjectNode json(PageAnswer page) {
-    ObjectNode json = Json.object();
+    ObjectNode json = JsonOutput.object();
     ArrayNode entries = json.putArray("entries");
     for (KeyValue entry : page.entries()) {
-      ObjectNode shown = Json.of(entry);
+      ObjectNode shown = JsonOutput.of(entry);
       entries.add(keysOnly ? shown.without(List.of("value", "value64")) : shown);
     }
     return json.put("more", page.more()).put("revision", page.revision());

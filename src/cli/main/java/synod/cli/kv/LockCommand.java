@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.client.recipe.Lock;
 
 /** {@code lock}: runs a program while nobody else holds the lock. */
@@ -36,7 +36,7 @@ public final class LockCommand extends OwnerCommand {
       description = "The command with its arguments, after --.")
   private List<String> command = List.of();
 
-  public LockCommand(Access access, Streams streams) {
+  public LockCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

@@ -10,11 +10,11 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import synod.cli.io.CancelledException;
 import synod.cli.io.Durations;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.Pending;
 import synod.client.SynodClient;
@@ -42,7 +42,7 @@ abstract class OwnerCommand extends StoreCommand {
     Pending<Ownership> enter(SynodClient client, Duration ttl);
   }
 
-  OwnerCommand(Access access, Streams streams) {
+  OwnerCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -98,7 +98,7 @@ abstract class OwnerCommand extends StoreCommand {
         streams()
             .line(
                 wantsJson()
-                    ? Json.object().put("key", key).put("revision", owned.token()).toString()
+                    ? JsonOutput.object().put("key", key).put("revision", owned.token()).toString()
                     : key + ", revision " + owned.token());
         return ownUntilCancelled(owned);
       } finally {

@@ -8,7 +8,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpStore;
 import synod.client.WriteOptions;
 import synod.model.Command.Condition;
@@ -57,7 +57,7 @@ public final class PutCommand extends WriteCommand {
   @Option(names = "--prev", description = "Print the previous value too.")
   private boolean previous;
 
-  public PutCommand(Access access, Streams streams) {
+  public PutCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

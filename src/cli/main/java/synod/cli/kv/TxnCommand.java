@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code txn}: takes several steps together, if what they are compared with holds. */
@@ -41,7 +41,7 @@ public final class TxnCommand extends StoreCommand {
           "[if CONDITION...] then STEP... [else STEP...]. Write -- before them if one begins with -.")
   private List<String> words;
 
-  public TxnCommand(Access access, Streams streams) {
+  public TxnCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
 
 /**
@@ -36,7 +36,7 @@ final class TxnWords {
   }
 
   private ObjectNode read() {
-    ObjectNode transaction = Json.object();
+    ObjectNode transaction = JsonOutput.object();
     if (at("if")) {
       ArrayNode conditions = transaction.putArray("if");
       do {

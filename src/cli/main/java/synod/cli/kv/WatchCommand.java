@@ -16,12 +16,12 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Access;
 import synod.cli.remote.Address;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
@@ -75,7 +75,7 @@ public final class WatchCommand extends StoreCommand {
   /** Time at which the command gives up if no node can be watched until then. */
   private long deadline;
 
-  public WatchCommand(Access access, Streams streams) {
+  public WatchCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -139,7 +139,7 @@ public final class WatchCommand extends StoreCommand {
         if (text.startsWith("event: ")) {
           event = text.substring("event: ".length());
         } else if (text.startsWith("data: ")
-            && take(event, (ObjectNode) Json.parse(text.substring("data: ".length())))) {
+            && take(event, (ObjectNode) JsonOutput.parse(text.substring("data: ".length())))) {
           return true;
         }
       }
@@ -180,7 +180,7 @@ public final class WatchCommand extends StoreCommand {
 
   private String problem(HttpResponse<String> answer) {
     try {
-      JsonNode detail = Json.parse(answer.body()).path("detail");
+      JsonNode detail = JsonOutput.parse(answer.body()).path("detail");
       return detail.asText("answered " + answer.statusCode());
     } catch (IOException e) {
       return "answered " + answer.statusCode();
@@ -202,7 +202,7 @@ public final class WatchCommand extends StoreCommand {
     if (event.equals("progress")) {
       return false;
     }
-    streams().line(wantsJson() ? Json.change(data).toString() : line(event, data));
+    streams().line(wantsJson() ? JsonOutput.change(data).toString() : line(event, data));
     printed++;
     return printed == count;
   }

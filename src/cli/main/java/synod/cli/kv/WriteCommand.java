@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.Access;
+import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
@@ -16,7 +16,7 @@ import synod.model.KeyValue;
 
 /** Base of the commands that change a key: prints the outcome of the write. */
 public abstract class WriteCommand extends StoreCommand {
-  WriteCommand(Access access, Streams streams) {
+  WriteCommand(ClusterAccess access, Streams streams) {
     super(access, streams);
   }
 
@@ -67,14 +67,14 @@ public abstract class WriteCommand extends StoreCommand {
   }
 
   private static ObjectNode json(WriteResult.Applied applied, boolean previous) {
-    ObjectNode json = Json.object().put("revision", applied.revision());
+    ObjectNode json = JsonOutput.object().put("revision", applied.revision());
     if (applied.version() > 0) {
       json.put("version", applied.version());
     }
     json.put("slot", applied.slot());
     if (previous) {
       Optional<KeyValue> held = applied.previous();
-      json.set("previous", held.map(Json::of).orElse(null));
+      json.set("previous", held.map(JsonOutput::of).orElse(null));
     }
     return json;
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.cli.io.Waiting;
 import synod.node.config.NodeConfig;
 
@@ -21,7 +21,7 @@ import synod.node.config.NodeConfig;
  * One node of a local cluster: its process, found through its pid file, and its files. Signals only
  * a process that was started here. May be called from any thread.
  */
-public final class LocalNode implements Endpoint {
+public final class LocalNode implements HttpNode {
   /** State of a node's process. */
   public enum State {
     RUNNING,

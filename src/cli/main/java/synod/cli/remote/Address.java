@@ -1,7 +1,7 @@
 package synod.cli.remote;
 
 import java.net.URI;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.node.config.Hosts;
 
 /**
@@ -11,7 +11,7 @@ import synod.node.config.Hosts;
  * @param servesClients false if the node is known to have no gateway
  */
 public record Address(String name, String host, int port, boolean tls, boolean servesClients)
-    implements Endpoint {
+    implements HttpNode {
   /**
    * @param target path and query, percent-encoded
    */

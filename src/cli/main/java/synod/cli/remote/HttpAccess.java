@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
-import synod.cli.io.Endpoint;
 import synod.cli.io.Http;
+import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
@@ -28,7 +28,7 @@ import synod.paxos.Role;
  * Options that select the nodes, and access to them over HTTP. Its methods throw a {@link
  * UsageException} if an option is wrong.
  */
-public final class HttpAccess implements Access {
+public final class HttpAccess implements ClusterAccess {
   @Option(
       names = "--node",
       order = 50,
@@ -131,7 +131,7 @@ public final class HttpAccess implements Access {
   }
 
   /** The nodes, in the order in which they were given. */
-  public List<? extends Endpoint> endpoints() {
+  public List<? extends HttpNode> endpoints() {
     return nodes().addresses();
   }
 

@@ -33,7 +33,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import synod.cli.io.CancelledException;
 import synod.cli.io.Http;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.request.Outcome.Reason;
@@ -341,7 +341,7 @@ public final class HttpNodes {
       return MissingNode.getInstance();
     }
     try {
-      return Json.parse(body);
+      return JsonOutput.parse(body);
     } catch (JsonProcessingException e) {
       return MissingNode.getInstance();
     } catch (IOException e) {

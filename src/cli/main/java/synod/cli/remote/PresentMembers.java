@@ -20,14 +20,14 @@ public final class PresentMembers {
   private PresentMembers() {}
 
   /** The nodes that the user has picked, or else all members. */
-  public static List<Address> addresses(Access access) {
+  public static List<Address> addresses(ClusterAccess access) {
     return access.isWholeCluster()
         ? statuses(access, PATIENCE).stream().map(NodeAnswer::node).toList()
         : access.nodes().addresses();
   }
 
   /** The statuses of the nodes of {@link #addresses}. */
-  public static List<NodeAnswer> statuses(Access access, Duration timeout) {
+  public static List<NodeAnswer> statuses(ClusterAccess access, Duration timeout) {
     List<NodeAnswer> answers = ask(access, access.nodes().addresses(), timeout);
     Optional<JsonNode> latest =
         answers.stream()
@@ -58,7 +58,7 @@ public final class PresentMembers {
     return present;
   }
 
-  private static List<NodeAnswer> ask(Access access, List<Address> nodes, Duration timeout) {
+  private static List<NodeAnswer> ask(ClusterAccess access, List<Address> nodes, Duration timeout) {
     return NodeAnswers.ask(
         access.nodes(), nodes, timeout, node -> HttpRequest.newBuilder(node.uri("/v1/status")));
   }

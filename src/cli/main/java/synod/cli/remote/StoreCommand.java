@@ -42,10 +42,10 @@ public abstract class StoreCommand implements Callable<Integer> {
   @Option(names = "--json", order = 61, description = "Print one JSON object.")
   private boolean json;
 
-  private final Access access;
+  private final ClusterAccess access;
   private final Streams streams;
 
-  public StoreCommand(Access access, Streams streams) {
+  public StoreCommand(ClusterAccess access, Streams streams) {
     this.access = access;
     this.streams = streams;
   }
@@ -87,7 +87,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     return exitCode;
   }
 
-  public final Access access() {
+  public final ClusterAccess access() {
     return access;
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
-import synod.cli.io.Json;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
@@ -138,7 +138,8 @@ class OneNodeStoreTest {
                 .collect(joining())
             + "{\"key64\":\"ZmlsZS//\",\"value64\":\"/wA=\"}\n";
     assertThat(run("import", file("in.jsonl", lines)).out()).contains("imported 1101 keys");
-    String lease = Json.parse(run("lease", "grant", "60s", "--json").out()).path("lease").asText();
+    String lease =
+        JsonOutput.parse(run("lease", "grant", "60s", "--json").out()).path("lease").asText();
     run("put", "file/leased", "x", "--lease", lease);
     run("put", "filed", "elsewhere");
     String out = file("out.jsonl", "precious");

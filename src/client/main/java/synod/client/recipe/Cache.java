@@ -129,7 +129,7 @@ public final class Cache implements AutoCloseable {
               if (failure == null) {
                 begin(read);
               } else if (!ready.isDone()) {
-                ready.completeExceptionally(Line.cause(failure));
+                ready.completeExceptionally(LockQueue.cause(failure));
               } else if (client.isClosed()) {
                 close();
               } else if (!ended.isDone()) {

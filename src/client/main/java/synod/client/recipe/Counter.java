@@ -23,7 +23,7 @@ public final class Counter {
    */
   public Pending<Long> add(long number) {
     Pending<Long> sum = new Pending<>();
-    tryAdd(number).whenComplete((result, failure) -> Line.complete(sum, result, failure));
+    tryAdd(number).whenComplete((result, failure) -> LockQueue.complete(sum, result, failure));
     return sum;
   }
 

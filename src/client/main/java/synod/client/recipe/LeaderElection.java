@@ -24,7 +24,7 @@ import synod.model.KeyValue;
 public final class LeaderElection {
   private final SynodClient client;
   private final String name;
-  private final Line line;
+  private final LockQueue line;
 
   /** With the ttl of {@link Lock#TTL}. */
   public LeaderElection(SynodClient client, String name) {
@@ -37,7 +37,7 @@ public final class LeaderElection {
   public LeaderElection(SynodClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
-    line = new Line(client, name, ttl);
+    line = new LockQueue(client, name, ttl);
   }
 
   /**

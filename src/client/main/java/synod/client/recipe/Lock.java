@@ -27,7 +27,7 @@ public final class Lock {
 
   private static final byte[] NO_VALUE = {};
 
-  private final Line line;
+  private final LockQueue line;
 
   public Lock(SynodClient client, String name) {
     this(client, name, TTL);
@@ -38,7 +38,7 @@ public final class Lock {
    *     the store for three quarters of it has lost the lock
    */
   public Lock(SynodClient client, String name, Duration ttl) {
-    line = new Line(client, name, ttl);
+    line = new LockQueue(client, name, ttl);
   }
 
   /**

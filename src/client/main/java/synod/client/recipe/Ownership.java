@@ -141,7 +141,7 @@ public final class Ownership implements AutoCloseable {
                 // Not renewed any more, it ends with the key in any case.
                 lease.revoke();
               }
-              Line.complete(released, null, failure);
+              LockQueue.complete(released, null, failure);
             });
     return released;
   }

@@ -3,9 +3,9 @@ package synod.lab.check;
 import java.util.List;
 import java.util.Optional;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.search.Interval;
@@ -23,7 +23,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
    * @param outcome null if unknown
    */
   record Op(Invocation operation, Response outcome) {
-    static Op of(History.Entry entry) {
+    static Op of(OperationHistory.Entry entry) {
       return new Op(entry.operation(), entry.open() ? null : entry.outcome());
     }
 

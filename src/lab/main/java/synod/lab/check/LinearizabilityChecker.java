@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.search.Budget;
 import synod.lab.search.Interval;
@@ -29,14 +29,14 @@ public final class LinearizabilityChecker {
   private LinearizabilityChecker() {}
 
   /** Checks a history with the default budget. */
-  public static Verdict check(History history) {
+  public static Verdict check(OperationHistory history) {
     return check(history, Budget.DEFAULT);
   }
 
   /** Checks a history, within the budget for each key. */
-  public static Verdict check(History history, Budget budget) {
-    List<History.Entry> entries = SeenTransactions.applyTo(history.entries());
-    List<History.Event> events = History.events(entries);
+  public static Verdict check(OperationHistory history, Budget budget) {
+    List<OperationHistory.Entry> entries = SeenTransactions.applyTo(history.entries());
+    List<OperationHistory.Event> events = OperationHistory.events(entries);
     long origin = events.isEmpty() ? 0 : events.get(0).entry().invokedAt();
     PartChecker<KeyState, KeyModel.Op> parts =
         new PartChecker<>(subject(entries, events, origin), budget);
@@ -48,15 +48,15 @@ public final class LinearizabilityChecker {
   }
 
   private static Subject<KeyState, KeyModel.Op> subject(
-      List<History.Entry> entries, List<History.Event> events, long origin) {
+      List<OperationHistory.Entry> entries, List<OperationHistory.Event> events, long origin) {
     Map<Long, Integer> calls = new HashMap<>();
     Map<Long, Integer> ends = new HashMap<>();
     for (int place = 0; place < events.size(); place++) {
-      History.Event event = events.get(place);
+      OperationHistory.Event event = events.get(place);
       (event.invocation() ? calls : ends).put(event.entry().id(), place);
     }
     Map<Bytes, List<Interval<KeyModel.Op>>> keys = new LinkedHashMap<>();
-    for (History.Entry entry : entries) {
+    for (OperationHistory.Entry entry : entries) {
       if (constrains(entry)) {
         int end = entry.open() ? Interval.OPEN : ends.get(entry.id());
         keys.computeIfAbsent(entry.operation().key(), key -> new ArrayList<>())
@@ -67,10 +67,11 @@ public final class LinearizabilityChecker {
     }
     List<Subject.Part<KeyModel.Op>> parts = new ArrayList<>();
     keys.forEach((key, operations) -> parts.add(new Subject.Part<>("key " + key, operations)));
-    return new Subject<>(new KeyModel(), parts, id -> Table.line(entries.get(id), origin), "s");
+    return new Subject<>(
+        new KeyModel(), parts, id -> HistoryTable.line(entries.get(id), origin), "s");
   }
 
-  private static boolean constrains(History.Entry entry) {
+  private static boolean constrains(OperationHistory.Entry entry) {
     boolean lostRead = entry.open() && entry.operation() instanceof Invocation.Get;
     return !(entry.outcome() instanceof Response.Refused)
         && !(entry.operation() instanceof Invocation.StaleGet)
@@ -78,19 +79,19 @@ public final class LinearizabilityChecker {
   }
 
   private static String describe(RevisionCheck.Conflict conflict, long origin) {
-    List<History.Entry> entries =
+    List<OperationHistory.Entry> entries =
         conflict.one().id() == conflict.other().id()
             ? List.of(conflict.one())
             : List.of(conflict.one(), conflict.other());
     List<Subject.Line> lines =
         entries.stream()
-            .sorted(Comparator.comparingLong(History.Entry::invokedAt))
-            .map(entry -> withKey(Table.line(entry, origin), entry))
+            .sorted(Comparator.comparingLong(OperationHistory.Entry::invokedAt))
+            .map(entry -> withKey(HistoryTable.line(entry, origin), entry))
             .toList();
-    return conflict.what() + "\n" + Table.of(lines, "s");
+    return conflict.what() + "\n" + HistoryTable.of(lines, "s");
   }
 
-  private static Subject.Line withKey(Subject.Line line, History.Entry entry) {
+  private static Subject.Line withKey(Subject.Line line, OperationHistory.Entry entry) {
     return new Subject.Line(
         line.from(),
         line.to(),

@@ -91,7 +91,7 @@ final class PartChecker<S, O> {
     needed
         .subList(Math.max(0, needed.size() - SHOWN), needed.size())
         .forEach(each -> lines.add(subject.lines().apply(each.source())));
-    text.append('\n').append(Table.of(lines, subject.timeUnit()));
+    text.append('\n').append(HistoryTable.of(lines, subject.timeUnit()));
     if (needed.size() > SHOWN) {
       text.append(
           String.format(

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import synod.lab.check.RevisionCheck.Conflict;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -26,20 +26,20 @@ final class PrefixCheck {
   /** Everything known about a key from all operations together. */
   private static final class KeyHistory {
     final TreeMap<Long, Version> versions = new TreeMap<>();
-    final List<History.Entry> open = new ArrayList<>();
-    final Map<Long, History.Entry> made = new HashMap<>();
+    final List<OperationHistory.Entry> open = new ArrayList<>();
+    final Map<Long, OperationHistory.Entry> made = new HashMap<>();
   }
 
   /**
    * @param value null if the key was deleted
    * @param by the operation that reported this
    */
-  private record Version(Bytes value, History.Entry by) {}
+  private record Version(Bytes value, OperationHistory.Entry by) {}
 
   private PrefixCheck() {}
 
   /** The first conflict, if there is any. */
-  static Optional<Conflict> firstConflict(List<History.Entry> entries) {
+  static Optional<Conflict> firstConflict(List<OperationHistory.Entry> entries) {
     PrefixCheck check = new PrefixCheck();
     return entries.stream()
         .map(check::learn)
@@ -48,7 +48,7 @@ final class PrefixCheck {
         .or(() -> entries.stream().map(check::judge).flatMap(Optional::stream).findFirst());
   }
 
-  private Optional<Conflict> learn(History.Entry entry) {
+  private Optional<Conflict> learn(OperationHistory.Entry entry) {
     KeyHistory key = keys.computeIfAbsent(entry.operation().key(), any -> new KeyHistory());
     if (entry.open()) {
       key.open.add(entry);
@@ -65,14 +65,14 @@ final class PrefixCheck {
     return Optional.empty();
   }
 
-  private static Optional<Conflict> learn(KeyHistory key, Seen seen, History.Entry by) {
+  private static Optional<Conflict> learn(KeyHistory key, Seen seen, OperationHistory.Entry by) {
     return seen.modRevision() > 0
         ? learn(key, seen.modRevision(), seen.value(), by)
         : Optional.empty();
   }
 
   private static Optional<Conflict> learn(
-      KeyHistory key, long revision, Bytes value, History.Entry by) {
+      KeyHistory key, long revision, Bytes value, OperationHistory.Entry by) {
     Version known = key.versions.putIfAbsent(revision, new Version(value, by));
     boolean same =
         known == null || (value == null ? known.value() == null : value.equals(known.value()));
@@ -81,7 +81,7 @@ final class PrefixCheck {
         : Optional.of(new Conflict("two things at revision " + revision, known.by(), by));
   }
 
-  private Optional<Conflict> judge(History.Entry entry) {
+  private Optional<Conflict> judge(OperationHistory.Entry entry) {
     if (!(entry.outcome() instanceof Response.Read read)) {
       return Optional.empty();
     }
@@ -99,11 +99,11 @@ final class PrefixCheck {
     return missed(key, read, Math.max(asked, reported), entry);
   }
 
-  private static boolean exists(KeyHistory key, Seen seen, History.Entry reader) {
+  private static boolean exists(KeyHistory key, Seen seen, OperationHistory.Entry reader) {
     if (seen.absent()) {
       return true;
     }
-    History.Entry maker = key.made.get(seen.modRevision());
+    OperationHistory.Entry maker = key.made.get(seen.modRevision());
     if (maker != null) {
       // The value itself was checked when the versions were collected.
       return begunBefore(maker, reader);
@@ -115,7 +115,8 @@ final class PrefixCheck {
                 .anyMatch(made -> mayHaveWritten(made, seen.value(), reader));
   }
 
-  private static boolean mayHaveWritten(History.Entry write, Bytes value, History.Entry reader) {
+  private static boolean mayHaveWritten(
+      OperationHistory.Entry write, Bytes value, OperationHistory.Entry reader) {
     return write.operation() instanceof Invocation.Put put
         && put.value().equals(value)
         && begunBefore(write, reader);
@@ -123,7 +124,7 @@ final class PrefixCheck {
 
   /** A conflict if the read missed a newer version than the one that it saw. */
   private static Optional<Conflict> missed(
-      KeyHistory key, Response.Read read, long asOf, History.Entry reader) {
+      KeyHistory key, Response.Read read, long asOf, OperationHistory.Entry reader) {
     Map.Entry<Long, Version> latest = key.versions.floorEntry(asOf);
     long seen = read.seen().modRevision();
     if (latest == null || seen == Response.UNREPORTED) {
@@ -142,7 +143,7 @@ final class PrefixCheck {
 
   /** Whether a deletion at an unknown or later revision may explain that the key was absent. */
   private static boolean mayBeDeleted(
-      KeyHistory key, Response.Read read, long asOf, History.Entry reader) {
+      KeyHistory key, Response.Read read, long asOf, OperationHistory.Entry reader) {
     return key.open.stream()
             .anyMatch(
                 open -> open.operation() instanceof Invocation.Delete && begunBefore(open, reader))
@@ -151,13 +152,14 @@ final class PrefixCheck {
                 .anyMatch(later -> later.value() == null && begunBefore(later.by(), reader));
   }
 
-  private static boolean begunBefore(History.Entry write, History.Entry reader) {
+  private static boolean begunBefore(OperationHistory.Entry write, OperationHistory.Entry reader) {
     return write.invokedAt() < reader.completedAt()
         || write.invokedAt() == reader.completedAt()
             && write.invokeOrder() < reader.completeOrder();
   }
 
-  private static Optional<Conflict> conflict(String what, History.Entry one, History.Entry other) {
+  private static Optional<Conflict> conflict(
+      String what, OperationHistory.Entry one, OperationHistory.Entry other) {
     return Optional.of(new Conflict(what, one, other));
   }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 
 /**
@@ -21,8 +21,8 @@ import synod.lab.history.Response;
  * that has reached it (a linearizable read).
  */
 final class RevisionCheck {
-  private final Map<Long, History.Entry> witnesses = new HashMap<>();
-  private final Map<Long, History.Entry> makers = new HashMap<>();
+  private final Map<Long, OperationHistory.Entry> witnesses = new HashMap<>();
+  private final Map<Long, OperationHistory.Entry> makers = new HashMap<>();
 
   /** The transactions that each key is part of. */
   private final Map<Bytes, Set<Long>> transactions = new HashMap<>();
@@ -31,29 +31,29 @@ final class RevisionCheck {
   private Reached reached = new Reached(0, null);
 
   /** The highest revision reported so far, and the operation that reported it. */
-  private record Reached(long revision, History.Entry by) {}
+  private record Reached(long revision, OperationHistory.Entry by) {}
 
   /** Two contradictory operations. */
-  record Conflict(String what, History.Entry one, History.Entry other) {}
+  record Conflict(String what, OperationHistory.Entry one, OperationHistory.Entry other) {}
 
   /** The first conflict, if there is any. */
-  static Optional<Conflict> firstConflict(List<History.Event> events) {
+  static Optional<Conflict> firstConflict(List<OperationHistory.Event> events) {
     RevisionCheck check = new RevisionCheck();
     events.stream()
-        .map(History.Event::entry)
-        .filter(entry -> entry.transaction() != History.ALONE)
+        .map(OperationHistory.Event::entry)
+        .filter(entry -> entry.transaction() != OperationHistory.ALONE)
         .forEach(check::addTransaction);
     return events.stream().map(check::conflict).flatMap(Optional::stream).findFirst();
   }
 
-  private void addTransaction(History.Entry entry) {
+  private void addTransaction(OperationHistory.Entry entry) {
     transactions
         .computeIfAbsent(entry.operation().key(), key -> new HashSet<>())
         .add(entry.transaction());
   }
 
-  private Optional<Conflict> conflict(History.Event event) {
-    History.Entry entry = event.entry();
+  private Optional<Conflict> conflict(OperationHistory.Event event) {
+    OperationHistory.Entry entry = event.entry();
     if (event.invocation()) {
       reachedAtCall.put(entry.id(), reached);
       return Optional.empty();
@@ -61,7 +61,7 @@ final class RevisionCheck {
     Reached bound = reachedAtCall.remove(entry.id());
     Optional<Conflict> found = made(entry, bound).or(() -> read(entry, bound));
     for (long revision : revisionsOfKey(entry)) {
-      History.Entry witness = witnesses.putIfAbsent(revision, entry);
+      OperationHistory.Entry witness = witnesses.putIfAbsent(revision, entry);
       if (found.isEmpty()
           && witness != null
           && !mayChangeTogether(witness.operation().key(), entry.operation().key())) {
@@ -75,13 +75,13 @@ final class RevisionCheck {
     return found;
   }
 
-  private Optional<Conflict> made(History.Entry entry, Reached bound) {
+  private Optional<Conflict> made(OperationHistory.Entry entry, Reached bound) {
     if (!(entry.outcome() instanceof Response.Applied applied)) {
       return Optional.empty();
     }
-    History.Entry earlier = makers.putIfAbsent(applied.revision(), entry);
+    OperationHistory.Entry earlier = makers.putIfAbsent(applied.revision(), entry);
     if (earlier != null
-        && (earlier.transaction() == History.ALONE
+        && (earlier.transaction() == OperationHistory.ALONE
             || earlier.transaction() != entry.transaction())) {
       return conflict("two writes made revision " + applied.revision(), earlier, entry);
     }
@@ -101,7 +101,7 @@ final class RevisionCheck {
             transactions.getOrDefault(one, Set.of()), transactions.getOrDefault(other, Set.of()));
   }
 
-  private Optional<Conflict> read(History.Entry entry, Reached bound) {
+  private Optional<Conflict> read(OperationHistory.Entry entry, Reached bound) {
     boolean late =
         entry.operation() instanceof Invocation.Get
             && entry.outcome() instanceof Response.Read answer
@@ -114,7 +114,7 @@ final class RevisionCheck {
   }
 
   /** The revisions at which the key changed, as reported by this operation. */
-  private static List<Long> revisionsOfKey(History.Entry entry) {
+  private static List<Long> revisionsOfKey(OperationHistory.Entry entry) {
     List<Long> revisions = new ArrayList<>();
     if (entry.outcome() instanceof Response.Applied applied) {
       revisions.add(applied.revision());
@@ -130,13 +130,14 @@ final class RevisionCheck {
     return revisions;
   }
 
-  private void reach(long revision, History.Entry by) {
+  private void reach(long revision, OperationHistory.Entry by) {
     if (revision > reached.revision()) {
       reached = new Reached(revision, by);
     }
   }
 
-  private static Optional<Conflict> conflict(String what, History.Entry one, History.Entry other) {
+  private static Optional<Conflict> conflict(
+      String what, OperationHistory.Entry one, OperationHistory.Entry other) {
     return Optional.of(new Conflict(what, one, other));
   }
 }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -22,18 +22,18 @@ final class SeenTransactions {
   private record Value(Bytes key, Bytes value) {}
 
   /** The first operation that saw a value, and at which revision. */
-  private record Sighting(long revision, History.Entry by) {}
+  private record Sighting(long revision, OperationHistory.Entry by) {}
 
   private SeenTransactions() {}
 
   /** The same operations in the same order, with what can be inferred. */
-  static List<History.Entry> applyTo(List<History.Entry> entries) {
+  static List<OperationHistory.Entry> applyTo(List<OperationHistory.Entry> entries) {
     if (entries.stream().noneMatch(SeenTransactions::isOpenPut)) {
       return entries;
     }
     Map<Long, Sighting> seen = sightings(entries);
-    List<History.Entry> known = new ArrayList<>(entries.size());
-    for (History.Entry entry : entries) {
+    List<OperationHistory.Entry> known = new ArrayList<>(entries.size());
+    for (OperationHistory.Entry entry : entries) {
       Sighting sighting = isOpenPut(entry) ? seen.get(entry.transaction()) : null;
       known.add(
           sighting == null
@@ -47,10 +47,10 @@ final class SeenTransactions {
   }
 
   /** By transaction. */
-  private static Map<Long, Sighting> sightings(List<History.Entry> entries) {
-    Map<Value, History.Entry> writers = new HashMap<>();
+  private static Map<Long, Sighting> sightings(List<OperationHistory.Entry> entries) {
+    Map<Value, OperationHistory.Entry> writers = new HashMap<>();
     Set<Value> ambiguous = new HashSet<>();
-    for (History.Entry entry : entries) {
+    for (OperationHistory.Entry entry : entries) {
       if (entry.operation() instanceof Invocation.Put put) {
         Value value = new Value(put.key(), put.value());
         if (writers.put(value, entry) != null) {
@@ -59,13 +59,13 @@ final class SeenTransactions {
       }
     }
     Map<Long, Sighting> found = new HashMap<>();
-    for (History.Entry reader : entries) {
+    for (OperationHistory.Entry reader : entries) {
       Seen seen = KeyModel.Op.of(reader).seen();
       if (seen == null || seen.absent() || seen.modRevision() == Response.UNREPORTED) {
         continue;
       }
       Value value = new Value(reader.operation().key(), seen.value());
-      History.Entry writer = ambiguous.contains(value) ? null : writers.get(value);
+      OperationHistory.Entry writer = ambiguous.contains(value) ? null : writers.get(value);
       if (writer != null && isOpenPut(writer) && writer.invokedAt() < reader.completedAt()) {
         found.merge(
             writer.transaction(),
@@ -77,14 +77,14 @@ final class SeenTransactions {
   }
 
   private static Sighting earlier(Sighting one, Sighting other) {
-    Comparator<History.Entry> byReturn =
-        Comparator.comparingLong(History.Entry::completedAt)
-            .thenComparingLong(History.Entry::completeOrder);
+    Comparator<OperationHistory.Entry> byReturn =
+        Comparator.comparingLong(OperationHistory.Entry::completedAt)
+            .thenComparingLong(OperationHistory.Entry::completeOrder);
     return byReturn.compare(one.by(), other.by()) <= 0 ? one : other;
   }
 
-  private static boolean isOpenPut(History.Entry entry) {
-    return entry.transaction() != History.ALONE
+  private static boolean isOpenPut(OperationHistory.Entry entry) {
+    return entry.transaction() != OperationHistory.ALONE
         && entry.open()
         && entry.operation() instanceof Invocation.Put;
   }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
@@ -42,7 +42,7 @@ final class DemoChaos {
 
   private final Mode mode;
   private final boolean isShared;
-  private final List<? extends Endpoint> nodes;
+  private final List<? extends HttpNode> nodes;
   private final Quorums quorums;
   private final NodeHttp http;
   private final Random random;
@@ -60,7 +60,7 @@ final class DemoChaos {
    * A planned stop of one role of one node; null if the node depends on the current leader or on
    * which nodes are up.
    */
-  private record Shot(Endpoint node, String role) {}
+  private record Shot(HttpNode node, String role) {}
 
   /**
    * @param isShared whether others use the cluster
@@ -68,7 +68,7 @@ final class DemoChaos {
   DemoChaos(
       Mode mode,
       boolean isShared,
-      List<? extends Endpoint> nodes,
+      List<? extends HttpNode> nodes,
       Quorums quorums,
       NodeHttp http,
       long seed) {
@@ -98,7 +98,7 @@ final class DemoChaos {
       return;
     }
     List<Shot> shots = new ArrayList<>();
-    for (Endpoint node : nodes) {
+    for (HttpNode node : nodes) {
       for (String role : roles()) {
         if (isRunBy(node, role)) {
           shots.add(new Shot(node, role));
@@ -127,12 +127,12 @@ final class DemoChaos {
     }
   }
 
-  private boolean isRunBy(Endpoint node, String role) {
+  private boolean isRunBy(HttpNode node, String role) {
     return !role.equals("acceptor") || quorums.acceptors().contains(node.name());
   }
 
   private void schedule(List<String> roles) throws IOException {
-    for (Endpoint node : nodes) {
+    for (HttpNode node : nodes) {
       boolean done =
           http.put(
               node,
@@ -187,7 +187,7 @@ final class DemoChaos {
   }
 
   private boolean killLeader(NodeStatuses statuses) {
-    Optional<? extends Endpoint> leader =
+    Optional<? extends HttpNode> leader =
         statuses
             .leader()
             .flatMap(name -> nodes.stream().filter(node -> node.name().equals(name)).findAny());
@@ -202,18 +202,18 @@ final class DemoChaos {
     if (!canBear(count, statuses)) {
       return false;
     }
-    List<Endpoint> victims = new ArrayList<>(nodes);
+    List<HttpNode> victims = new ArrayList<>(nodes);
     victims.removeIf(node -> !isRunBy(node, "acceptor"));
     Collections.shuffle(victims, random);
     boolean all = true;
-    for (Endpoint victim : victims.subList(0, count)) {
+    for (HttpNode victim : victims.subList(0, count)) {
       all &= kill(victim, "acceptor", LONGEST_MILLIS + "ms");
     }
     togetherHit |= all;
     return all;
   }
 
-  private boolean kill(Endpoint node, String role, String downtime) {
+  private boolean kill(HttpNode node, String role, String downtime) {
     try {
       return http.post(node, "/v1/chaos/kill", Map.of("role", role, "downtime", downtime));
     } catch (IOException e) {
@@ -232,7 +232,7 @@ final class DemoChaos {
    */
   List<String> missed(Map<String, Long> stops) {
     List<String> missed = new ArrayList<>();
-    for (Endpoint node : nodes) {
+    for (HttpNode node : nodes) {
       for (String role : roles()) {
         if (isRunBy(node, role) && stops.getOrDefault(node.name() + " " + role, 0L) == 0) {
           missed.add("the " + role + " of " + node.name() + " was never stopped");

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Response;
@@ -24,7 +24,7 @@ final class DemoClient implements Runnable {
 
   private final String name;
   private final String prefix;
-  private final List<? extends Endpoint> nodes;
+  private final List<? extends HttpNode> nodes;
   private final StoreClient client;
   private final Tally tally;
   private final Random random;
@@ -40,7 +40,7 @@ final class DemoClient implements Runnable {
   DemoClient(
       String name,
       String prefix,
-      List<? extends Endpoint> nodes,
+      List<? extends HttpNode> nodes,
       StoreClient client,
       Tally tally,
       Random random,
@@ -78,7 +78,7 @@ final class DemoClient implements Runnable {
 
   /** Reads a key through every node. */
   void readEverywhere(DataSet.Item item) {
-    for (Endpoint node : nodes) {
+    for (HttpNode node : nodes) {
       get(item, List.of(node));
     }
   }
@@ -121,7 +121,7 @@ final class DemoClient implements Runnable {
         .toList();
   }
 
-  private void get(DataSet.Item item, List<? extends Endpoint> at) {
+  private void get(DataSet.Item item, List<? extends HttpNode> at) {
     count(Tally.Kind.GET, item, client.read(new Invocation.Get(key(item)), at));
   }
 

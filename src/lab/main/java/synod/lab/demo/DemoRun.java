@@ -17,9 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.check.LinearizabilityChecker;
-import synod.lab.history.History;
+import synod.lab.history.OperationHistory;
 import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Failover;
 import synod.lab.workload.NodeHttp;
@@ -46,14 +46,14 @@ final class DemoRun {
   private final PrintStream out = System.out;
   private final DemoOptions options;
   private final String prefix;
-  private final List<? extends Endpoint> nodes;
-  private final List<? extends Endpoint> gateways;
+  private final List<? extends HttpNode> nodes;
+  private final List<? extends HttpNode> gateways;
   private final NodeHttp http;
   private final Quorums quorums;
   private final Map<String, Long> stopsBefore;
   private final ExecutorService threads;
 
-  private final History history = new History();
+  private final OperationHistory history = new OperationHistory();
   private final Acknowledged acknowledged = new Acknowledged();
   private final Tally tally = new Tally();
   private final Explanation explanation;
@@ -64,7 +64,7 @@ final class DemoRun {
    * @param nodes all of the cluster, which serves
    * @throws CommandFailedException if none of them answers
    */
-  DemoRun(DemoOptions options, String prefix, List<? extends Endpoint> nodes, NodeHttp http) {
+  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, NodeHttp http) {
     this.options = options;
     this.prefix = prefix;
     this.nodes = nodes;
@@ -82,7 +82,7 @@ final class DemoRun {
   }
 
   /** The nodes that serve clients. */
-  List<? extends Endpoint> gateways() {
+  List<? extends HttpNode> gateways() {
     return gateways;
   }
 

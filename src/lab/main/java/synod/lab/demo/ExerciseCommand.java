@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpAccess;
 import synod.lab.workload.Failover;
@@ -54,7 +54,7 @@ public final class ExerciseCommand implements AddedCommand {
   private boolean isCleanedUp;
 
   /** A node under the name that it gives itself. */
-  private record Member(String name, String url) implements Endpoint {}
+  private record Member(String name, String url) implements HttpNode {}
 
   @Override
   public Integer call() throws Exception {
@@ -68,7 +68,7 @@ public final class ExerciseCommand implements AddedCommand {
 
   private int exercise(NodeHttp http) throws IOException, InterruptedException {
     List<Member> nodes = new ArrayList<>();
-    for (Endpoint given : access.endpoints()) {
+    for (HttpNode given : access.endpoints()) {
       nodes.add(new Member(ask(given, "/v1/status", http).path("node").asText(), given.url()));
     }
     requireFit(nodes, NodeStatuses.read(nodes, http));
@@ -88,7 +88,7 @@ public final class ExerciseCommand implements AddedCommand {
   }
 
   /** The node's answer, if it is a success. */
-  private JsonNode ask(Endpoint node, String path, NodeHttp http) {
+  private JsonNode ask(HttpNode node, String path, NodeHttp http) {
     try {
       HttpResponse<byte[]> answer = http.get(node, path);
       JsonNode body = json.readTree(answer.body());
@@ -148,7 +148,7 @@ public final class ExerciseCommand implements AddedCommand {
     Map<String, Long> stops = run.stops(run.await(statuses -> statuses.isWhole(nodes.size())));
     run.readEverywhere();
     List<HistoryAudit> audits = new ArrayList<>();
-    for (Endpoint node : run.gateways()) {
+    for (HttpNode node : run.gateways()) {
       audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_PATIENCE));
     }
     DemoReport report = run.report(stops);

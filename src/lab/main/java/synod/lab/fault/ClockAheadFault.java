@@ -7,7 +7,7 @@ import java.util.Set;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Clocks;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -31,8 +31,8 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   @Override
-  public Kind kind() {
-    return Kind.CLOCK;
+  public FaultKind kind() {
+    return FaultKind.CLOCK;
   }
 
   @Override

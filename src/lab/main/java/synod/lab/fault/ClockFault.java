@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Clocks;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -28,8 +28,8 @@ record ClockFault(Lab lab, Clocks clocks) implements Fault {
   private static final List<Long> JUMPS = List.of(-86_400L, -3_600L, -60L, 60L, 3_600L, 86_400L);
 
   @Override
-  public Kind kind() {
-    return Kind.CLOCK;
+  public FaultKind kind() {
+    return FaultKind.CLOCK;
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Disks;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -46,8 +46,8 @@ record DiskFault(Lab lab, Disks disks, String variant, int count, Depth depth) i
   private static final int LONGEST_MILLIS = 6_000;
 
   @Override
-  public Kind kind() {
-    return Kind.DISK_FULL;
+  public FaultKind kind() {
+    return FaultKind.DISK_FULL;
   }
 
   @Override

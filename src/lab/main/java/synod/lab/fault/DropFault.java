@@ -3,13 +3,14 @@ package synod.lab.fault;
 import java.util.List;
 import java.util.Random;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Network;
 import synod.lab.machine.Network.Drop;
 
 /** Dropped packets: several kinds of partitions, and random loss. */
-record DropFault(Lab lab, Network network, Kind kind, String variant, Plan plan) implements Fault {
+record DropFault(Lab lab, Network network, FaultKind kind, String variant, Plan plan)
+    implements Fault {
   private static final int SHORTEST_MILLIS = 3_500;
   private static final int LONGEST_MILLIS = 7_000;
 

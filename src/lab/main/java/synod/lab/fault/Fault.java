@@ -1,13 +1,13 @@
 package synod.lab.fault;
 
 import java.util.Random;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 
 /**
  * A type of fault that can be applied to the lab for a while, with new random parameters each time.
  */
 public interface Fault {
-  Kind kind();
+  FaultKind kind();
 
   /** The variant, in a word or two; empty if there is only one of this kind. */
   String variant();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import synod.lab.fault.DiskFault.Depth;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Network;
 import synod.lab.machine.Shell;
@@ -17,7 +17,7 @@ public final class Faults {
   /**
    * @param missing receives unsupported kinds, with reasons
    */
-  public static List<Fault> of(Lab lab, Set<Kind> wanted, Map<Kind, String> missing) {
+  public static List<Fault> of(Lab lab, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
     List<Fault> faults = new ArrayList<>();
     faults.add(new KillFault(lab, "one node", 1));
     faults.add(new KillFault(lab, "two nodes", 2));
@@ -40,8 +40,8 @@ public final class Faults {
             });
     if (Shell.find(FileTableFault.TOOL).isPresent()) {
       faults.add(new FileTableFault(lab));
-    } else if (wanted.contains(Kind.FILE_TABLE)) {
-      missing.put(Kind.FILE_TABLE, FileTableFault.TOOL + " is not installed");
+    } else if (wanted.contains(FaultKind.FILE_TABLE)) {
+      missing.put(FaultKind.FILE_TABLE, FileTableFault.TOOL + " is not installed");
     }
     faults.add(new SlowReadersFault(lab));
     for (HostileFault.Attack attack : HostileFault.Attack.values()) {
@@ -63,16 +63,16 @@ public final class Faults {
   }
 
   private static List<Fault> ofNetwork(
-      Lab lab, Network network, Set<Kind> wanted, Map<Kind, String> missing) {
+      Lab lab, Network network, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
     List<Fault> faults = new ArrayList<>();
-    faults.add(new DropFault(lab, network, Kind.PARTITION, "halves", Cuts::halves));
-    faults.add(new DropFault(lab, network, Kind.PARTITION, "one way", Cuts::oneWay));
+    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "halves", Cuts::halves));
+    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "one way", Cuts::oneWay));
     // In a ring of three, every node reaches both others.
     if (lab.size() > 3) {
-      faults.add(new DropFault(lab, network, Kind.PARTITION, "ring", Cuts::ring));
+      faults.add(new DropFault(lab, network, FaultKind.PARTITION, "ring", Cuts::ring));
     }
-    faults.add(new DropFault(lab, network, Kind.PARTITION, "clients", Cuts::clients));
-    faults.add(new DropFault(lab, network, Kind.LOSS, "", Cuts::loss));
+    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "clients", Cuts::clients));
+    faults.add(new DropFault(lab, network, FaultKind.LOSS, "", Cuts::loss));
     for (ShapeFault shape :
         List.of(ShapeFault.bandwidth(lab, network), ShapeFault.latency(lab, network))) {
       String whyNot = wanted.contains(shape.kind()) ? shape.whyNot() : "";

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Random;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Shell;
 
@@ -28,8 +28,8 @@ record FileTableFault(Lab lab) implements Fault {
   private static final String NONE_LEFT = "3";
 
   @Override
-  public Kind kind() {
-    return Kind.FILE_TABLE;
+  public FaultKind kind() {
+    return FaultKind.FILE_TABLE;
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.RawHttp2;
 
@@ -32,8 +32,8 @@ record HostileFault(Lab lab, Attack attack) implements Fault {
   }
 
   @Override
-  public Kind kind() {
-    return Kind.HOSTILE;
+  public FaultKind kind() {
+    return FaultKind.HOSTILE;
   }
 
   @Override

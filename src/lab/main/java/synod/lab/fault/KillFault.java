@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /** {@code kill -9} of several nodes at the same time; they are restarted after a while. */
@@ -15,8 +15,8 @@ record KillFault(Lab lab, String variant, int count) implements Fault {
   private static final int LONGEST_MILLIS = 3_000;
 
   @Override
-  public Kind kind() {
-    return Kind.KILL;
+  public FaultKind kind() {
+    return FaultKind.KILL;
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -40,11 +40,11 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
   }
 
   @Override
-  public Kind kind() {
+  public FaultKind kind() {
     if (plan == Plan.TURNOVER) {
-      return kills ? Kind.TURNOVER_KILL : Kind.TURNOVER;
+      return kills ? FaultKind.TURNOVER_KILL : FaultKind.TURNOVER;
     }
-    return Kind.MEMBERS;
+    return FaultKind.MEMBERS;
   }
 
   @Override

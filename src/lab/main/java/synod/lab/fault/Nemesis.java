@@ -26,7 +26,7 @@ public final class Nemesis {
   private static final int LONGEST_REST_MILLIS = 2_500;
 
   private final Lab lab;
-  private final Schedule schedule;
+  private final FaultSchedule schedule;
   private final Random random;
   private final long kinds;
   private final Narration narration;
@@ -44,7 +44,7 @@ public final class Nemesis {
     this.lab = lab;
     this.availability = availability;
     this.random = new Random(seed);
-    this.schedule = new Schedule(faults, random);
+    this.schedule = new FaultSchedule(faults, random);
     this.kinds = faults.stream().map(Fault::kind).distinct().count();
     this.narration = narration;
   }

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.workload.NodeStatuses;
 
@@ -17,8 +17,8 @@ record PauseFault(Lab lab) implements Fault {
   private static final int LONGEST_MILLIS = 7_500;
 
   @Override
-  public Kind kind() {
-    return Kind.PAUSE;
+  public FaultKind kind() {
+    return FaultKind.PAUSE;
   }
 
   @Override

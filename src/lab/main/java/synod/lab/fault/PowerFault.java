@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Disks;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -19,8 +19,8 @@ record PowerFault(Lab lab, Disks disks, String variant, int count) implements Fa
   private static final int LONGEST_MILLIS = 3_000;
 
   @Override
-  public Kind kind() {
-    return Kind.POWER_LOSS;
+  public FaultKind kind() {
+    return FaultKind.POWER_LOSS;
   }
 
   @Override

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.cli.local.RollingRestart;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /** Rolling restart: all nodes are stopped (SIGTERM) and started again, one after the other. */
 record RestartFault(Lab lab) implements Fault {
   @Override
-  public Kind kind() {
-    return Kind.ROLLING_RESTART;
+  public FaultKind kind() {
+    return FaultKind.ROLLING_RESTART;
   }
 
   @Override

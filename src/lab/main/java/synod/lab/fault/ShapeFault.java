@@ -5,7 +5,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Network;
 
@@ -14,7 +14,8 @@ import synod.lab.machine.Network;
  *
  * @param evidence matches the number in the kernel's statistics that must be above 0
  */
-record ShapeFault(Lab lab, Network network, Kind kind, String unit, Pattern evidence, Plan plan)
+record ShapeFault(
+    Lab lab, Network network, FaultKind kind, String unit, Pattern evidence, Plan plan)
     implements Fault {
   private static final int SHORTEST_MILLIS = 3_500;
   private static final int LONGEST_MILLIS = 7_000;
@@ -28,7 +29,7 @@ record ShapeFault(Lab lab, Network network, Kind kind, String unit, Pattern evid
     return new ShapeFault(
         lab,
         network,
-        Kind.BANDWIDTH,
+        FaultKind.BANDWIDTH,
         "packets had to wait",
         Pattern.compile("overlimits (\\d+)"),
         random -> "tbf rate " + random.nextInt(250, 1_500) + "kbit burst 8kb latency 800ms");
@@ -38,7 +39,7 @@ record ShapeFault(Lab lab, Network network, Kind kind, String unit, Pattern evid
     return new ShapeFault(
         lab,
         network,
-        Kind.LATENCY,
+        FaultKind.LATENCY,
         "packets were late",
         Pattern.compile("Sent \\d+ bytes (\\d+) pkt"),
         random -> {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import synod.cli.local.LocalNode;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.workload.NodeHttp;
 
@@ -37,8 +37,8 @@ record SlowReadersFault(Lab lab) implements Fault {
       List.of("/v1/watch?from=1", "/v1/kv?prefix=large&timeout=60s", LARGE + "?timeout=60s");
 
   @Override
-  public Kind kind() {
-    return Kind.SLOW_READERS;
+  public FaultKind kind() {
+    return FaultKind.SLOW_READERS;
   }
 
   @Override

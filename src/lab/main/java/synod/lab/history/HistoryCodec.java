@@ -44,12 +44,13 @@ final class HistoryCodec {
   }
 
   /**
-   * @param transaction the number of its transaction's first operation, or {@link History#ALONE}
+   * @param transaction the number of its transaction's first operation, or {@link
+   *     OperationHistory#ALONE}
    */
   static Map<String, Object> invocation(
       long id, long transaction, long time, String process, String node, Invocation operation) {
     Map<String, Object> fields = event("invoke", id, time);
-    if (transaction != History.ALONE) {
+    if (transaction != OperationHistory.ALONE) {
       fields.put("with", transaction);
     }
     fields.put("process", process);

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Reads files written by {@link HistoryWriter}. */
 public final class HistoryReader {
-  private final History history = new History();
+  private final OperationHistory history = new OperationHistory();
   private final Map<Long, Long> pending = new HashMap<>();
   private boolean headerSeen;
   private long lastId = -1;
@@ -20,7 +20,7 @@ public final class HistoryReader {
    *
    * @throws HistoryFormatException naming file and line if any other line can't be understood
    */
-  public static History read(Path file) throws IOException {
+  public static OperationHistory read(Path file) throws IOException {
     HistoryReader reader = new HistoryReader();
     Optional<String> note = Lines.read(file, (text, number) -> reader.line(text));
     if (!reader.headerSeen) {

@@ -61,11 +61,11 @@ public final class HistoryWriter implements AutoCloseable {
    * @throws UncheckedIOException if the file can't be written
    */
   public long invoke(String process, String node, Invocation operation) {
-    return invoke(History.ALONE, process, node, operation);
+    return invoke(OperationHistory.ALONE, process, node, operation);
   }
 
   /**
-   * Records another operation of a transaction, as {@link History#invokeWith}.
+   * Records another operation of a transaction, as {@link OperationHistory#invokeWith}.
    *
    * @param first the number of the transaction's first operation
    * @param process as for that one, and {@code node} too

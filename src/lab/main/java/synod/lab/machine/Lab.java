@@ -64,7 +64,7 @@ public final class Lab implements AutoCloseable {
   private final boolean tls;
   private final int size;
   private final long extraDiskBytes;
-  private final Map<Kind, String> missing = new EnumMap<>(Kind.class);
+  private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
 
   /** By node, the words to put before its command. */
   private final Map<String, List<String>> wrappers = new HashMap<>();
@@ -76,7 +76,7 @@ public final class Lab implements AutoCloseable {
   private Network network;
   private Disks disks;
   private Clocks clocks;
-  private Authority authority;
+  private CertificateAuthority authority;
   private volatile LocalCluster cluster;
   private int machines;
   private boolean closed;
@@ -100,7 +100,7 @@ public final class Lab implements AutoCloseable {
    *
    * @param duration for which clients will write
    */
-  public synchronized void make(Set<Kind> wanted, Duration duration, long seed) {
+  public synchronized void make(Set<FaultKind> wanted, Duration duration, long seed) {
     requireOpen();
     String name = "synod-" + ProcessHandle.current().pid();
     List<String> names = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
@@ -109,20 +109,20 @@ public final class Lab implements AutoCloseable {
             "network namespaces",
             wanted,
             EnumSet.of(
-                Kind.PARTITION,
-                Kind.LATENCY,
-                Kind.LOSS,
-                Kind.BANDWIDTH,
-                Kind.TURNOVER,
-                Kind.TURNOVER_KILL),
+                FaultKind.PARTITION,
+                FaultKind.LATENCY,
+                FaultKind.LOSS,
+                FaultKind.BANDWIDTH,
+                FaultKind.TURNOVER,
+                FaultKind.TURNOVER_KILL),
             () -> Network.create(name, names));
     clocks =
         tryFor(
             "clocks that can be set",
             wanted,
-            EnumSet.of(Kind.CLOCK),
+            EnumSet.of(FaultKind.CLOCK),
             () -> Clocks.create(directory.resolve("clocks"), names));
-    cluster = create(names, seed, wanted.contains(Kind.ROLES));
+    cluster = create(names, seed, wanted.contains(FaultKind.ROLES));
     http = http(LOOK_MARGIN);
     Map<String, Path> data =
         cluster.nodes().stream()
@@ -132,20 +132,21 @@ public final class Lab implements AutoCloseable {
         tryFor(
             "loop devices",
             wanted,
-            EnumSet.of(Kind.POWER_LOSS),
+            EnumSet.of(FaultKind.POWER_LOSS),
             () -> Disks.mount(name, data, bytes, true));
     if (disks == null) {
       disks =
           tryFor(
               "disks of memory",
               wanted,
-              EnumSet.of(Kind.DISK_FULL),
+              EnumSet.of(FaultKind.DISK_FULL),
               () -> Disks.mount(name, data, bytes, false));
     }
   }
 
-  private <T> T tryFor(String what, Set<Kind> wanted, Set<Kind> uses, Supplier<T> making) {
-    Set<Kind> needed = EnumSet.copyOf(uses);
+  private <T> T tryFor(
+      String what, Set<FaultKind> wanted, Set<FaultKind> uses, Supplier<T> making) {
+    Set<FaultKind> needed = EnumSet.copyOf(uses);
     needed.retainAll(wanted);
     if (needed.isEmpty()) {
       return null;
@@ -162,7 +163,7 @@ public final class Lab implements AutoCloseable {
     names.forEach(this::wrap);
     if (tls) {
       authority =
-          Authority.create(
+          CertificateAuthority.create(
               directory.resolve("certs"),
               names.stream().map(node -> node + "=" + host(node)).toList(),
               clocks());
@@ -302,7 +303,7 @@ public final class Lab implements AutoCloseable {
   }
 
   /** Selected kinds of faults that this machine doesn't support, with reasons. */
-  public Map<Kind, String> missing() {
+  public Map<FaultKind, String> missing() {
     return Map.copyOf(missing);
   }
 
@@ -325,7 +326,7 @@ public final class Lab implements AutoCloseable {
 
   /** The file with the CA's certificate; empty without TLS. */
   public Optional<Path> ca() {
-    return Optional.ofNullable(authority).map(Authority::certificate);
+    return Optional.ofNullable(authority).map(CertificateAuthority::certificate);
   }
 
   /**
@@ -355,7 +356,7 @@ public final class Lab implements AutoCloseable {
 
   /** A client with connections of its own; see {@link NodeHttp}. */
   public NodeHttp http(Duration margin) {
-    return new NodeHttp(margin, Optional.ofNullable(authority).map(Authority::trust));
+    return new NodeHttp(margin, Optional.ofNullable(authority).map(CertificateAuthority::trust));
   }
 
   /** The settings of a Java client, which finds the nodes of later by those of now. */

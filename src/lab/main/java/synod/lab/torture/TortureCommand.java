@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Shell;
 
@@ -141,13 +141,13 @@ public final class TortureCommand implements AddedCommand {
 
   @Override
   public Integer call() throws Exception {
-    Set<Kind> wanted = wanted();
+    Set<FaultKind> wanted = wanted();
     checkOptions();
     long chosenSeed = seed == null ? new Random().nextLong() >>> 1 : seed;
     Path directory = directory();
     say(
         "seed %d, %d s, %d clients, faults: %s; in %s",
-        chosenSeed, duration.toSeconds(), clients, Kind.labels(wanted), directory);
+        chosenSeed, duration.toSeconds(), clients, FaultKind.labels(wanted), directory);
     Lab lab = new Lab(directory, tls, nodes, isEtcd() ? EtcdLoad.DISK_BYTES : 0);
     TortureLoad.Factory load =
         isEtcd()
@@ -233,12 +233,12 @@ public final class TortureCommand implements AddedCommand {
     }
   }
 
-  private Set<Kind> wanted() {
+  private Set<FaultKind> wanted() {
     if (faults == null) {
-      return EnumSet.complementOf(EnumSet.of(Kind.TURNOVER, Kind.TURNOVER_KILL));
+      return EnumSet.complementOf(EnumSet.of(FaultKind.TURNOVER, FaultKind.TURNOVER_KILL));
     }
     try {
-      return Kind.parse(faults);
+      return FaultKind.parse(faults);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--faults: " + e.getMessage(), e);
     }

@@ -12,7 +12,7 @@ import synod.cli.io.Table;
 import synod.lab.check.Verdict;
 import synod.lab.etcd.Findings;
 import synod.lab.fault.Event;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.workload.Availability;
 import synod.lab.workload.DiskAudit;
 import synod.lab.workload.Tally;
@@ -20,8 +20,8 @@ import synod.lab.workload.Tally;
 /** Result of a run. */
 final class TortureReport {
   private final long seed;
-  private final Set<Kind> wanted;
-  private final Map<Kind, String> missing;
+  private final Set<FaultKind> wanted;
+  private final Map<FaultKind, String> missing;
   private final List<String> problems = new ArrayList<>();
   private final List<Tally.Line> operations = new ArrayList<>();
   private List<FaultLine> faults = List.of();
@@ -53,7 +53,7 @@ final class TortureReport {
     }
   }
 
-  TortureReport(long seed, Set<Kind> wanted, Map<Kind, String> missing) {
+  TortureReport(long seed, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
     this.seed = seed;
     this.wanted = wanted;
     this.missing = missing;
@@ -106,7 +106,7 @@ final class TortureReport {
         problem("\"" + line.fault() + "\" never had an effect");
       }
     }
-    if (wanted.contains(Kind.ROLES) && stops == 0) {
+    if (wanted.contains(FaultKind.ROLES) && stops == 0) {
       problem("chaos stopped no role");
     }
   }
@@ -170,7 +170,7 @@ final class TortureReport {
   void print(PrintWriter out) {
     out.println();
     out.println(faultTable());
-    if (wanted.contains(Kind.ROLES)) {
+    if (wanted.contains(FaultKind.ROLES)) {
       out.println("roles: chaos stopped " + roleStops);
     }
     missing.forEach((kind, why) -> out.println(kind.label() + ": left out, " + why));

@@ -21,7 +21,7 @@ import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault;
 import synod.lab.fault.Faults;
 import synod.lab.fault.Nemesis;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
@@ -36,7 +36,7 @@ final class TortureRun {
 
   private final Lab lab;
   private final TortureLoad.Factory loads;
-  private final Set<Kind> wanted;
+  private final Set<FaultKind> wanted;
   private final long seed;
   private final Duration duration;
   private final int clients;
@@ -54,7 +54,7 @@ final class TortureRun {
   TortureRun(
       Lab lab,
       TortureLoad.Factory loads,
-      Set<Kind> wanted,
+      Set<FaultKind> wanted,
       long seed,
       Duration duration,
       int clients,
@@ -72,13 +72,14 @@ final class TortureRun {
 
   TortureReport play() throws IOException, InterruptedException {
     lab.make(wanted, duration, seed);
-    Map<Kind, String> missing = new EnumMap<>(Kind.class);
+    Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
     missing.putAll(lab.missing());
     List<Fault> faults = Faults.of(lab, wanted, missing);
-    Map<String, Set<Kind>> without = new TreeMap<>();
+    Map<String, Set<FaultKind>> without = new TreeMap<>();
     missing.forEach(
-        (kind, why) -> without.computeIfAbsent(why, w -> EnumSet.noneOf(Kind.class)).add(kind));
-    without.forEach((why, kinds) -> telling.say("WITHOUT %s: %s", Kind.labels(kinds), why));
+        (kind, why) ->
+            without.computeIfAbsent(why, w -> EnumSet.noneOf(FaultKind.class)).add(kind));
+    without.forEach((why, kinds) -> telling.say("WITHOUT %s: %s", FaultKind.labels(kinds), why));
     if (lab.network().isEmpty()) {
       telling.say("no network namespaces: all nodes are on the loopback interface");
     }

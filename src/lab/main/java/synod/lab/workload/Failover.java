@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 
 /**
  * Sends a request to random nodes, one after the other, until one gives a definite answer. Used by
@@ -27,7 +27,7 @@ public final class Failover {
   private final Random random;
 
   /** Time until which a silent node isn't used, unless all are silent. */
-  private final Map<Endpoint, Long> silentUntil = new HashMap<>();
+  private final Map<HttpNode, Long> silentUntil = new HashMap<>();
 
   /**
    * A client's timeouts.
@@ -40,7 +40,7 @@ public final class Failover {
 
   /** One request to one node. */
   public interface Attempt {
-    HttpResponse<byte[]> at(Endpoint node) throws IOException;
+    HttpResponse<byte[]> at(HttpNode node) throws IOException;
   }
 
   /**
@@ -52,7 +52,7 @@ public final class Failover {
    * @param lost whether an earlier attempt may still take effect
    */
   public record Answer(
-      Endpoint node, HttpResponse<byte[]> response, long sentNanos, boolean lost) {}
+      HttpNode node, HttpResponse<byte[]> response, long sentNanos, boolean lost) {}
 
   public Failover(Patience patience, Random random) {
     this.patience = patience;
@@ -60,18 +60,18 @@ public final class Failover {
   }
 
   /** Chooses a node that wasn't silent lately, if there is one. */
-  Endpoint choose(List<? extends Endpoint> at) {
+  HttpNode choose(List<? extends HttpNode> at) {
     long now = System.nanoTime();
-    List<? extends Endpoint> answering =
+    List<? extends HttpNode> answering =
         at.stream().filter(node -> silentUntil.getOrDefault(node, now) - now <= 0).toList();
-    List<? extends Endpoint> choice = answering.isEmpty() ? at : answering;
+    List<? extends HttpNode> choice = answering.isEmpty() ? at : answering;
     return choice.get(random.nextInt(choice.size()));
   }
 
   /**
    * @param at the nodes to choose from
    */
-  public Answer ask(List<? extends Endpoint> at, Attempt attempt) {
+  public Answer ask(List<? extends HttpNode> at, Attempt attempt) {
     return ask(choose(at), at, attempt);
   }
 
@@ -79,9 +79,9 @@ public final class Failover {
    * @param first the node to ask first
    * @param at the nodes to choose from afterwards
    */
-  Answer ask(Endpoint first, List<? extends Endpoint> at, Attempt attempt) {
+  Answer ask(HttpNode first, List<? extends HttpNode> at, Attempt attempt) {
     long start = System.nanoTime();
-    Endpoint node = first;
+    HttpNode node = first;
     boolean lost = false;
     long pause = SHORTEST_PAUSE_NANOS;
     while (true) {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Locale;
 import java.util.stream.Stream;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.model.KeyChange;
 
 /**
@@ -31,7 +31,7 @@ public record HistoryAudit(String node, int checked, int missing) {
    * @throws IOException if the node doesn't answer, or its answer breaks off
    */
   public static HistoryAudit of(
-      Endpoint node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration patience)
+      HttpNode node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration patience)
       throws IOException {
     Acknowledged.Missing missing = acknowledged.missing();
     missing.forget(http.status(node).at("/history/compacted").asLong());

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import synod.cli.io.Endpoint;
 import synod.cli.io.Http;
+import synod.cli.io.HttpNode;
 import synod.lab.history.Invocation;
 
 /** Requests to single nodes over HTTP. Thread-safe. */
@@ -60,7 +60,7 @@ public final class NodeHttp {
    *
    * @throws IOException if the node can't be reached, or the answer is lost
    */
-  HttpResponse<byte[]> write(Endpoint node, Invocation write, Stamp stamp, Duration timeout)
+  HttpResponse<byte[]> write(HttpNode node, Invocation write, Stamp stamp, Duration timeout)
       throws IOException {
     HttpRequest.Builder request = stamped(key(node, write, "", timeout), stamp);
     Invocation.Condition condition = write.condition();
@@ -84,7 +84,7 @@ public final class NodeHttp {
    * @throws IOException if the node can't be reached, or the answer is lost
    */
   HttpResponse<byte[]> transact(
-      Endpoint node, List<Invocation> operations, Stamp stamp, Duration timeout)
+      HttpNode node, List<Invocation> operations, Stamp stamp, Duration timeout)
       throws IOException {
     Invocation first = operations.get(0);
     Map<String, Object> body =
@@ -121,7 +121,7 @@ public final class NodeHttp {
   }
 
   /** A read of either kind. */
-  HttpResponse<byte[]> read(Endpoint node, Invocation read, Duration timeout) throws IOException {
+  HttpResponse<byte[]> read(HttpNode node, Invocation read, Duration timeout) throws IOException {
     String query =
         read instanceof Invocation.StaleGet stale
             ? "&consistency=stale&min-revision=" + stale.minRevision()
@@ -134,7 +134,7 @@ public final class NodeHttp {
    *
    * @param ttl after which it expires if it isn't used
    */
-  public String openSession(Endpoint node, Duration ttl, Duration timeout) throws IOException {
+  public String openSession(HttpNode node, Duration ttl, Duration timeout) throws IOException {
     String path =
         "/v1/sessions?ttl=%dms&timeout=%dms".formatted(ttl.toMillis(), timeout.toMillis());
     HttpResponse<byte[]> answer = send(request(node, path, timeout).POST(BodyPublishers.noBody()));
@@ -145,7 +145,7 @@ public final class NodeHttp {
   }
 
   /** The ids of all open sessions; any other answer is an {@link IOException}. */
-  public Set<String> sessions(Endpoint node) throws IOException {
+  public Set<String> sessions(HttpNode node) throws IOException {
     Set<String> open = new HashSet<>();
     String after = "";
     boolean more = true;
@@ -162,7 +162,7 @@ public final class NodeHttp {
     return open;
   }
 
-  public JsonNode status(Endpoint node) throws IOException {
+  public JsonNode status(HttpNode node) throws IOException {
     HttpResponse<byte[]> answer = get(node, "/v1/status");
     if (answer.statusCode() != 200) {
       throw new IOException("no status: " + new String(answer.body(), StandardCharsets.UTF_8));
@@ -171,7 +171,7 @@ public final class NodeHttp {
   }
 
   /** Returns the node's answer, whatever its status. */
-  public HttpResponse<byte[]> get(Endpoint node, String path) throws IOException {
+  public HttpResponse<byte[]> get(HttpNode node, String path) throws IOException {
     return send(request(node, path, Duration.ZERO));
   }
 
@@ -180,7 +180,7 @@ public final class NodeHttp {
    *
    * @throws IOException if the node can't be reached, or answers anything but 200
    */
-  public Stream<String> lines(Endpoint node, String path) throws IOException {
+  public Stream<String> lines(HttpNode node, String path) throws IOException {
     HttpResponse<Stream<String>> answer =
         http.ask(request(node, path, Duration.ZERO), BodyHandlers.ofLines());
     if (answer.statusCode() != 200) {
@@ -197,7 +197,7 @@ public final class NodeHttp {
    * @throws IOException if the node can't be reached, or the answer is lost
    */
   public HttpResponse<byte[]> send(
-      Endpoint node, String method, String path, byte[] body, Duration timeout) throws IOException {
+      HttpNode node, String method, String path, byte[] body, Duration timeout) throws IOException {
     String timed = path + (path.contains("?") ? "&" : "?") + "timeout=" + timeout.toMillis() + "ms";
     return send(request(node, timed, timeout).method(method, BodyPublishers.ofByteArray(body)));
   }
@@ -205,15 +205,15 @@ public final class NodeHttp {
   /**
    * @return whether the node accepted it
    */
-  public boolean post(Endpoint node, String path, Object body) throws IOException {
+  public boolean post(HttpNode node, String path, Object body) throws IOException {
     return sendJson(node, "POST", path, body);
   }
 
-  public boolean put(Endpoint node, String path, Object body) throws IOException {
+  public boolean put(HttpNode node, String path, Object body) throws IOException {
     return sendJson(node, "PUT", path, body);
   }
 
-  private boolean sendJson(Endpoint node, String method, String path, Object body)
+  private boolean sendJson(HttpNode node, String method, String path, Object body)
       throws IOException {
     BodyPublisher content = BodyPublishers.ofByteArray(json.writeValueAsBytes(body));
     int status =
@@ -225,7 +225,7 @@ public final class NodeHttp {
   }
 
   private HttpRequest.Builder key(
-      Endpoint node, Invocation operation, String query, Duration timeout) {
+      HttpNode node, Invocation operation, String query, Duration timeout) {
     String key = new String(operation.key().toArray(), StandardCharsets.UTF_8);
     String path =
         "/v1/kv/"
@@ -243,7 +243,7 @@ public final class NodeHttp {
         .header("Synod-Acknowledged", Long.toString(stamp.sequence() - 1));
   }
 
-  private HttpRequest.Builder request(Endpoint node, String path, Duration timeout) {
+  private HttpRequest.Builder request(HttpNode node, String path, Duration timeout) {
     return HttpRequest.newBuilder(URI.create(node.url() + path)).timeout(timeout.plus(margin));
   }
 

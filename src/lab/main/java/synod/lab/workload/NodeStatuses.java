@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.paxos.Quorums;
 
 /** Status of all nodes at one moment; a node that doesn't answer is missing. */
 public record NodeStatuses(Map<String, JsonNode> nodes) {
-  public static NodeStatuses read(List<? extends Endpoint> nodes, NodeHttp http) {
+  public static NodeStatuses read(List<? extends HttpNode> nodes, NodeHttp http) {
     Map<String, JsonNode> seen = new LinkedHashMap<>();
-    for (Endpoint node : nodes) {
+    for (HttpNode node : nodes) {
       try {
         seen.put(node.name(), http.status(node));
       } catch (IOException e) {

@@ -1,8 +1,8 @@
 package synod.lab.workload;
 
-import synod.lab.history.History;
 import synod.lab.history.HistoryWriter;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 
 /** Records the clients' operations and outcomes, in memory or in a file. Thread-safe. */
@@ -10,13 +10,13 @@ public interface Recorder {
   /** To be called before the request is sent; gives the operation's number. */
   long invoke(String process, String node, Invocation operation);
 
-  /** The same for another operation of a transaction: see {@link History#invokeWith}. */
+  /** The same for another operation of a transaction: see {@link OperationHistory#invokeWith}. */
   long invokeWith(long first, String process, String node, Invocation operation);
 
   /** To be called after the answer has come. */
   void complete(long id, Response outcome);
 
-  static Recorder of(History history) {
+  static Recorder of(OperationHistory history) {
     return new Recorder() {
       @Override
       public long invoke(String process, String node, Invocation operation) {

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Response;
@@ -86,7 +86,7 @@ public final class StoreClient {
    *
    * @param at the nodes to choose from
    */
-  public Done write(Invocation write, List<? extends Endpoint> at) {
+  public Done write(Invocation write, List<? extends HttpNode> at) {
     return inSession(
         List.of(write),
         at,
@@ -101,7 +101,7 @@ public final class StoreClient {
    *     and is then a put
    * @param at the nodes to choose from
    */
-  public Done transact(List<Invocation> operations, List<? extends Endpoint> at) {
+  public Done transact(List<Invocation> operations, List<? extends HttpNode> at) {
     return inSession(
         operations,
         at,
@@ -110,12 +110,12 @@ public final class StoreClient {
   }
 
   private interface StampedAttempt {
-    HttpResponse<byte[]> at(Endpoint node, NodeHttp.Stamp stamp) throws IOException;
+    HttpResponse<byte[]> at(HttpNode node, NodeHttp.Stamp stamp) throws IOException;
   }
 
   private Done inSession(
       List<Invocation> operations,
-      List<? extends Endpoint> at,
+      List<? extends HttpNode> at,
       StampedAttempt attempt,
       Function<HttpResponse<byte[]>, List<Response>> reading) {
     NodeHttp.Stamp[] stamp = {null};
@@ -150,7 +150,7 @@ public final class StoreClient {
    *
    * @param at the nodes to choose from
    */
-  public Done read(Invocation read, List<? extends Endpoint> at) {
+  public Done read(Invocation read, List<? extends HttpNode> at) {
     return perform(
         List.of(read),
         at,
@@ -165,12 +165,12 @@ public final class StoreClient {
    */
   private Done perform(
       List<Invocation> operations,
-      List<? extends Endpoint> at,
+      List<? extends HttpNode> at,
       Failover.Attempt attempt,
       Function<HttpResponse<byte[]>, List<Response>> reading,
       Supplier<Response> otherwise) {
     long start = System.nanoTime();
-    Endpoint first = failover.choose(at);
+    HttpNode first = failover.choose(at);
     List<Long> ids = invoke(operations, first);
     Failover.Answer answer = failover.ask(first, at, attempt);
     HttpResponse<byte[]> response = answer.response();
@@ -193,7 +193,7 @@ public final class StoreClient {
         System.nanoTime());
   }
 
-  private List<Long> invoke(List<Invocation> operations, Endpoint node) {
+  private List<Long> invoke(List<Invocation> operations, HttpNode node) {
     String process = name + (incarnation > 1 ? "." + incarnation : "");
     List<Long> ids = new ArrayList<>();
     for (Invocation operation : operations) {

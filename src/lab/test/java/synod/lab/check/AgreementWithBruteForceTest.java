@@ -11,9 +11,9 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.search.Budget;
@@ -29,7 +29,7 @@ class AgreementWithBruteForceTest {
   @Property(tries = 20_000)
   void onHistoriesOfAStoreInWhichOneAnswerWasExchanged(
       @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int operations) {
-    History history =
+    OperationHistory history =
         SimulatedStore.run(
             random, new SimulatedStore.Load(operations, 1, 1 + random.nextInt(4), 0.3, 0.4, 0));
     assertAgreement(withoutStoreRevisions(history, random));
@@ -77,7 +77,7 @@ class AgreementWithBruteForceTest {
             });
   }
 
-  private static void assertAgreement(History history) {
+  private static void assertAgreement(OperationHistory history) {
     boolean expected = BruteForce.linearizable(history.entries());
     collect(expected);
     Verdict verdict = LinearizabilityChecker.check(history);
@@ -98,10 +98,10 @@ class AgreementWithBruteForceTest {
    * The history as a client sees it that isn't told store revisions; in most of them one answer is
    * another one than the store gave.
    */
-  private static History withoutStoreRevisions(History right, Random random) {
-    List<History.Entry> entries = right.entries();
+  private static OperationHistory withoutStoreRevisions(OperationHistory right, Random random) {
+    List<OperationHistory.Entry> entries = right.entries();
     List<Response> outcomes = new ArrayList<>();
-    for (History.Entry entry : entries) {
+    for (OperationHistory.Entry entry : entries) {
       Response outcome = entry.outcome();
       outcomes.add(
           outcome instanceof Response.Read read ? new Response.Read(read.seen()) : outcome);
@@ -117,7 +117,8 @@ class AgreementWithBruteForceTest {
     return rebuilt(right, outcomes);
   }
 
-  private static Response altered(Response outcome, List<History.Entry> entries, Random random) {
+  private static Response altered(
+      Response outcome, List<OperationHistory.Entry> entries, Random random) {
     if (outcome instanceof Response.Applied applied) {
       long revision = Math.max(1, applied.revision() + random.nextInt(3) - 1);
       return new Response.Applied(revision, applied.previous());
@@ -125,17 +126,17 @@ class AgreementWithBruteForceTest {
     if (!(outcome instanceof Response.Read)) {
       return outcome;
     }
-    History.Entry other = entries.get(random.nextInt(entries.size()));
+    OperationHistory.Entry other = entries.get(random.nextInt(entries.size()));
     return other.operation() instanceof Invocation.Put put
             && other.outcome() instanceof Response.Applied applied
         ? new Response.Read(new Seen(put.value(), applied.revision()))
         : new Response.Read(Seen.ABSENT);
   }
 
-  private static History rebuilt(History original, List<Response> outcomes) {
-    History history = new History();
-    for (History.Event event : History.events(original.entries())) {
-      History.Entry entry = event.entry();
+  private static OperationHistory rebuilt(OperationHistory original, List<Response> outcomes) {
+    OperationHistory history = new OperationHistory();
+    for (OperationHistory.Event event : OperationHistory.events(original.entries())) {
+      OperationHistory.Entry entry = event.entry();
       if (event.invocation()) {
         // Numbers are given in the order of calls, which virtual time never changes.
         assertThat(
@@ -148,8 +149,8 @@ class AgreementWithBruteForceTest {
     return history;
   }
 
-  private static History arbitrary(Random random, int operations) {
-    History history = new History();
+  private static OperationHistory arbitrary(Random random, int operations) {
+    OperationHistory history = new OperationHistory();
     List<Long> running = new ArrayList<>();
     int left = operations;
     long time = 0;

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.search.Interval;
@@ -21,12 +21,12 @@ final class BruteForce {
   private BruteForce() {}
 
   /** Whether these operations, all on one key, are linearizable. */
-  static boolean linearizable(List<History.Entry> entries) {
+  static boolean linearizable(List<OperationHistory.Entry> entries) {
     long highest = 0;
-    for (History.Entry entry : entries) {
+    for (OperationHistory.Entry entry : entries) {
       highest = Math.max(highest, highestRevision(entry));
     }
-    List<Timed<History.Entry>> operations = new ArrayList<>();
+    List<Timed<OperationHistory.Entry>> operations = new ArrayList<>();
     entries.stream()
         .filter(entry -> !(entry.outcome() instanceof Response.Refused))
         .forEach(entry -> operations.add(timed(entry)));
@@ -64,7 +64,7 @@ final class BruteForce {
     }
   }
 
-  private static Timed<History.Entry> timed(History.Entry entry) {
+  private static Timed<OperationHistory.Entry> timed(OperationHistory.Entry entry) {
     return new Timed<>(
         entry,
         entry.invokedAt(),
@@ -93,7 +93,7 @@ final class BruteForce {
     return false;
   }
 
-  private static long highestRevision(History.Entry entry) {
+  private static long highestRevision(OperationHistory.Entry entry) {
     long condition =
         entry.operation().condition() instanceof Condition.ModRevision expected
             ? expected.revision()
@@ -116,7 +116,7 @@ final class BruteForce {
    * @param revision of the key's latest change, a deletion too
    */
   private record Key(Bytes value, long revision) {
-    List<Key> after(History.Entry entry, long bound) {
+    List<Key> after(OperationHistory.Entry entry, long bound) {
       Response outcome = entry.outcome();
       boolean holds = holds(entry.operation().condition());
       boolean changes = holds && (entry.operation() instanceof Invocation.Put || value != null);

@@ -8,8 +8,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import synod.lab.check.SimulatedStore.Load;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -34,7 +34,8 @@ class CorrectStoreHistoriesTest {
   /** As a minute of sixteen clients makes it that send 500 operations a second to 16 keys. */
   @Test
   void areCheckedInLinearTimeWhenTheyAreLong() {
-    History history = SimulatedStore.run(new Random(7), new Load(30_000, 16, 16, 0.02, 0.2, 0.1));
+    OperationHistory history =
+        SimulatedStore.run(new Random(7), new Load(30_000, 16, 16, 0.02, 0.2, 0.1));
     long begun = System.nanoTime();
     Verdict verdict = LinearizabilityChecker.check(history);
     System.out.printf("%s, %d ms%n", verdict, (System.nanoTime() - begun) / 1_000_000);
@@ -46,8 +47,9 @@ class CorrectStoreHistoriesTest {
   /** A stale read near the end of a long history is found and explained by a few operations. */
   @Test
   void areRejectedForOneStaleReadAmongMany() {
-    History history = SimulatedStore.run(new Random(7), new Load(30_000, 16, 16, 0.02, 0.2, 0));
-    History.Entry first =
+    OperationHistory history =
+        SimulatedStore.run(new Random(7), new Load(30_000, 16, 16, 0.02, 0.2, 0));
+    OperationHistory.Entry first =
         history.entries().stream()
             .filter(entry -> entry.outcome() instanceof Response.Applied)
             .filter(entry -> entry.operation() instanceof Invocation.Put)

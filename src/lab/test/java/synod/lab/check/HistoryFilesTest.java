@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.HistoryFormatException;
 import synod.lab.history.HistoryReader;
 import synod.lab.history.HistoryWriter;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -75,14 +75,14 @@ class HistoryFilesTest {
         writer.complete(ids.get(i), outcomes.get(i));
       }
     }
-    List<History.Entry> entries = HistoryReader.read(file).entries();
-    assertThat(entries).extracting(History.Entry::operation).isEqualTo(operations);
+    List<OperationHistory.Entry> entries = HistoryReader.read(file).entries();
+    assertThat(entries).extracting(OperationHistory.Entry::operation).isEqualTo(operations);
     assertThat(entries.subList(0, outcomes.size()))
-        .extracting(History.Entry::outcome)
+        .extracting(OperationHistory.Entry::outcome)
         .isEqualTo(outcomes);
-    History.Entry last = entries.get(outcomes.size());
+    OperationHistory.Entry last = entries.get(outcomes.size());
     assertThat(last.open()).isTrue();
-    assertThat(last.completedAt()).isEqualTo(History.NEVER);
+    assertThat(last.completedAt()).isEqualTo(OperationHistory.NEVER);
     assertThat(entries.get(0).invokedAt()).isEqualTo(-5);
     assertThat(entries.get(0).completedAt()).isEqualTo(-5 + operations.size());
     assertThat(entries)
@@ -91,7 +91,7 @@ class HistoryFilesTest {
 
   @Test
   void aRecordedHistoryIsJudgedLikeTheOneInMemory() throws IOException {
-    History history =
+    OperationHistory history =
         SimulatedStore.run(new Random(3), new SimulatedStore.Load(500, 3, 8, 0.1, 0.3, 0.2));
     Verdict verdict = HistoryFiles.check(recorded(history));
     assertThat(verdict).isEqualTo(LinearizabilityChecker.check(history));
@@ -100,7 +100,7 @@ class HistoryFilesTest {
 
   @Test
   void aFileThatIsCutOffAnywhereIsReadUpToThere() throws IOException {
-    History history =
+    OperationHistory history =
         SimulatedStore.run(new Random(5), new SimulatedStore.Load(8, 1, 3, 0.1, 0.3, 0.2));
     byte[] whole = Files.readAllBytes(recorded(history));
     int header = new String(whole, StandardCharsets.UTF_8).indexOf('\n');
@@ -283,7 +283,9 @@ class HistoryFilesTest {
     writer.complete(id, new Response.Applied(1));
     assertThatIllegalStateException()
         .isThrownBy(() -> writer.invoke("c", "n", new Invocation.Get(KEY)));
-    assertThat(HistoryReader.read(file).entries()).singleElement().matches(History.Entry::open);
+    assertThat(HistoryReader.read(file).entries())
+        .singleElement()
+        .matches(OperationHistory.Entry::open);
   }
 
   @Test
@@ -314,13 +316,13 @@ class HistoryFilesTest {
   }
 
   /** The same history as a writer would have recorded it. */
-  private Path recorded(History history) throws IOException {
+  private Path recorded(OperationHistory history) throws IOException {
     Path file = folder.resolve("recorded.jsonl");
-    List<History.Event> events = History.events(history.entries());
+    List<OperationHistory.Event> events = OperationHistory.events(history.entries());
     AtomicLong now = new AtomicLong();
     try (HistoryWriter writer = HistoryWriter.create(file, now::get)) {
-      for (History.Event event : events) {
-        History.Entry entry = event.entry();
+      for (OperationHistory.Event event : events) {
+        OperationHistory.Entry entry = event.entry();
         now.set(event.invocation() ? entry.invokedAt() : entry.completedAt());
         if (event.invocation()) {
           writer.invoke(entry.process(), entry.node(), entry.operation());

@@ -8,9 +8,9 @@ import static synod.lab.history.Invocation.Condition.modRevision;
 
 import org.junit.jupiter.api.Test;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.search.Budget;
@@ -65,7 +65,7 @@ class LinearizabilityCheckerTest {
 
   @Test
   void anOperationThatEndsWhenAnotherBeginsIsConcurrentIfTheOtherWasRecordedFirst() {
-    History history = new History();
+    OperationHistory history = new OperationHistory();
     long put = history.invoke("a", "", new Invocation.Put(Scenario.KEY, value("a"), NONE), 1);
     long get = history.invoke("b", "", new Invocation.Get(Scenario.KEY), 2);
     history.complete(put, new Response.Applied(1), 2);
@@ -351,7 +351,7 @@ class LinearizabilityCheckerTest {
   static final class Scenario {
     static final Bytes KEY = Bytes.utf8("k");
 
-    private final History history = new History();
+    private final OperationHistory history = new OperationHistory();
     private Bytes key = KEY;
 
     Scenario onKey(String name) {
@@ -391,7 +391,7 @@ class LinearizabilityCheckerTest {
       return add(from, to, new Invocation.Get(key), new Response.Read(Seen.ABSENT));
     }
 
-    History history() {
+    OperationHistory history() {
       return history;
     }
 

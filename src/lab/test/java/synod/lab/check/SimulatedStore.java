@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -34,7 +34,7 @@ final class SimulatedStore {
 
   private final Random random;
   private final Load load;
-  private final History history = new History();
+  private final OperationHistory history = new OperationHistory();
   private final PriorityQueue<Event> queue =
       new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::order));
   private final Map<Bytes, Version> content = new HashMap<>();
@@ -54,7 +54,7 @@ final class SimulatedStore {
     past.add(Map.of());
   }
 
-  static History run(Random random, Load load) {
+  static OperationHistory run(Random random, Load load) {
     SimulatedStore store = new SimulatedStore(random, load);
     for (int i = 0; i < load.processes(); i++) {
       String process = "c" + i;

@@ -5,8 +5,8 @@ import static synod.lab.history.Invocation.Condition.NONE;
 import org.junit.jupiter.api.Test;
 import synod.lab.check.LinearizabilityCheckerTest.Scenario;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
@@ -21,7 +21,7 @@ class TransactionHistoriesTest {
    * @param outcome null if the client isn't told any
    */
   private Scenario putBoth(long from, long to, Response outcome) {
-    History history = scenario.history();
+    OperationHistory history = scenario.history();
     long first = history.invoke("t", "n1", new Invocation.Put(ONE, Bytes.utf8("a"), NONE), from);
     long second = history.invokeWith(first, new Invocation.Put(OTHER, Bytes.utf8("b"), NONE));
     if (outcome != null) {
@@ -61,14 +61,14 @@ class TransactionHistoriesTest {
 
   @Test
   void ifNobodyWasToldItsOutcomeOneHalfStillShowsTheOther() {
-    putBoth(1, History.NEVER, null);
+    putBoth(1, OperationHistory.NEVER, null);
     read(2, 3, ONE, seen("a", 1), 1);
     read(4, 5, OTHER, Seen.ABSENT, 1).isViolation("put \"b\"");
   }
 
   @Test
   void ifNobodyWasToldItsOutcomeItMayTakeNone() {
-    putBoth(1, History.NEVER, null);
+    putBoth(1, OperationHistory.NEVER, null);
     read(2, 3, ONE, Seen.ABSENT, 0);
     read(4, 5, OTHER, Seen.ABSENT, 0).isLinearizable();
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
@@ -29,7 +29,7 @@ class DemoChaosTest {
   private HttpServer server;
   private DemoChaos chaos;
 
-  private record Node(String name, String url) implements Endpoint {}
+  private record Node(String name, String url) implements HttpNode {}
 
   @BeforeEach
   void start() throws Exception {

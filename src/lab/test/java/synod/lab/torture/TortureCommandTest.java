@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.cli.io.Failures;
-import synod.lab.machine.Kind;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Shell;
 import synod.testkit.PackagedNodes;
 
@@ -118,7 +118,7 @@ class TortureCommandTest {
   void theHelpTellsOfEveryFault() {
     List<String> help = new CommandLine(new TortureCommand()).getUsageMessage().lines().toList();
 
-    for (Kind kind : Kind.values()) {
+    for (FaultKind kind : FaultKind.values()) {
       assertThat(help).anyMatch(line -> line.startsWith("  " + kind.label() + " "));
     }
   }

@@ -9,12 +9,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import synod.cli.io.Endpoint;
+import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 
 class HistoryAuditTest {
-  private record Node(String name, String url) implements Endpoint {}
+  private record Node(String name, String url) implements HttpNode {}
 
   private static Invocation put(String key, String value) {
     return new Invocation.Put(Bytes.utf8(key), Bytes.utf8(value), Invocation.Condition.NONE);

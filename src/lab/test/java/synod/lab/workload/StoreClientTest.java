@@ -24,8 +24,8 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.lab.history.Bytes;
-import synod.lab.history.History;
 import synod.lab.history.Invocation;
+import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.node.config.Ports;
@@ -39,7 +39,7 @@ class StoreClientTest {
 
   private record Answer(int status, String body) {}
 
-  private final History history = new History();
+  private final OperationHistory history = new OperationHistory();
   private final Acknowledged acknowledged = new Acknowledged();
 
   /** Those to transactions. */
@@ -92,7 +92,7 @@ class StoreClientTest {
   private List<Response> outcomes(String answer, Invocation... operations) {
     answers.add(new Answer(200, answer));
     client.transact(List.of(operations), nodes);
-    return history.entries().stream().map(History.Entry::outcome).toList();
+    return history.entries().stream().map(OperationHistory.Entry::outcome).toList();
   }
 
   @Test

@@ -253,7 +253,7 @@ final class ActorSimulation extends Schedule {
             1 << 20),
         isHealed() ? calm() : chaos,
         NodeConfig.Security.NONE,
-        new NodeConfig.Upkeep(20, 4 << 10, Duration.ofSeconds(2)));
+        new NodeConfig.Housekeeping(20, 4 << 10, Duration.ofSeconds(2)));
   }
 
   private static NodeConfig.Node describe(Host host) {

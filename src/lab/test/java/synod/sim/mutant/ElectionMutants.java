@@ -8,7 +8,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 import synod.sim.node.SimNode;
 import synod.store.log.EntryCodec;
 
@@ -129,7 +129,7 @@ final class ElectionMutants {
   /** A new leader proposes right behind the last slot that its promises have reported. */
   static final class IgnoresPrimaryOrder implements Mutant {
     @Override
-    public Values values(SimNode node) {
+    public ValueInspector values(SimNode node) {
       return EntryCodec::endsEpoch;
     }
   }

@@ -15,7 +15,7 @@ import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 import synod.paxos.acceptor.Acceptor;
 import synod.sim.node.AcceptorLife;
 import synod.sim.node.SimNode;
@@ -31,8 +31,8 @@ public final class EpochMutants {
   /** A leader proposes behind its change, and counts the votes of the old members there. */
   static final class ProposesBehindTheEnd implements Mutant {
     @Override
-    public Values values(SimNode node) {
-      return Values.inPrimaryOrder((value, epoch) -> false);
+    public ValueInspector values(SimNode node) {
+      return ValueInspector.inPrimaryOrder((value, epoch) -> false);
     }
   }
 

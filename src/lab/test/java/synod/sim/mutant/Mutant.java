@@ -9,7 +9,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;
@@ -79,8 +79,8 @@ public interface Mutant {
   }
 
   /** What a proposer knows about values. */
-  default Values values(SimNode node) {
-    return Values.inPrimaryOrder(EntryCodec::endsEpoch);
+  default ValueInspector values(SimNode node) {
+    return ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch);
   }
 
   /** The round that a proposer finds on its disk when it starts. */

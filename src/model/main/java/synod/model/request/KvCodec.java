@@ -259,7 +259,7 @@ public final class KvCodec {
     boolean choosesSession = from.bool();
     // Many within each other would use up the stack.
     Command command = from.next() == AUTHORIZED ? null : readCommand(from);
-    if (command == null || command instanceof Command.Upkeep) {
+    if (command == null || command instanceof Command.Internal) {
       throw from.malformed("it doesn't matter who sends this command");
     }
     return new Command.Authorized(principal, choosesSession, command);

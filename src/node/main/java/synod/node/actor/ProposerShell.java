@@ -12,7 +12,7 @@ import synod.node.runtime.NodeContext;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 import synod.paxos.proposer.Proposer;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -39,7 +39,7 @@ public final class ProposerShell implements RoleShell {
             node.members().configuration(),
             node.paxos(),
             () -> new LogClock(() -> node.logTime().millis(), node::now)::entry,
-            Values.inPrimaryOrder(EntryCodec::endsEpoch),
+            ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());
   }

@@ -20,11 +20,11 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import synod.node.message.Envelope;
-import synod.node.message.Part;
+import synod.node.message.Fragment;
 import synod.node.message.RoleMessage;
-import synod.node.runtime.Assembler;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Reassembler;
 import synod.node.runtime.RoleLifecycle;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
@@ -103,7 +103,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
   private final RoleLifecycle lifecycle;
   private final ShellFactory factory;
   private final TimerScheduler<RoleMessage> timers;
-  private final Assembler assembler;
+  private final Reassembler assembler;
 
   /** Tells completions of this incarnation's writes from those of earlier ones. */
   private final long incarnation;
@@ -132,7 +132,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     this.lifecycle = node.lifecycle(role);
     this.factory = factory;
     this.timers = timers;
-    this.assembler = new Assembler(context.getSystem());
+    this.assembler = new Reassembler(context.getSystem());
     this.incarnation = lifecycle.nextIncarnation();
     long downtime = lifecycle.downtimeLeft();
     if (downtime > 0) {
@@ -346,7 +346,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
       if (shell.wakeUpAt() <= now) {
         execute(shell.tick(now));
       }
-    } else if (message instanceof Part part) {
+    } else if (message instanceof Fragment part) {
       assembler.add(part).ifPresent(whole -> onAny((RoleMessage) whole));
       return;
     } else if (message instanceof RoleMessage.Settled) {

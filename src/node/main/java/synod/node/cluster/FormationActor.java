@@ -123,7 +123,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     this.nonce = node.randomPositive();
     node.standing(formation.self());
     onAskAgain();
-    timers.startTimerWithFixedDelay(Internal.MARK, node.config().upkeep().compareInterval());
+    timers.startTimerWithFixedDelay(Internal.MARK, node.config().housekeeping().compareInterval());
   }
 
   public static Behavior<Command> create(NodeContext node) {

@@ -104,7 +104,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
     ActorRefResolver resolver = ActorRefResolver.get(system);
     ActorRef<CborSerializable> there =
         resolver.resolveActorRef(
-            "akka://" + clusterName + "@" + address + "/system/" + MembersActor.NAME);
+            "akka://" + clusterName + "@" + address + "/system/" + ReconfigurationActor.NAME);
     try {
       return Optional.of(
           AskPattern.<CborSerializable, RunningCluster>ask(

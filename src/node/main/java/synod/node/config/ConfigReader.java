@@ -140,8 +140,8 @@ public final class ConfigReader {
     int channelPort = settings.integer(LISTEN_CHANNEL, 0, 65535);
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
-    NodeConfig.Upkeep upkeep =
-        new NodeConfig.Upkeep(
+    NodeConfig.Housekeeping housekeeping =
+        new NodeConfig.Housekeeping(
             settings.number("synod.history.max-revisions", 1, Long.MAX_VALUE),
             settings.bytes("synod.history.max-bytes", 1 << 10, Long.MAX_VALUE),
             settings.duration("synod.compare-interval"));
@@ -165,7 +165,7 @@ public final class ConfigReader {
         limits,
         chaos,
         security,
-        upkeep);
+        housekeeping);
   }
 
   private void failIfWrong() {

@@ -52,7 +52,7 @@ public record NodeConfig(
     Limits limits,
     Chaos chaos,
     Security security,
-    Upkeep upkeep) {
+    Housekeeping housekeeping) {
   /** Timeout of each shutdown step that waits for a role. */
   public static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -209,15 +209,16 @@ public record NodeConfig(
   }
 
   /**
-   * Settings of the cluster's own upkeep.
+   * Settings of the cluster's own housekeeping.
    *
    * @param historyRevisions limit on the changes in the history
    * @param historyBytes limit on the size of the history in bytes
    * @param compareInterval how often each replica reports its state to the others
    */
-  public record Upkeep(long historyRevisions, long historyBytes, Duration compareInterval) {
+  public record Housekeeping(long historyRevisions, long historyBytes, Duration compareInterval) {
     /** The default configuration. */
-    public static final Upkeep DEFAULT = new Upkeep(100_000, 64L << 20, Duration.ofSeconds(10));
+    public static final Housekeeping DEFAULT =
+        new Housekeeping(100_000, 64L << 20, Duration.ofSeconds(10));
   }
 
   /**

@@ -30,7 +30,7 @@ public final class Peers {
   private final NodeContext node;
   private final String fingerprint;
   private final ActorRefResolver resolver;
-  private final Parts parts;
+  private final Fragmenter parts;
   private final Map<Address, ActorRef<CborSerializable>> remote = new ConcurrentHashMap<>();
 
   /** Nodes whose messages were refused: each is logged once. */
@@ -40,7 +40,7 @@ public final class Peers {
   private volatile PeerChannels channels;
 
   /** Null if messages go straight to the others. */
-  private volatile Disturbance disturbance;
+  private volatile NetworkFaults disturbance;
 
   private record Address(String node, Role role) {}
 
@@ -48,7 +48,7 @@ public final class Peers {
     this.node = node;
     this.fingerprint = node.config().fingerprint();
     this.resolver = ActorRefResolver.get(system);
-    this.parts = new Parts(system, node.config().limits().partBytes());
+    this.parts = new Fragmenter(system, node.config().limits().partBytes());
   }
 
   /** From now on messages take a channel to each node to which one is up, and Akka otherwise. */
@@ -57,7 +57,7 @@ public final class Peers {
     membersChanged();
   }
 
-  public void disturb(Disturbance chosen) {
+  public void disturb(NetworkFaults chosen) {
     disturbance = chosen;
   }
 
@@ -88,7 +88,7 @@ public final class Peers {
       }
       return;
     }
-    Disturbance present = disturbance;
+    NetworkFaults present = disturbance;
     if (present == null) {
       transmit(to, role, message);
     } else {

@@ -29,7 +29,7 @@ public final class ClientTls implements X509TrustManager {
   public record Policy(
       boolean requiresCertificate, Set<String> protocols, List<String> cipherSuites) {}
 
-  private final List<Renewable<?>> files = new ArrayList<>();
+  private final List<Reloadable<?>> files = new ArrayList<>();
   private final Policy policy;
   private final Supplier<OwnCertificate> own;
   private final Supplier<List<X509Certificate>> cas;
@@ -54,14 +54,14 @@ public final class ClientTls implements X509TrustManager {
         from.crl == null ? List::of : file(from.crl, () -> PemFiles.revocationLists(from.crl));
   }
 
-  private <T> Supplier<T> file(Path path, Renewable.Loader<T> loader) throws IOException {
-    Renewable<T> file = new Renewable<>(path, loader);
+  private <T> Supplier<T> file(Path path, Reloadable.Loader<T> loader) throws IOException {
+    Reloadable<T> file = new Reloadable<>(path, loader);
     files.add(file);
     return file;
   }
 
   /** The files that are not shared with {@link Tls}. */
-  public List<Renewable<?>> files() {
+  public List<Reloadable<?>> files() {
     return files;
   }
 
@@ -75,7 +75,7 @@ public final class ClientTls implements X509TrustManager {
 
   /** Presents the current certificate in each new handshake. */
   public X509KeyManager keys() {
-    return new RenewedKeys(own);
+    return new ReloadingKeys(own);
   }
 
   /** Whether there is a CA by which certificates of clients can be checked. */

@@ -45,7 +45,7 @@ public final class Tls implements Encryption {
   private final Path certificateFile;
   private final Path keyFile;
   private final Path caFile;
-  private final Renewable<Contents> contents;
+  private final Reloadable<Contents> contents;
 
   /** Replaced at each renewal, so that no session from before it can be resumed. */
   private volatile SSLContext context;
@@ -54,7 +54,7 @@ public final class Tls implements Encryption {
     certificateFile = certificate.toAbsolutePath();
     keyFile = key.toAbsolutePath();
     caFile = ca.toAbsolutePath();
-    contents = new Renewable<>(certificate, () -> load(certificate, key, ca));
+    contents = new Reloadable<>(certificate, () -> load(certificate, key, ca));
     context = context(contents.get());
   }
 
@@ -118,14 +118,14 @@ public final class Tls implements Encryption {
 
   /**
    * Akka settings that restrict an actor system to peers with a certificate of the CA, as client
-   * and as server: see {@link RenewedSslEngines}.
+   * and as server: see {@link ReloadingSslEngines}.
    */
   public Map<String, Object> akkaSettings() {
     return Map.of(
         "akka.remote.artery.transport",
         "tls-tcp",
         AKKA + "ssl-engine-provider",
-        RenewedSslEngines.class.getName(),
+        ReloadingSslEngines.class.getName(),
         AKKA + "rotating-keys-engine.cert-file",
         certificateFile.toString(),
         AKKA + "rotating-keys-engine.key-file",
@@ -214,7 +214,7 @@ public final class Tls implements Encryption {
   }
 
   private static SSLContext context(Contents contents) {
-    return context(new KeyManager[] {new RenewedKeys(contents::own)}, contents.cas());
+    return context(new KeyManager[] {new ReloadingKeys(contents::own)}, contents.cas());
   }
 
   public static SSLContext context(KeyManager[] keys, List<X509Certificate> cas) {

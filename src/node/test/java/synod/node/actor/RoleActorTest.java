@@ -110,7 +110,7 @@ public class RoleActorTest {
         new NodeConfig.Chaos(
             Set.of(), Duration.ofSeconds(10), Duration.ofMillis(500), Duration.ofSeconds(3), 1),
         NodeConfig.Security.NONE,
-        NodeConfig.Upkeep.DEFAULT);
+        NodeConfig.Housekeeping.DEFAULT);
   }
 
   @BeforeEach

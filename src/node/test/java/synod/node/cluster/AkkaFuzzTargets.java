@@ -16,8 +16,8 @@ import synod.node.config.ConfigFiles;
 import synod.node.framing.FrameReader;
 import synod.node.message.CborSerializable;
 import synod.node.message.Envelope;
+import synod.node.message.Fragment;
 import synod.node.message.MembersMessage;
-import synod.node.message.Part;
 import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
 
@@ -27,7 +27,7 @@ public final class AkkaFuzzTargets implements AutoCloseable {
   private static final List<Class<? extends CborSerializable>> MESSAGES =
       List.of(
           Envelope.class,
-          Part.class,
+          Fragment.class,
           FormationActor.Ask.class,
           FormationActor.Answer.class,
           MembersMessage.Ask.class,
@@ -35,9 +35,9 @@ public final class AkkaFuzzTargets implements AutoCloseable {
           MembersMessage.Introduce.class,
           RunningCluster.class,
           RelayMessage.FromNode.class,
-          UpkeepActor.AskVersion.class,
-          UpkeepActor.Version.class,
-          UpkeepActor.OverQuota.class);
+          HousekeepingActor.AskVersion.class,
+          HousekeepingActor.Version.class,
+          HousekeepingActor.OverQuota.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;

@@ -28,10 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.model.KvLimits;
 import synod.node.cluster.FormationActor;
-import synod.node.cluster.UpkeepActor;
+import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
-import synod.node.runtime.Assembler;
-import synod.node.runtime.Parts;
+import synod.node.runtime.Fragmenter;
+import synod.node.runtime.Reassembler;
 import synod.paxos.DiskHistory;
 import synod.paxos.Message;
 import synod.paxos.acceptor.Formation.Standing;
@@ -97,16 +97,17 @@ class MessageSerializationTest {
   void aMessageOfAnySizeTravelsInFramesThatPass(Message message) {
     Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
     TestProbe<CborSerializable> wire = KIT.createTestProbe();
-    new Parts(KIT.system(), PART_BYTES).send(wire.getRef(), sent, MessageCodec.sizeOf(message));
+    new Fragmenter(KIT.system(), PART_BYTES)
+        .send(wire.getRef(), sent, MessageCodec.sizeOf(message));
 
-    Assembler assembler = new Assembler(KIT.system());
+    Reassembler assembler = new Reassembler(KIT.system());
     Optional<Object> whole = Optional.empty();
     while (whole.isEmpty()) {
       CborSerializable frame = wire.receiveMessage();
       assertThat(SERIALIZATION.serialize(frame).get().length).isLessThan(FRAME_BYTES - 4_096);
       whole =
-          frame instanceof Part part
-              ? assembler.add((Part) transported(part))
+          frame instanceof Fragment part
+              ? assembler.add((Fragment) transported(part))
               : Optional.of(transported(frame));
     }
     assertSame(whole.get(), sent);
@@ -115,7 +116,7 @@ class MessageSerializationTest {
   @Test
   void partsOfSeveralMessagesMayComeInAnyOrderAndTwice() {
     TestProbe<CborSerializable> wire = KIT.createTestProbe();
-    Parts parts = new Parts(KIT.system(), PART_BYTES);
+    Fragmenter parts = new Fragmenter(KIT.system(), PART_BYTES);
     for (long id = 1; id <= 3; id++) {
       Message.Submit submit = new Message.Submit(1, id, LARGEST);
       parts.send(
@@ -126,11 +127,11 @@ class MessageSerializationTest {
     frames.addAll(frames.subList(0, each - 1));
     Collections.reverse(frames);
 
-    Assembler assembler = new Assembler(KIT.system());
+    Reassembler assembler = new Reassembler(KIT.system());
     List<Long> ids = new ArrayList<>();
     for (CborSerializable frame : frames) {
       assembler
-          .add((Part) frame)
+          .add((Fragment) frame)
           .map(Envelope.class::cast)
           .ifPresent(whole -> ids.add(((Message.Submit) whole.message()).id()));
     }
@@ -139,7 +140,7 @@ class MessageSerializationTest {
 
   @Test
   void partsThatMakeNoSenseAreDropped() {
-    Assembler assembler = new Assembler(KIT.system());
+    Reassembler assembler = new Reassembler(KIT.system());
     assertThat(assembler.add(part(-1, 2))).isEmpty();
     assertThat(assembler.add(part(2, 2))).isEmpty();
     assertThat(assembler.add(part(0, 0))).isEmpty();
@@ -150,23 +151,25 @@ class MessageSerializationTest {
   void emptyPartsCountTowardsTheLimitOfIncompleteMessages() {
     TestProbe<CborSerializable> wire = KIT.createTestProbe();
     Message submit = new Message.Submit(1, 1, new byte[PART_BYTES]);
-    new Parts(KIT.system(), PART_BYTES)
+    new Fragmenter(KIT.system(), PART_BYTES)
         .send(
             wire.getRef(),
             new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
             PART_BYTES + 1);
-    Assembler assembler = new Assembler(KIT.system());
-    assembler.add((Part) wire.receiveMessage());
+    Reassembler assembler = new Reassembler(KIT.system());
+    assembler.add((Fragment) wire.receiveMessage());
 
     for (int id = 0; id < 1_000; id++) {
-      assembler.add(new Part("flood", id, 0, 4_096, 1, "", new byte[0]));
+      assembler.add(new Fragment("flood", id, 0, 4_096, 1, "", new byte[0]));
     }
 
-    assertThat(assembler.add((Part) wire.receiveMessage())).as("the oldest was dropped").isEmpty();
+    assertThat(assembler.add((Fragment) wire.receiveMessage()))
+        .as("the oldest was dropped")
+        .isEmpty();
   }
 
-  private static Part part(int index, int count) {
-    return new Part("s", 1, index, count, 1, "", new byte[] {1});
+  private static Fragment part(int index, int count) {
+    return new Fragment("s", 1, index, count, 1, "", new byte[] {1});
   }
 
   @Test
@@ -178,8 +181,8 @@ class MessageSerializationTest {
             new FormationActor.Ask("f", "n1", 1, "cluster", disks),
             new FormationActor.Answer("f", "n2", 1, Standing.UNFORMED, null, "", Map.of()),
             new FormationActor.Answer("f", "n2", 1, Standing.MEMBER, "cluster", "ab", disks),
-            new UpkeepActor.UsersState("f", 3, true),
-            new UpkeepActor.OverQuota("f", "n1"))
+            new HousekeepingActor.UsersState("f", 3, true),
+            new HousekeepingActor.OverQuota("f", "n1"))
         .forEach(sent -> assertSame(transported(sent), sent));
   }
 

@@ -16,7 +16,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * The learner ("Paxos Made Simple" §2.3): finds out which values are chosen and hands them to the
@@ -44,7 +44,7 @@ public final class Learner {
   private final PaxosSettings settings;
   private final ChosenLog log;
   private final Snapshots snapshots;
-  private final Values values;
+  private final ValueInspector values;
 
   /** The one that decides on the slot behind {@code applied}, unless {@code isEpochOver}. */
   private Configuration configuration;
@@ -125,7 +125,7 @@ public final class Learner {
       boolean hasAcceptor,
       boolean hasProposer,
       Configuration configuration,
-      Values values,
+      ValueInspector values,
       PaxosSettings settings,
       long applied,
       ChosenLog log,

@@ -14,7 +14,7 @@ import synod.paxos.Invariant;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * One campaign's promises ("Paxos Made Simple" §2.2, phase 1), for all slots from the first
@@ -28,7 +28,7 @@ import synod.paxos.Values;
 final class Phase1 {
   private final Ballot ballot;
   private final Quorums quorums;
-  private final Values values;
+  private final ValueInspector values;
 
   /**
    * The first slot of the current piece. Invariant: never goes back; nothing was proposed at this
@@ -64,7 +64,7 @@ final class Phase1 {
    */
   record Piece(long from, long upTo, NavigableMap<Long, Entry> entries, boolean isLast) {}
 
-  Phase1(Ballot ballot, long from, Quorums quorums, Values values) {
+  Phase1(Ballot ballot, long from, Quorums quorums, ValueInspector values) {
     this.ballot = ballot;
     this.first = from;
     this.from = from;

@@ -18,7 +18,7 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * A leader's slots ("Paxos Made Simple" §2.2, phase 2, and §3): re-proposes the entries that the
@@ -47,7 +47,7 @@ final class Phase2 {
 
   private final PaxosSettings settings;
   private final Function<List<byte[]>, byte[]> assemble;
-  private final Values values;
+  private final ValueInspector values;
 
   /** Reported entries that aren't re-proposed yet: one piece of the promises at most. */
   private final NavigableMap<Long, Entry> recovered;
@@ -117,7 +117,7 @@ final class Phase2 {
       Quorums quorums,
       PaxosSettings settings,
       Function<List<byte[]>, byte[]> assemble,
-      Values values) {
+      ValueInspector values) {
     this.ballot = ballot;
     this.from = first.from();
     this.quorums = quorums;
@@ -261,7 +261,7 @@ final class Phase2 {
       lastOfEpoch = slot;
     }
     bytesInFlight += value.length;
-    long interval = settings.retransmitInterval().toNanos() * Patience.factor(value);
+    long interval = settings.retransmitInterval().toNanos() * TimeoutBackoff.factor(value);
     inFlight.put(slot, new InFlight(value, keys, now, interval));
     for (String acceptor : quorums.acceptors()) {
       effects.add(accept(acceptor, slot, value));
@@ -297,7 +297,7 @@ final class Phase2 {
         (slot, proposal) -> {
           if (now >= proposal.repeatAt) {
             proposal.interval =
-                Math.min(2 * proposal.interval, longest * Patience.factor(proposal.value));
+                Math.min(2 * proposal.interval, longest * TimeoutBackoff.factor(proposal.value));
             proposal.repeatAt = now + proposal.interval;
             for (String acceptor : quorums.acceptors()) {
               if (!proposal.votes.contains(acceptor)) {

@@ -21,7 +21,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.Values;
+import synod.paxos.ValueInspector;
 
 /**
  * The proposer: follows the distinguished proposer, or is it ("Paxos Made Simple" §2.4, §3).
@@ -54,10 +54,10 @@ public final class Proposer {
   private final String node;
   private final long incarnation;
   private final PaxosSettings settings;
-  private final Values values;
+  private final ValueInspector values;
   private final Supplier<Function<List<byte[]>, byte[]>> assemble;
   private final LongUnaryOperator random;
-  private final Patience patience = new Patience();
+  private final TimeoutBackoff patience = new TimeoutBackoff();
 
   private Phase phase = Phase.FOLLOWING;
 
@@ -158,7 +158,7 @@ public final class Proposer {
       Configuration configuration,
       PaxosSettings settings,
       Supplier<Function<List<byte[]>, byte[]>> assemble,
-      Values values,
+      ValueInspector values,
       LongUnaryOperator random,
       long now) {
     this.node = node;

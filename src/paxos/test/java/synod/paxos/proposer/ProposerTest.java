@@ -155,7 +155,7 @@ class ProposerTest {
 
   // Large values: four times the timeouts
 
-  private static final byte[] LARGE = new byte[3 * Patience.BYTES_PER_TIMEOUT];
+  private static final byte[] LARGE = new byte[3 * TimeoutBackoff.BYTES_PER_TIMEOUT];
 
   private void promiseLarge(String acceptor, Ballot ballot) {
     List<Entry> entries = List.of(new Entry(5, ballot(1, "A"), LARGE));

@@ -1,8 +1,8 @@
 package synod.etcd.admin;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static synod.etcd.rpc.Refusal.Code.FAILED_PRECONDITION;
-import static synod.etcd.rpc.Refusal.Code.INVALID_ARGUMENT;
+import static synod.etcd.rpc.EtcdError.Code.FAILED_PRECONDITION;
+import static synod.etcd.rpc.EtcdError.Code.INVALID_ARGUMENT;
 import static synod.server.AuditLog.quoted;
 
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.AccessControl.Role;
@@ -21,14 +21,15 @@ import synod.model.KeyRange;
 
 /**
  * A change of users and roles, before it is proposed. Refuses what etcd refuses; every method
- * throws a {@link Refusal} for that.
+ * throws a {@link EtcdError} for that.
  */
 final class AuthDraft {
-  static final Refusal NO_SUCH_USER = Refusal.of(FAILED_PRECONDITION, "user name not found");
-  static final Refusal NO_SUCH_ROLE = Refusal.of(FAILED_PRECONDITION, "role name not found");
+  static final EtcdError NO_SUCH_USER = EtcdError.of(FAILED_PRECONDITION, "user name not found");
+  static final EtcdError NO_SUCH_ROLE = EtcdError.of(FAILED_PRECONDITION, "role name not found");
 
   private static final String ROOT = AccessControl.ROOT;
-  static final Refusal INVALID_MANAGEMENT = Refusal.of(INVALID_ARGUMENT, "invalid auth management");
+  static final EtcdError INVALID_MANAGEMENT =
+      EtcdError.of(INVALID_ARGUMENT, "invalid auth management");
 
   private static final Comparator<Grant> BY_KEY =
       Comparator.<Grant, byte[]>comparing(grant -> grant.range().key(), Arrays::compareUnsigned)
@@ -71,10 +72,10 @@ final class AuthDraft {
       return;
     }
     if (!users.containsKey(ROOT)) {
-      throw Refusal.of(FAILED_PRECONDITION, "root user does not exist");
+      throw EtcdError.of(FAILED_PRECONDITION, "root user does not exist");
     }
     if (!users.get(ROOT).roles().contains(ROOT)) {
-      throw Refusal.of(FAILED_PRECONDITION, "root user does not have root role");
+      throw EtcdError.of(FAILED_PRECONDITION, "root user does not have root role");
     }
     isEnabled = true;
     tokenKey = newKey;
@@ -100,7 +101,7 @@ final class AuthDraft {
     summary = "added user " + quoted(name);
     requireName(name, "user name is empty");
     if (users.containsKey(name)) {
-      throw Refusal.of(FAILED_PRECONDITION, "user name already exists");
+      throw EtcdError.of(FAILED_PRECONDITION, "user name already exists");
     }
     users.put(name, new User(passwordHash, nextRevision(), new TreeSet<>()));
   }
@@ -138,7 +139,7 @@ final class AuthDraft {
     User user = user(name);
     SortedSet<String> left = new TreeSet<>(user.roles());
     if (!left.remove(role)) {
-      throw Refusal.of(FAILED_PRECONDITION, "role is not granted to the user");
+      throw EtcdError.of(FAILED_PRECONDITION, "role is not granted to the user");
     }
     users.put(name, new User(user.passwordHash(), user.since(), left));
   }
@@ -157,7 +158,7 @@ final class AuthDraft {
     summary = "added role " + quoted(name);
     requireName(name, "role name is empty");
     if (roles.containsKey(name)) {
-      throw Refusal.of(FAILED_PRECONDITION, "role name already exists");
+      throw EtcdError.of(FAILED_PRECONDITION, "role name already exists");
     }
     roles.put(name, new Role(List.of()));
   }
@@ -196,7 +197,7 @@ final class AuthDraft {
     Role role = role(name);
     List<Grant> left = without(role, range);
     if (left.size() == role.grants().size()) {
-      throw Refusal.of(FAILED_PRECONDITION, "permission is not granted to the role");
+      throw EtcdError.of(FAILED_PRECONDITION, "permission is not granted to the role");
     }
     roles.put(name, new Role(left));
   }
@@ -214,10 +215,10 @@ final class AuthDraft {
 
   private static void requireName(String name, String ifEmpty) {
     if (name.isEmpty()) {
-      throw Refusal.of(INVALID_ARGUMENT, ifEmpty);
+      throw EtcdError.of(INVALID_ARGUMENT, ifEmpty);
     }
     if (name.length() > AccessControl.MAX_NAME_LENGTH) {
-      throw Refusal.of(
+      throw EtcdError.of(
           INVALID_ARGUMENT, "a name has at most " + AccessControl.MAX_NAME_LENGTH + " characters");
     }
   }

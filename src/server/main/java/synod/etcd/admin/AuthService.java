@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import synod.etcd.kv.Conversion;
-import synod.etcd.kv.Identity;
+import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.AuthRoleGetRequest;
 import synod.etcd.messages.AuthRoleGetResponse;
@@ -31,8 +31,8 @@ import synod.etcd.messages.AuthenticateResponse;
 import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.AccessControl.User;
@@ -52,9 +52,9 @@ import synod.server.SharedResources;
  * loop.
  */
 public final class AuthService {
-  private static final Refusal WRONG_PASSWORD =
-      Refusal.of(
-          Refusal.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
+  private static final EtcdError WRONG_PASSWORD =
+      EtcdError.of(
+          EtcdError.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
 
   private static final int TOKEN_KEY_BYTES = 32;
 
@@ -62,11 +62,11 @@ public final class AuthService {
   private static final Query ANY = new Query.Get(new byte[] {0}, 0);
 
   private final SharedResources resources;
-  private final Identity identity;
+  private final MemberIds identity;
   private final Passwords passwords;
   private final SecureRandom random = new SecureRandom();
 
-  public AuthService(SharedResources resources, Identity identity) {
+  public AuthService(SharedResources resources, MemberIds identity) {
     this.resources = resources;
     this.identity = identity;
     passwords = resources.callers().passwords();
@@ -91,7 +91,7 @@ public final class AuthService {
   /**
    * The same, for a call that not everybody may make.
    *
-   * @return fails with a {@link Refusal} if users and roles restrict the caller
+   * @return fails with a {@link EtcdError} if users and roles restrict the caller
    */
   private CompletionStage<AccessControl> administered(Answers<?> call) {
     return present(call)
@@ -106,8 +106,8 @@ public final class AuthService {
     if (!access.isUnrestricted(call.principal())) {
       AccessControl.Verdict verdict = access.judge(call.principal());
       throw verdict == AccessControl.Verdict.ALLOWED
-          ? Refusal.PERMISSION_DENIED
-          : Refusal.of(verdict);
+          ? EtcdError.PERMISSION_DENIED
+          : EtcdError.of(verdict);
     }
   }
 
@@ -188,8 +188,8 @@ public final class AuthService {
         .thenApply(
             login ->
                 switch (login.result()) {
-                  case NO_USERS -> throw Refusal.AUTH_OFF;
-                  case BUSY -> throw Refusal.TOO_MANY_REQUESTS;
+                  case NO_USERS -> throw EtcdError.AUTH_OFF;
+                  case BUSY -> throw EtcdError.TOO_MANY_REQUESTS;
                   case WRONG -> throw WRONG_PASSWORD;
                   case WELCOME ->
                       new Answer<>(
@@ -208,18 +208,18 @@ public final class AuthService {
   private CompletionStage<String> hash(String password, String given, Answers<?> call) {
     if (!password.isEmpty() || given.isEmpty()) {
       if (password.getBytes(UTF_8).length > Passwords.MAX_BYTES) {
-        throw Refusal.of(
-            Refusal.Code.INVALID_ARGUMENT,
+        throw EtcdError.of(
+            EtcdError.Code.INVALID_ARGUMENT,
             "a password has at most " + Passwords.MAX_BYTES + " bytes");
       }
       return administered(call)
           .thenCompose(access -> passwords.hash(password, call.client()))
-          .thenApply(hash -> hash.orElseThrow(() -> Refusal.TOO_MANY_REQUESTS));
+          .thenApply(hash -> hash.orElseThrow(() -> EtcdError.TOO_MANY_REQUESTS));
     }
     String hash = Passwords.isHash(given) ? given : decoded(given);
     if (!Passwords.isHash(hash)) {
-      throw Refusal.of(
-          Refusal.Code.INVALID_ARGUMENT,
+      throw EtcdError.of(
+          EtcdError.Code.INVALID_ARGUMENT,
           "hashedPassword isn't a hash by bcrypt with a cost of 4 to 14");
     }
     return CompletableFuture.completedFuture(hash);
@@ -334,11 +334,11 @@ public final class AuthService {
   <A extends Message> CompletionStage<Answer<A>> grant(
       AuthRoleGrantPermissionRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
     if (!request.hasPerm()) {
-      throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "permission not given");
+      throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "permission not given");
     }
     Permission wanted = request.getPerm();
     if (wanted.getPermType() == Permission.Type.UNRECOGNIZED) {
-      throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, "unknown type of a permission");
+      throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "unknown type of a permission");
     }
     KeyRange range = range(wanted.getKey(), wanted.getRangeEnd());
     if (range.key().length == 0 || range.isEmpty()) {

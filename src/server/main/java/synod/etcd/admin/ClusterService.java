@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import synod.etcd.kv.Identity;
+import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
 import synod.etcd.messages.MemberListRequest;
@@ -27,8 +27,8 @@ import synod.etcd.messages.MemberUpdateRequest;
 import synod.etcd.messages.MemberUpdateResponse;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.node.config.Hosts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -49,11 +49,11 @@ public final class ClusterService {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
   private final NodeServices services;
-  private final Identity identity;
+  private final MemberIds identity;
   private final EventLoop loop;
   private final long startedAt = System.nanoTime();
 
-  public ClusterService(SharedResources resources, Identity identity) {
+  public ClusterService(SharedResources resources, MemberIds identity) {
     this.services = resources.services();
     this.loop = resources.loop();
     this.identity = identity;
@@ -97,8 +97,8 @@ public final class ClusterService {
 
   /**
    * Adds a node that will be found by its peer URL when it starts. It learns at first. If it isn't
-   * to remain a learner, it may lead at once and gets its vote by {@link OwnVote}, so that a member
-   * that never starts does no harm.
+   * to remain a learner, it may lead at once and gets its vote by {@link AutoPromotion}, so that a
+   * member that never starts does no harm.
    */
   public CompletionStage<Answer<MemberAddResponse>> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -106,7 +106,7 @@ public final class ClusterService {
     String host = Hosts.bare(url.getHost());
     if (present.nodes().stream()
         .anyMatch(node -> node.host().equals(host) && node.akkaPort() == url.getPort())) {
-      throw Refusal.PEER_URL_EXISTS;
+      throw EtcdError.PEER_URL_EXISTS;
     }
     NodeConfig.Node added =
         new NodeConfig.Node(
@@ -120,7 +120,7 @@ public final class ClusterService {
                 : Set.of(Role.LEARNER, Role.GATEWAY, Role.PROPOSER));
     List<NodeConfig.Node> nodes =
         Stream.concat(present.nodes().stream(), Stream.of(added)).toList();
-    return change(call, present, nodes, Refusal.TOO_FEW_STARTED)
+    return change(call, present, nodes, EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
                 new Answer<>(
@@ -151,7 +151,7 @@ public final class ClusterService {
   public CompletionStage<Answer<MemberRemoveResponse>> remove(
       MemberRemoveRequest request, Answers<?> call) {
     NodeConfig.Node gone = find(request.getID());
-    return change(call, gone, Optional.empty(), Refusal.TOO_FEW_STARTED)
+    return change(call, gone, Optional.empty(), EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
                 new Answer<>(
@@ -165,9 +165,9 @@ public final class ClusterService {
       MemberPromoteRequest request, Answers<?> call) {
     NodeConfig.Node learner = find(request.getID());
     if (learner.roles().contains(Role.ACCEPTOR)) {
-      throw Refusal.NO_LEARNER;
+      throw EtcdError.NO_LEARNER;
     }
-    return change(call, learner, Optional.of(voter(learner)), Refusal.LEARNER_BEHIND)
+    return change(call, learner, Optional.of(voter(learner)), EtcdError.LEARNER_BEHIND)
         .thenApply(
             header ->
                 new Answer<>(
@@ -192,7 +192,7 @@ public final class ClusterService {
       MemberUpdateRequest request, Answers<?> call) {
     NodeConfig.Node before = find(request.getID());
     NodeConfig.Node moved = at(before, request.getPeerURLsList());
-    return change(call, before, Optional.of(moved), Refusal.TOO_FEW_STARTED)
+    return change(call, before, Optional.of(moved), EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
                 new Answer<>(
@@ -204,9 +204,9 @@ public final class ClusterService {
 
   private NodeConfig.Node find(long id) {
     return services.members().get().nodes().stream()
-        .filter(node -> Identity.member(node.name()) == id)
+        .filter(node -> MemberIds.member(node.name()) == id)
         .findFirst()
-        .orElseThrow(() -> Refusal.MEMBER_NOT_FOUND);
+        .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
   }
 
   /** The same node at another address. */
@@ -224,7 +224,7 @@ public final class ClusterService {
   /** A member may have several; the others aren't needed. */
   private static URI peerUrl(List<String> texts) {
     List<URI> urls = texts.stream().map(ClusterService::peerUrl).toList();
-    return urls.stream().findFirst().orElseThrow(() -> Refusal.MEMBER_URLS);
+    return urls.stream().findFirst().orElseThrow(() -> EtcdError.MEMBER_URLS);
   }
 
   private static URI peerUrl(String text) {
@@ -235,9 +235,9 @@ public final class ClusterService {
         return url;
       }
     } catch (URISyntaxException e) {
-      throw Refusal.MEMBER_URLS;
+      throw EtcdError.MEMBER_URLS;
     }
-    throw Refusal.MEMBER_URLS;
+    throw EtcdError.MEMBER_URLS;
   }
 
   /**
@@ -247,7 +247,7 @@ public final class ClusterService {
    * @param notNow why it can't be done while the new members aren't fit to go on
    */
   private CompletionStage<ResponseHeader> change(
-      Answers<?> call, NodeConfig.Node member, Optional<NodeConfig.Node> next, Refusal notNow) {
+      Answers<?> call, NodeConfig.Node member, Optional<NodeConfig.Node> next, EtcdError notNow) {
     Members present = services.members().get();
     List<NodeConfig.Node> nodes =
         present.nodes().stream()
@@ -257,7 +257,7 @@ public final class ClusterService {
   }
 
   private CompletionStage<ResponseHeader> change(
-      Answers<?> call, Members present, List<NodeConfig.Node> nodes, Refusal notNow) {
+      Answers<?> call, Members present, List<NodeConfig.Node> nodes, EtcdError notNow) {
     return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
             services.membership(),
             replyTo ->
@@ -268,12 +268,12 @@ public final class ClusterService {
         .thenApplyAsync(changed -> header(changed, notNow), loop);
   }
 
-  private ResponseHeader header(MembersMessage.Changed changed, Refusal notNow) {
+  private ResponseHeader header(MembersMessage.Changed changed, EtcdError notNow) {
     return switch (changed.result()) {
       case DONE -> identity.header(0);
-      case INVALID -> throw Refusal.of(Refusal.Code.INVALID_ARGUMENT, changed.detail());
+      case INVALID -> throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, changed.detail());
       case REFUSED -> throw notNow;
-      case OTHER_EPOCH, UNKNOWN -> throw Refusal.TIMED_OUT;
+      case OTHER_EPOCH, UNKNOWN -> throw EtcdError.TIMED_OUT;
     };
   }
 
@@ -287,7 +287,7 @@ public final class ClusterService {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
     return synod.etcd.messages.Member.newBuilder()
-        .setID(Identity.member(node.name()))
+        .setID(MemberIds.member(node.name()))
         // Without a name, clients know that a member hasn't started yet.
         .setName(
             told.stream()

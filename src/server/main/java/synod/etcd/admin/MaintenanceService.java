@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
-import synod.etcd.kv.Identity;
 import synod.etcd.kv.KvService;
+import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.RangeReader;
 import synod.etcd.messages.AlarmMember;
 import synod.etcd.messages.AlarmRequest;
@@ -21,8 +21,8 @@ import synod.etcd.messages.MoveLeaderRequest;
 import synod.etcd.messages.MoveLeaderResponse;
 import synod.etcd.messages.StatusResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -50,9 +50,9 @@ public final class MaintenanceService {
   private final NodeServices services;
   private final Executor loop;
   private final RangeReader ranges;
-  private final Identity identity;
+  private final MemberIds identity;
 
-  public MaintenanceService(SharedResources resources, RangeReader ranges, Identity identity) {
+  public MaintenanceService(SharedResources resources, RangeReader ranges, MemberIds identity) {
     this.services = resources.services();
     this.loop = resources.loop();
     this.ranges = ranges;
@@ -70,13 +70,13 @@ public final class MaintenanceService {
         .setDbSize(bytes)
         .setDbSizeInUse(bytes)
         .setDbSizeQuota(services.config().limits().quotaBytes())
-        .setLeader(view.leadership().isHeard() ? Identity.member(view.leader().proposer()) : 0)
+        .setLeader(view.leadership().isHeard() ? MemberIds.member(view.leader().proposer()) : 0)
         .setRaftTerm(view.leader().round())
         .setRaftIndex(view.progress().chosenSlot())
         .setRaftAppliedIndex(view.appliedSlot())
         .addAllErrors(
             services.status().overQuota().stream()
-                .map(node -> "memberID:" + Identity.member(node) + " alarm:NOSPACE ")
+                .map(node -> "memberID:" + MemberIds.member(node) + " alarm:NOSPACE ")
                 .toList())
         .build();
   }
@@ -84,7 +84,7 @@ public final class MaintenanceService {
   /** An alarm ends by itself when there is room again, so that nobody has to end it. */
   public AlarmResponse alarm(AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-      throw new Refusal(Refusal.Code.UNIMPLEMENTED, "alarms can't be set by hand here");
+      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be set by hand here");
     }
     AlarmResponse.Builder answer =
         AlarmResponse.newBuilder().setHeader(identity.header(services.status().view().revision()));
@@ -92,7 +92,7 @@ public final class MaintenanceService {
       for (String node : services.status().overQuota()) {
         answer.addAlarms(
             AlarmMember.newBuilder()
-                .setMemberID(Identity.member(node))
+                .setMemberID(MemberIds.member(node))
                 .setAlarm(AlarmType.NOSPACE));
       }
     }
@@ -164,22 +164,22 @@ public final class MaintenanceService {
               MoveLeaderResponse.newBuilder()
                   .setHeader(identity.header(services.status().view().revision()))
                   .build());
-      case NO_LEADER -> throw Refusal.NO_LEADER;
-      case NOT_IN_TIME -> throw Refusal.TIMED_OUT;
+      case NO_LEADER -> throw EtcdError.NO_LEADER;
+      case NOT_IN_TIME -> throw EtcdError.TIMED_OUT;
     };
   }
 
   public CompletionStage<Answer<MoveLeaderResponse>> moveLeader(
       MoveLeaderRequest request, Answers<?> call) {
     if (!services.status().view().leading()) {
-      throw Refusal.NOT_LEADER;
+      throw EtcdError.NOT_LEADER;
     }
     String target =
         services.members().get().nodes().stream()
             .map(NodeConfig.Node::name)
-            .filter(node -> Identity.member(node) == request.getTargetID())
+            .filter(node -> MemberIds.member(node) == request.getTargetID())
             .findFirst()
-            .orElseThrow(() -> Refusal.BAD_LEADER);
+            .orElseThrow(() -> EtcdError.BAD_LEADER);
     return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
             services.leadership(),
             replyTo -> new LeaderMessage.Move(target, call.timeout(), replyTo),

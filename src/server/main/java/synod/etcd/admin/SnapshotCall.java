@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import synod.etcd.kv.Identity;
+import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
 import synod.model.AccessControl;
 import synod.model.Query;
@@ -35,12 +35,12 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
   private final SharedResources resources;
   private final NodeServices services;
   private final Executor blocking;
-  private final Identity identity;
+  private final MemberIds identity;
   private final Answers<SnapshotResponse> call;
   private final MessageDigest digest = SnapshotFrame.digest();
 
   public SnapshotCall(
-      SharedResources resources, Identity identity, Answers<SnapshotResponse> call) {
+      SharedResources resources, MemberIds identity, Answers<SnapshotResponse> call) {
     this.resources = resources;
     this.services = resources.services();
     this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
@@ -73,11 +73,11 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
     if (!access.isUnrestricted(call.principal())) {
       AccessControl.Verdict verdict = access.judge(call.principal());
       throw verdict == AccessControl.Verdict.ALLOWED
-          ? Refusal.PERMISSION_DENIED
-          : Refusal.of(verdict);
+          ? EtcdError.PERMISSION_DENIED
+          : EtcdError.of(verdict);
     }
     if (taken.snapshot() == null) {
-      throw Refusal.of(Refusal.Code.UNAVAILABLE, taken.problem());
+      throw EtcdError.of(EtcdError.Code.UNAVAILABLE, taken.problem());
     }
     return send(taken.snapshot(), 0);
   }
@@ -118,8 +118,8 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
             .read(snapshot, offset, PART_BYTES)
             .orElseThrow(
                 () ->
-                    Refusal.of(
-                        Refusal.Code.UNAVAILABLE,
+                    EtcdError.of(
+                        EtcdError.Code.UNAVAILABLE,
                         "newer snapshots have replaced the one that was being sent; try again"));
     if (offset + part.length == snapshot.bytes()) {
       part = Arrays.copyOf(part, (int) (SnapshotFrame.filled(snapshot.bytes()) - offset));

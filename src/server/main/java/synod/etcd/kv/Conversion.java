@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.Selection;
 
@@ -14,17 +14,17 @@ public final class Conversion {
   private Conversion() {}
 
   /**
-   * @throws Refusal if the key is missing
+   * @throws EtcdError if the key is missing
    */
   static KeyRange range(ByteString key, ByteString end) {
     if (key.isEmpty()) {
-      throw Refusal.KEY_MISSING;
+      throw EtcdError.KEY_MISSING;
     }
     return new KeyRange(key.toByteArray(), end.toByteArray());
   }
 
   /**
-   * @throws Refusal if it isn't valid
+   * @throws EtcdError if it isn't valid
    */
   static Selection selection(RangeRequest request) {
     return new Selection(
@@ -46,7 +46,7 @@ public final class Conversion {
       case CREATE -> Selection.Order.CREATE_REVISION;
       case MOD -> Selection.Order.MOD_REVISION;
       case VALUE -> Selection.Order.VALUE;
-      case UNRECOGNIZED -> throw Refusal.INVALID_SORT;
+      case UNRECOGNIZED -> throw EtcdError.INVALID_SORT;
     };
   }
 
@@ -54,7 +54,7 @@ public final class Conversion {
     return switch (order) {
       case NONE, ASCEND -> false;
       case DESCEND -> true;
-      case UNRECOGNIZED -> throw Refusal.INVALID_SORT;
+      case UNRECOGNIZED -> throw EtcdError.INVALID_SORT;
     };
   }
 

@@ -20,8 +20,8 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
@@ -44,9 +44,9 @@ public final class KvService {
 
   private final SharedResources resources;
   private final RangeReader ranges;
-  private final Identity identity;
+  private final MemberIds identity;
 
-  public KvService(SharedResources resources, RangeReader ranges, Identity identity) {
+  public KvService(SharedResources resources, RangeReader ranges, MemberIds identity) {
     this.resources = resources;
     this.ranges = ranges;
     this.identity = identity;
@@ -94,7 +94,7 @@ public final class KvService {
             .thenCompose(
                 now -> {
                   if (request.getRevision() > 0 && request.getRevision() < compacted(now)) {
-                    throw Refusal.COMPACTED;
+                    throw EtcdError.COMPACTED;
                   }
                   return range(request, selection, now.revision(), call);
                 });
@@ -228,10 +228,10 @@ public final class KvService {
         .thenCompose(
             now -> {
               if (request.getRevision() <= compacted(now)) {
-                throw Refusal.COMPACTED;
+                throw EtcdError.COMPACTED;
               }
               if (request.getRevision() > now.revision()) {
-                throw Refusal.FUTURE;
+                throw EtcdError.FUTURE;
               }
               Answer<CompactionResponse> done =
                   new Answer<>(
@@ -259,7 +259,7 @@ public final class KvService {
   /** A request with a value of the largest size is too large by itself, as with etcd. */
   private static void checkSize(Message request) {
     if (request.getSerializedSize() > KvLimits.MAX_VALUE_BYTES) {
-      throw Refusal.TOO_LARGE;
+      throw EtcdError.TOO_LARGE;
     }
   }
 
@@ -287,7 +287,7 @@ public final class KvService {
                 return answer(transaction, outcome, call.timeout());
               }
               throw result instanceof Result.NotFound
-                  ? Refusal.KEY_NOT_FOUND
+                  ? EtcdError.KEY_NOT_FOUND
                   : result instanceof Result.Unreadable unreadable
                       ? transaction.refusal(unreadable)
                       : Outcomes.refusal(result);
@@ -312,7 +312,7 @@ public final class KvService {
                         transaction.answer(outcome, found.ranges(), header), found.memory());
                   }
                   if (outcome.changes() > 0) {
-                    throw Refusal.TIMED_OUT; // Any other one would say that nothing has changed.
+                    throw EtcdError.TIMED_OUT; // Any other one would say that nothing has changed.
                   }
                   throw failure == null ? ranges.tooLarge() : new CompletionException(failure);
                 });

@@ -17,7 +17,7 @@ import synod.model.Selection;
  */
 final class LargeRange {
   private final RangeReader ranges;
-  private final Identity identity;
+  private final MemberIds identity;
   private final Selection selection;
   private final Answers<?> call;
   private long length;
@@ -25,7 +25,7 @@ final class LargeRange {
   /**
    * @param selection in the order of the keys
    */
-  LargeRange(RangeReader ranges, Identity identity, Selection selection, Answers<?> call) {
+  LargeRange(RangeReader ranges, MemberIds identity, Selection selection, Answers<?> call) {
     this.ranges = ranges;
     this.identity = identity;
     this.selection = selection;

@@ -19,8 +19,8 @@ import synod.etcd.messages.LeaseStatus;
 import synod.etcd.messages.LeaseTimeToLiveRequest;
 import synod.etcd.messages.LeaseTimeToLiveResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.etcd.rpc.Requests;
 import synod.model.Command;
 import synod.model.KvLimits;
@@ -40,13 +40,13 @@ public final class LeaseService {
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
   private final SharedResources resources;
-  private final Identity identity;
+  private final MemberIds identity;
   private final Renewals renewals;
 
   /** The unanswered renewals of all calls. */
   private int waitingInAll;
 
-  public LeaseService(SharedResources resources, Identity identity) {
+  public LeaseService(SharedResources resources, MemberIds identity) {
     this.resources = resources;
     this.identity = identity;
     renewals =
@@ -62,7 +62,7 @@ public final class LeaseService {
   public CompletionStage<Answer<LeaseGrantResponse>> grant(
       LeaseGrantRequest request, Answers<?> call) {
     if (request.getTTL() > MAX_TTL_SECONDS) {
-      return CompletableFuture.failedFuture(Refusal.TTL_TOO_LARGE);
+      return CompletableFuture.failedFuture(EtcdError.TTL_TOO_LARGE);
     }
     long ttlMillis = 1_000 * Math.max(1, request.getTTL());
     return obtain(request.getID(), ttlMillis, call)

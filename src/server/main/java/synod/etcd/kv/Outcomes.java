@@ -1,6 +1,6 @@
 package synod.etcd.kv;
 
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.request.Outcome;
@@ -12,7 +12,7 @@ public final class Outcomes {
   /**
    * The answer to a query.
    *
-   * @throws Refusal if there is none
+   * @throws EtcdError if there is none
    */
   public static Query.Answer answer(Outcome outcome) {
     if (!(outcome instanceof Outcome.Answered answered)) {
@@ -24,7 +24,7 @@ public final class Outcomes {
   /**
    * The result of a command.
    *
-   * @throws Refusal if the gateway has none
+   * @throws EtcdError if the gateway has none
    */
   public static Result result(Outcome outcome) {
     if (!(outcome instanceof Outcome.Written written)) {
@@ -33,17 +33,17 @@ public final class Outcomes {
     return written.result();
   }
 
-  private static Refusal refusal(Outcome outcome) {
+  private static EtcdError refusal(Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused) {
       return switch (refused.reason()) {
-        case INVALID -> Refusal.of(Refusal.Code.INVALID_ARGUMENT, refused.detail());
-        case OVERLOADED -> Refusal.TOO_MANY_REQUESTS;
-        case QUOTA_EXCEEDED -> Refusal.NO_SPACE;
-        case UNAVAILABLE -> Refusal.NO_LEADER;
+        case INVALID -> EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, refused.detail());
+        case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS;
+        case QUOTA_EXCEEDED -> EtcdError.NO_SPACE;
+        case UNAVAILABLE -> EtcdError.NO_LEADER;
       };
     }
     // The write may or may not be applied: clients know that of this text.
-    return Refusal.TIMED_OUT;
+    return EtcdError.TIMED_OUT;
   }
 
   /**
@@ -51,43 +51,43 @@ public final class Outcomes {
    *
    * @param oldest the oldest one that can be
    */
-  static Refusal unreadable(long revision, long oldest) {
-    return revision < oldest ? Refusal.COMPACTED : Refusal.FUTURE;
+  static EtcdError unreadable(long revision, long oldest) {
+    return revision < oldest ? EtcdError.COMPACTED : EtcdError.FUTURE;
   }
 
   /** Why a command changed nothing. */
-  public static Refusal refusal(Result result) {
+  public static EtcdError refusal(Result result) {
     if (result instanceof Result.RangeTooLarge) {
-      return Refusal.of(
-          Refusal.Code.RESOURCE_EXHAUSTED,
+      return EtcdError.of(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
           "the ranges that are compared or deleted have too many keys for one request");
     }
     if (result instanceof Result.LeaseNotFound) {
-      return Refusal.LEASE_NOT_FOUND;
+      return EtcdError.LEASE_NOT_FOUND;
     }
     if (result instanceof Result.LeaseExists) {
-      return Refusal.LEASE_EXISTS;
+      return EtcdError.LEASE_EXISTS;
     }
     if (result instanceof Result.TooManyLeases) {
-      return Refusal.TOO_MANY_REQUESTS;
+      return EtcdError.TOO_MANY_REQUESTS;
     }
     if (result instanceof Result.LeaseFull) {
-      return Refusal.of(
-          Refusal.Code.RESOURCE_EXHAUSTED,
+      return EtcdError.of(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
           "the lease has too many keys to delete them together; use another one");
     }
     if (result instanceof Result.FutureRevision) {
-      return Refusal.FUTURE;
+      return EtcdError.FUTURE;
     }
     if (result instanceof Result.VersionTooLow low) {
-      return Refusal.of(
-          Refusal.Code.FAILED_PRECONDITION,
+      return EtcdError.of(
+          EtcdError.Code.FAILED_PRECONDITION,
           "not capable: this needs format version "
               + low.required()
               + ", and the cluster has version "
               + low.cluster()
               + " until all its nodes run a newer program");
     }
-    return Refusal.TIMED_OUT;
+    return EtcdError.TIMED_OUT;
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
@@ -60,7 +60,7 @@ public final class RangeReader {
    *
    * @param client whom users and roles may restrict
    * @param minRevision the replica waits until it has this revision
-   * @return null if there is no room for all of it; fails with a {@link Refusal}
+   * @return null if there is no room for all of it; fails with a {@link EtcdError}
    */
   CompletionStage<Found> read(
       Principal client, List<Query.Range> queries, long minRevision, Duration timeout) {
@@ -80,9 +80,9 @@ public final class RangeReader {
   }
 
   /** Tells a client that an answer doesn't fit into memory. */
-  Refusal tooLarge() {
-    return Refusal.of(
-        Refusal.Code.RESOURCE_EXHAUSTED,
+  EtcdError tooLarge() {
+    return EtcdError.of(
+        EtcdError.Code.RESOURCE_EXHAUSTED,
         "the answer has more than "
             + wholeMemory / 2
             + " bytes, for which this node has no room; set a limit, and go on behind the last key");
@@ -141,7 +141,7 @@ public final class RangeReader {
    *
    * @param query in the order of the keys
    * @param call with which the reading ends
-   * @return fails with a {@link Refusal}
+   * @return fails with a {@link EtcdError}
    */
   public CompletionStage<Whole> readParts(
       Query.Range query, long minRevision, Answers<?> call, Taker taker) {
@@ -246,7 +246,7 @@ public final class RangeReader {
     if (!reservation.isDone()) {
       resources
           .loop()
-          .after(timeout, () -> reservation.completeExceptionally(Refusal.TOO_MANY_REQUESTS));
+          .after(timeout, () -> reservation.completeExceptionally(EtcdError.TOO_MANY_REQUESTS));
     }
     return reservation;
   }

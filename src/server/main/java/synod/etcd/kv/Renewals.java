@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
@@ -31,7 +31,7 @@ final class Renewals {
   private boolean isGathering;
 
   /**
-   * @param store has a command applied; fails with a {@link Refusal}
+   * @param store has a command applied; fails with a {@link EtcdError}
    * @param timer runs a task on the event loop after a delay
    */
   Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
@@ -40,7 +40,7 @@ final class Renewals {
   }
 
   /**
-   * @return the lease's ttl in milliseconds, 0 if it has ended; fails with a {@link Refusal}
+   * @return the lease's ttl in milliseconds, 0 if it has ended; fails with a {@link EtcdError}
    */
   CompletionStage<Long> renew(long lease) {
     CompletableFuture<Long> renewed =

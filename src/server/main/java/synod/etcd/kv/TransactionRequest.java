@@ -14,7 +14,7 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.ResponseOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Result;
@@ -31,16 +31,16 @@ final class TransactionRequest {
   private final Transaction transaction;
 
   /**
-   * @throws Refusal if it isn't valid, whatever the store holds
+   * @throws EtcdError if it isn't valid, whatever the store holds
    */
   TransactionRequest(TxnRequest request) {
     this.request = request;
     transaction = transaction(request, KvLimits.MAX_TRANSACTION_STEPS);
     if (transaction.size() > KvLimits.MAX_NESTED_STEPS) {
-      throw Refusal.TOO_MANY_OPERATIONS;
+      throw EtcdError.TOO_MANY_OPERATIONS;
     }
     if (transaction.changesKeyTwice()) {
-      throw Refusal.DUPLICATE_KEY;
+      throw EtcdError.DUPLICATE_KEY;
     }
   }
 
@@ -57,7 +57,7 @@ final class TransactionRequest {
             request.getCompareCount(),
             Math.max(request.getSuccessCount(), request.getFailureCount()));
     if (most > max) {
-      throw Refusal.TOO_MANY_OPERATIONS;
+      throw EtcdError.TOO_MANY_OPERATIONS;
     }
     return new Transaction(
         request.getCompareList().stream().map(TransactionRequest::comparison).toList(),
@@ -99,8 +99,8 @@ final class TransactionRequest {
     };
   }
 
-  private static Refusal unknown(String what) {
-    return Refusal.of(Refusal.Code.INVALID_ARGUMENT, "unknown " + what + " of a comparison");
+  private static EtcdError unknown(String what) {
+    return EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "unknown " + what + " of a comparison");
   }
 
   // Operations
@@ -122,25 +122,25 @@ final class TransactionRequest {
             Conversion.range(delete.getKey(), delete.getRangeEnd()), delete.getPrevKv());
       }
       case REQUEST_TXN -> new Transaction.Nested(transaction(operation.getRequestTxn(), maxNested));
-      case REQUEST_NOT_SET -> throw Refusal.KEY_NOT_FOUND;
+      case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND;
     };
   }
 
   /**
-   * @throws Refusal if it isn't valid, whatever the store holds
+   * @throws EtcdError if it isn't valid, whatever the store holds
    */
   static Transaction.Put put(PutRequest put) {
     if (put.getKey().isEmpty()) {
-      throw Refusal.KEY_MISSING;
+      throw EtcdError.KEY_MISSING;
     }
     if (put.getIgnoreValue() && !put.getValue().isEmpty()) {
-      throw Refusal.VALUE_GIVEN;
+      throw EtcdError.VALUE_GIVEN;
     }
     if (put.getIgnoreLease() && put.getLease() != 0) {
-      throw Refusal.LEASE_GIVEN;
+      throw EtcdError.LEASE_GIVEN;
     }
     if (put.getLease() < 0) {
-      throw Refusal.LEASE_NOT_FOUND;
+      throw EtcdError.LEASE_NOT_FOUND;
     }
     return new Transaction.Put(
         put.getKey().toByteArray(),
@@ -152,8 +152,8 @@ final class TransactionRequest {
   // Answers
 
   /** Why a transaction that was to read this revision changed nothing. */
-  Refusal refusal(Result.Unreadable unreadable) {
-    return hasRead(request, unreadable.oldest()) ? Refusal.COMPACTED : Refusal.FUTURE;
+  EtcdError refusal(Result.Unreadable unreadable) {
+    return hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
   }
 
   /** Whether it may read a revision below this one. */

@@ -19,24 +19,25 @@ import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.ResignResponse;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 
-/** Elections, each won by the first one in a line: see {@link Contender}. */
+/** Elections, each won by the first one in a line: see {@link LockCandidate}. */
 public final class ElectionService {
-  private static final Refusal NOT_LEADER =
-      new Refusal(Refusal.Code.UNKNOWN, "election: not leader");
-  private static final Refusal NO_LEADER = new Refusal(Refusal.Code.UNKNOWN, "election: no leader");
-  private static final Refusal NO_LEADER_GIVEN =
-      new Refusal(Refusal.Code.UNKNOWN, "\"leader\" field must be provided");
+  private static final EtcdError NOT_LEADER =
+      new EtcdError(EtcdError.Code.UNKNOWN, "election: not leader");
+  private static final EtcdError NO_LEADER =
+      new EtcdError(EtcdError.Code.UNKNOWN, "election: no leader");
+  private static final EtcdError NO_LEADER_GIVEN =
+      new EtcdError(EtcdError.Code.UNKNOWN, "\"leader\" field must be provided");
 
   private final KvService keys;
   private final LeaseService leases;
-  private final Contender.Watching watching;
+  private final LockCandidate.Watching watching;
 
-  public ElectionService(KvService keys, LeaseService leases, Contender.Watching watching) {
+  public ElectionService(KvService keys, LeaseService leases, LockCandidate.Watching watching) {
     this.keys = keys;
     this.leases = leases;
     this.watching = watching;
@@ -44,7 +45,7 @@ public final class ElectionService {
 
   /** Waits until the client is elected, for as long as it does. */
   public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
-    Contender contender = new Contender(keys, watching, answers);
+    LockCandidate contender = new LockCandidate(keys, watching, answers);
     return new Requests<>() {
       @Override
       public CompletionStage<Void> take(CampaignRequest request) {
@@ -86,9 +87,10 @@ public final class ElectionService {
     LeaderKey leader = request.getLeader();
     // Without a lease the key would never expire.
     return LockService.leaseOf(leader.getLease(), leases, call)
-        .thenApply(lease -> Contender.put(leader.getKey(), request.getValue(), lease))
+        .thenApply(lease -> LockCandidate.put(leader.getKey(), request.getValue(), lease))
         .thenCompose(
-            put -> keys.transact(Contender.ifCreated(leader.getKey(), leader.getRev(), put), call))
+            put ->
+                keys.transact(LockCandidate.ifCreated(leader.getKey(), leader.getRev(), put), call))
         .thenApply(
             answer -> {
               TxnResponse done = answer.message();
@@ -106,8 +108,8 @@ public final class ElectionService {
     }
     LeaderKey leader = request.getLeader();
     return keys.transact(
-            Contender.ifCreated(
-                leader.getKey(), leader.getRev(), Contender.delete(leader.getKey())),
+            LockCandidate.ifCreated(
+                leader.getKey(), leader.getRev(), LockCandidate.delete(leader.getKey())),
             call)
         .thenApply(
             answer ->
@@ -129,7 +131,7 @@ public final class ElectionService {
 
   /** The first one in a line, if there is any. */
   CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
-    KeyRange line = Contender.line(name);
+    KeyRange line = LockCandidate.line(name);
     return keys.range(
         RangeRequest.newBuilder()
             .setKey(Conversion.shared(line.key()))

@@ -10,23 +10,23 @@ import synod.etcd.messages.LockResponse;
 import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.UnlockResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.etcd.rpc.Requests;
 
-/** Locks, each held by the first one in a line: see {@link Contender}. */
+/** Locks, each held by the first one in a line: see {@link LockCandidate}. */
 public final class LockService {
   /** For a client that names no lease; nobody renews it. */
   static final long DEFAULT_TTL_MILLIS = 60_000;
 
-  private static final Refusal EXPIRED =
-      new Refusal(Refusal.Code.UNKNOWN, "mutex: session is expired");
+  private static final EtcdError EXPIRED =
+      new EtcdError(EtcdError.Code.UNKNOWN, "mutex: session is expired");
 
   private final KvService keys;
   private final LeaseService leases;
-  private final Contender.Watching watching;
+  private final LockCandidate.Watching watching;
 
-  public LockService(KvService keys, LeaseService leases, Contender.Watching watching) {
+  public LockService(KvService keys, LeaseService leases, LockCandidate.Watching watching) {
     this.keys = keys;
     this.leases = leases;
     this.watching = watching;
@@ -34,7 +34,7 @@ public final class LockService {
 
   /** Waits for the lock for as long as the client does. */
   public Requests<LockRequest> lock(Answers<LockResponse> answers) {
-    Contender contender = new Contender(keys, watching, answers);
+    LockCandidate contender = new LockCandidate(keys, watching, answers);
     return new Requests<>() {
       @Override
       public CompletionStage<Void> take(LockRequest request) {

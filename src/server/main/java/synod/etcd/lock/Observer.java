@@ -11,8 +11,8 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Refusal;
 import synod.etcd.rpc.Requests;
 import synod.etcd.watch.WatchCall;
 import synod.model.KeyRange;
@@ -25,7 +25,7 @@ import synod.server.MemoryBudget;
  */
 final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> {
   private final ElectionService elections;
-  private final Contender.Watching watching;
+  private final LockCandidate.Watching watching;
   private final Answers<LeaderResponse> answers;
   private LeaderRequest election;
   private WatchCall watch;
@@ -36,7 +36,7 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   private long told;
 
   Observer(
-      ElectionService elections, Contender.Watching watching, Answers<LeaderResponse> answers) {
+      ElectionService elections, LockCandidate.Watching watching, Answers<LeaderResponse> answers) {
     this.elections = elections;
     this.watching = watching;
     this.answers = answers;
@@ -50,7 +50,7 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
       return DONE; // There is only one in a call.
     }
     election = request;
-    KeyRange line = Contender.line(request.getName());
+    KeyRange line = LockCandidate.line(request.getName());
     watch = watching.begin(this);
     return watch
         .take(
@@ -113,12 +113,12 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
     if (memory != null) {
       memory.release();
     }
-    if (answer.getCancelReason().equals(Refusal.TOO_MANY_REQUESTS.getMessage())) {
-      answers.fail(Refusal.TOO_MANY_REQUESTS);
+    if (answer.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.getMessage())) {
+      answers.fail(EtcdError.TOO_MANY_REQUESTS);
     } else if (answer.getEventsCount() > 0 || !answer.getCancelReason().isEmpty()) {
       look(); // which also fails if the client may not read the line any more
     } else if (answer.getCanceled()) {
-      answers.fail(Refusal.COMPACTED);
+      answers.fail(EtcdError.COMPACTED);
     }
     return CompletableFuture.completedFuture(null);
   }

@@ -71,7 +71,7 @@ public interface Answers<A extends Message> {
   void fail(Throwable failure);
 
   /** Records that one request of a stream was refused, although the stream continues. */
-  default void refused(Refusal refusal) {}
+  default void refused(EtcdError refusal) {}
 
   /** Whether nobody waits for an answer any more. */
   boolean isOver();

@@ -16,7 +16,7 @@ public interface Format {
    * @param isAll whether nothing follows
    * @param isFirst whether no request came before
    * @return {@link #NONE} if there is none, or if a part is missing
-   * @throws Refusal if it can't be read, or would be too large
+   * @throws EtcdError if it can't be read, or would be too large
    */
   int nextRequest(Buffer arrived, boolean isAll, boolean isFirst);
 
@@ -24,7 +24,7 @@ public interface Format {
    * Reads the next request.
    *
    * @param length as {@link #nextRequest} says
-   * @throws Refusal if it isn't valid
+   * @throws EtcdError if it isn't valid
    */
   <Q extends Message> Q read(Buffer arrived, int length, Q example);
 
@@ -45,5 +45,5 @@ public interface Format {
    *
    * @param hasBegun whether an answer was sent already
    */
-  void fail(HttpServerResponse response, boolean hasBegun, Refusal refusal);
+  void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal);
 }

@@ -34,13 +34,13 @@ public final class GrpcFormat implements Format {
       return NONE;
     }
     if (arrived.getByte(0) != 0) {
-      throw new Refusal(
-          Refusal.Code.UNIMPLEMENTED, "grpc: compressed requests aren't understood here");
+      throw new EtcdError(
+          EtcdError.Code.UNIMPLEMENTED, "grpc: compressed requests aren't understood here");
     }
     long length = arrived.getUnsignedInt(1);
     if (length > MAX_REQUEST_BYTES) {
-      throw new Refusal(
-          Refusal.Code.RESOURCE_EXHAUSTED,
+      throw new EtcdError(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
           "grpc: received message larger than max (" + length + " vs. " + MAX_REQUEST_BYTES + ")");
     }
     int whole = PREFIX_BYTES + (int) length;
@@ -59,7 +59,8 @@ public final class GrpcFormat implements Format {
           0);
       return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
     } catch (IOException e) {
-      throw new Refusal(Refusal.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
+      throw new EtcdError(
+          EtcdError.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
     }
   }
 
@@ -146,7 +147,7 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, Refusal refusal) {
+  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal) {
     String status = Integer.toString(refusal.code().number());
     String text = encoded(refusal.getMessage());
     if (hasBegun) {

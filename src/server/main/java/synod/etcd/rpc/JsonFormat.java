@@ -19,7 +19,7 @@ public final class JsonFormat implements Format {
   @Override
   public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
     if (arrived.length() > MAX_REQUEST_BYTES) {
-      throw Refusal.TOO_LARGE;
+      throw EtcdError.TOO_LARGE;
     }
     return isAll && isFirst ? arrived.length() : NONE;
   }
@@ -48,7 +48,7 @@ public final class JsonFormat implements Format {
   public void end(HttpServerResponse response) {}
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, Refusal refusal) {
+  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal) {
     int status = refusal.code().httpStatus();
     if (!hasBegun) {
       response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE);

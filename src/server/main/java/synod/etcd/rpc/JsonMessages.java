@@ -124,7 +124,7 @@ public final class JsonMessages {
 
   /**
    * @param json nothing at all for an empty message
-   * @throws Refusal if it isn't valid
+   * @throws EtcdError if it isn't valid
    */
   @SuppressWarnings("unchecked") // a builder makes messages of its own class
   static <Q extends Message> Q read(byte[] json, Q example) {
@@ -134,7 +134,8 @@ public final class JsonMessages {
         read(from, message, new ParseBudget(example));
       }
     } catch (IOException | IllegalArgumentException e) {
-      throw new Refusal(Refusal.Code.INVALID_ARGUMENT, "the request is no valid JSON: " + shown(e));
+      throw new EtcdError(
+          EtcdError.Code.INVALID_ARGUMENT, "the request is no valid JSON: " + shown(e));
     }
     return (Q) message.build();
   }

@@ -50,7 +50,7 @@ public record Method<Q extends Message, A extends Message>(
   public interface Single<Q, A extends Message> {
     /**
      * @param call for the time limit
-     * @return fails with a {@link Refusal}
+     * @return fails with a {@link EtcdError}
      */
     CompletionStage<Answer<A>> answer(Q request, Answers<A> call);
   }

@@ -42,14 +42,14 @@ public final class OpenCalls {
   private static final int LEADERLESS_TICKS = 2;
 
   private final SharedResources resources;
-  private final Access access;
-  private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
+  private final CallAuthorization access;
+  private final Set<RpcCall<?, ?>> open = new LinkedHashSet<>();
   private final RequestMemory ofStrangers = new RequestMemory(STRANGERS_BYTES);
   private long unsent;
   private int leaderlessTicks;
   private boolean isStopping;
 
-  public OpenCalls(SharedResources resources, Access access) {
+  public OpenCalls(SharedResources resources, CallAuthorization access) {
     this.resources = resources;
     this.access = access;
     resources.loop().after(TICK, this::tick);
@@ -59,7 +59,7 @@ public final class OpenCalls {
     return resources;
   }
 
-  public Access access() {
+  public CallAuthorization access() {
     return access;
   }
 
@@ -97,17 +97,17 @@ public final class OpenCalls {
       Method<Q, A> method,
       Duration timeout) {
     if (isStopping) {
-      format.fail(wire.response(), false, Refusal.STOPPED);
+      format.fail(wire.response(), false, EtcdError.STOPPED);
     } else if (needsLeader(wire) && !hearsLeader()) {
-      format.fail(wire.response(), false, Refusal.NO_LEADER);
+      format.fail(wire.response(), false, EtcdError.NO_LEADER);
     } else {
-      Exchange<Q, A> call = new Exchange<>(this, wire, stream, format, method, timeout);
+      RpcCall<Q, A> call = new RpcCall<>(this, wire, stream, format, method, timeout);
       open.add(call);
       call.begin();
     }
   }
 
-  void remove(Exchange<?, ?> call) {
+  void remove(RpcCall<?, ?> call) {
     open.remove(call);
   }
 
@@ -117,9 +117,9 @@ public final class OpenCalls {
   }
 
   /** Holds memory for a call's request, if necessary at the expense of stalled requests. */
-  boolean hold(Exchange<?, ?> call, long bytes) {
+  boolean hold(RpcCall<?, ?> call, long bytes) {
     while (!call.memory().hold(call.client(), bytes)) {
-      Optional<Exchange<?, ?>> stalled =
+      Optional<RpcCall<?, ?>> stalled =
           open.stream()
               .filter(other -> other != call && other.memory() == call.memory())
               .filter(other -> other.hasStaleInput(EVICTABLE_AFTER))
@@ -142,7 +142,7 @@ public final class OpenCalls {
     while (unsent > MAX_UNSENT_BYTES) {
       open.stream()
           .filter(call -> call.unsent() > 0)
-          .min(Comparator.comparingLong(Exchange::progressAt))
+          .min(Comparator.comparingLong(RpcCall::progressAt))
           .orElseThrow()
           .giveUp();
     }
@@ -158,14 +158,14 @@ public final class OpenCalls {
   }
 
   private void tick() {
-    List.copyOf(open).forEach(Exchange::checkCaller);
+    List.copyOf(open).forEach(RpcCall::checkCaller);
     leaderlessTicks = hearsLeader() ? 0 : leaderlessTicks + 1;
     if (leaderlessTicks >= LEADERLESS_TICKS) {
-      List.copyOf(open).forEach(Exchange::endWithoutLeader);
+      List.copyOf(open).forEach(RpcCall::endWithoutLeader);
     }
     List.copyOf(open).stream()
         .filter(call -> call.isStalled(STALLED_AFTER))
-        .forEach(Exchange::giveUp);
+        .forEach(RpcCall::giveUp);
     if (!isStopping) {
       resources.loop().after(TICK, this::tick);
     }
@@ -174,6 +174,6 @@ public final class OpenCalls {
   /** Takes no new calls, and ends streams; other calls are completed. */
   public void stop() {
     isStopping = true;
-    List.copyOf(open).forEach(Exchange::stopStream);
+    List.copyOf(open).forEach(RpcCall::stopStream);
   }
 }

@@ -20,17 +20,17 @@ final class ParseBudget {
   /** Heap size of a transaction's step without keys and values: its messages and its command. */
   private static final int STEP_BYTES = 400;
 
-  private final Refusal exceeded;
+  private final EtcdError exceeded;
   private int left = MAX_ELEMENTS;
 
   ParseBudget(Message example) {
-    exceeded = example instanceof TxnRequest ? Refusal.TOO_MANY_OPERATIONS : Refusal.TOO_LARGE;
+    exceeded = example instanceof TxnRequest ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.TOO_LARGE;
   }
 
   /**
    * Counts nested messages or list elements before they are allocated.
    *
-   * @throws Refusal if the request has too many
+   * @throws EtcdError if the request has too many
    */
   void spend(int elements) {
     left -= elements;

@@ -80,7 +80,7 @@ final class Events {
     }
   }
 
-  void add(Change change, Interest interest) {
+  void add(Change change, WatchFilter interest) {
     add(change.event(interest.previous()));
   }
 

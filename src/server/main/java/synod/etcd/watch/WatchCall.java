@@ -14,7 +14,7 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
 import synod.model.AccessControl;
 import synod.model.KeyRange;
@@ -129,7 +129,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
     Watcher watcher = new Watcher(id, this, request, from);
     if (from > compacted && !watches.reserve(watcher)) {
-      return refuse(Refusal.TOO_MANY_REQUESTS.getMessage(), revision);
+      return refuse(EtcdError.TOO_MANY_REQUESTS.getMessage(), revision);
     }
     // A client that is cut off may go on from this revision, so it mustn't lie above what it has.
     // Revision 1 has no changes.
@@ -152,16 +152,16 @@ public final class WatchCall implements Requests<WatchRequest> {
       return "etcdserver: a key or range end has at most " + KvLimits.MAX_KEY_BYTES + " bytes";
     }
     if (request.getStartRevision() < 0) {
-      return Refusal.COMPACTED.getMessage();
+      return EtcdError.COMPACTED.getMessage();
     }
-    KeyRange range = Interest.of(request).range();
+    KeyRange range = WatchFilter.of(request).range();
     if (range.isEmpty()) {
       return "mvcc: watcher range is empty";
     }
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    Refusal refusal = whyForbidden(range);
+    EtcdError refusal = whyForbidden(range);
     if (refusal == null) {
       return null;
     }
@@ -170,19 +170,19 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /** Why the client may not read a range now; null if it may. */
-  private Refusal whyForbidden(KeyRange range) {
+  private EtcdError whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
-    return verdict == AccessControl.Verdict.ALLOWED ? null : Refusal.of(verdict);
+    return verdict == AccessControl.Verdict.ALLOWED ? null : EtcdError.of(verdict);
   }
 
   /**
    * Ends a watch whose client may not read its keys any more. Invariant: no event is sent that the
    * client may not read by the users and roles as of the event's revision, or a later one.
    */
-  private void endForbidden(Watcher watcher, Refusal reason) {
-    if (reason != Refusal.PERMISSION_DENIED) {
+  private void endForbidden(Watcher watcher, EtcdError reason) {
+    if (reason != EtcdError.PERMISSION_DENIED) {
       // Users were enabled, or the password has changed: the client may have valid credentials.
-      answers.fail(Refusal.RECONNECT);
+      answers.fail(EtcdError.RECONNECT);
     } else if (watchers.remove(watcher.id()) != null) {
       answers.refused(reason);
       watches.remove(watcher);
@@ -220,7 +220,7 @@ public final class WatchCall implements Requests<WatchRequest> {
    * @return those for which it doesn't; they are sent nothing
    */
   List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
-    Refusal reason = whyForbidden(alike.get(0).range());
+    EtcdError reason = whyForbidden(alike.get(0).range());
     if (reason != null) {
       alike.forEach(watcher -> endForbidden(watcher, reason));
       return List.of();
@@ -284,7 +284,7 @@ public final class WatchCall implements Requests<WatchRequest> {
    */
   CompletionStage<Void> catchUp(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
-    Refusal reason = whyForbidden(watcher.range());
+    EtcdError reason = whyForbidden(watcher.range());
     if (reason != null) {
       endForbidden(watcher, reason);
       reserved.release();

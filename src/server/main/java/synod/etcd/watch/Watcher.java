@@ -14,7 +14,7 @@ final class Watcher {
   private final long start;
   private final boolean wantsProgress;
   private final boolean allowsFragments;
-  private final Interest interest;
+  private final WatchFilter interest;
   private final KeyRange range;
 
   /** Invariant: every change that it wants below this revision was sent to it. */
@@ -35,7 +35,7 @@ final class Watcher {
     wantsProgress = request.getProgressNotify();
     allowsFragments = request.getFragment();
     this.next = next;
-    interest = Interest.of(request);
+    interest = WatchFilter.of(request);
     range = interest.range();
   }
 
@@ -57,7 +57,7 @@ final class Watcher {
     return call;
   }
 
-  Interest interest() {
+  WatchFilter interest() {
     return interest;
   }
 

@@ -49,9 +49,9 @@ public final class Watches {
   private final Duration progressInterval;
 
   /** Watches that are up to date, by what they watch. */
-  private final Map<ByteString, Map<Interest, Audience>> ofKeys = new HashMap<>();
+  private final Map<ByteString, Map<WatchFilter, WatchGroup>> ofKeys = new HashMap<>();
 
-  private final Map<Interest, Audience> ofRanges = new LinkedHashMap<>();
+  private final Map<WatchFilter, WatchGroup> ofRanges = new LinkedHashMap<>();
   private final Set<Watcher> current = new LinkedHashSet<>();
 
   /** The number of them that want the versions before. */
@@ -141,7 +141,7 @@ public final class Watches {
     current.add(watcher);
     wantPrevious += watcher.interest().previous() ? 1 : 0;
     audiences(watcher)
-        .computeIfAbsent(watcher.interest(), first -> new Audience(watcher))
+        .computeIfAbsent(watcher.interest(), first -> new WatchGroup(watcher))
         .add(watcher);
     read();
   }
@@ -151,10 +151,10 @@ public final class Watches {
       return;
     }
     asked.remove(watcher.call());
-    Interest interest = watcher.interest();
+    WatchFilter interest = watcher.interest();
     wantPrevious -= interest.previous() ? 1 : 0;
-    Map<Interest, Audience> audiences = audiences(watcher);
-    Audience audience = audiences.get(interest);
+    Map<WatchFilter, WatchGroup> audiences = audiences(watcher);
+    WatchGroup audience = audiences.get(interest);
     audience.remove(watcher);
     if (audience.isEmpty()) {
       audiences.remove(interest);
@@ -165,7 +165,7 @@ public final class Watches {
   }
 
   /** Those among which the audience of a watch belongs. */
-  private Map<Interest, Audience> audiences(Watcher watcher) {
+  private Map<WatchFilter, WatchGroup> audiences(Watcher watcher) {
     return watcher.range().isOneKey()
         ? ofKeys.computeIfAbsent(watcher.interest().key(), key -> new LinkedHashMap<>(2))
         : ofRanges;
@@ -204,10 +204,10 @@ public final class Watches {
       fallBehind(List.copyOf(current), from);
       return;
     }
-    Map<Audience, Events> events = new LinkedHashMap<>();
+    Map<WatchGroup, Events> events = new LinkedHashMap<>();
     for (int i = 0; i < page.changes().size(); i++) {
       Events.Change change = change(page, i);
-      for (Audience audience : watching(change.key())) {
+      for (WatchGroup audience : watching(change.key())) {
         if (audience.interest().wants(change.type())) {
           events.computeIfAbsent(audience, first -> new Events()).add(change, audience.interest());
         }
@@ -242,10 +242,10 @@ public final class Watches {
     return new Events.Change(change, page.previous().isEmpty() ? null : page.previous().get(place));
   }
 
-  private List<Audience> watching(byte[] key) {
-    List<Audience> found =
+  private List<WatchGroup> watching(byte[] key) {
+    List<WatchGroup> found =
         new ArrayList<>(ofKeys.getOrDefault(Conversion.shared(key), Map.of()).values());
-    for (Audience audience : ofRanges.values()) {
+    for (WatchGroup audience : ofRanges.values()) {
       if (audience.range().contains(key)) {
         found.add(audience);
       }
@@ -333,7 +333,7 @@ public final class Watches {
    *
    * @param events all of this interest from revision {@code from} on and below {@code to}
    */
-  private void share(Interest interest, Events events, long from, long to) {
+  private void share(WatchFilter interest, Events events, long from, long to) {
     Predicate<Watcher> needsThem =
         other -> other.next() >= from && other.next() < to && other.interest().equals(interest);
     List<Watcher> alike = behind.stream().filter(needsThem).toList();

@@ -15,7 +15,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.service.NodeServices;
@@ -66,11 +66,11 @@ public final class ChaosHandler {
 
   record Done(String detail) {}
 
-  public CompletionStage<HttpResponse> get(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     return respond(carryOut(target, new ChaosOrder(ChaosOrder.Action.DESCRIBE, null, null)));
   }
 
-  public CompletionStage<HttpResponse> configure(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> configure(HttpRequest request, RequestTarget target) {
     return bodies.read(
         request,
         Bodies.MAX_JSON_BYTES,
@@ -85,7 +85,7 @@ public final class ChaosHandler {
                         null))));
   }
 
-  public CompletionStage<HttpResponse> kill(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> kill(HttpRequest request, RequestTarget target) {
     return bodies.read(
         request,
         Bodies.MAX_JSON_BYTES,
@@ -99,7 +99,7 @@ public final class ChaosHandler {
   }
 
   /** Carries out the order here, or at the node that the request names. */
-  private CompletionStage<?> carryOut(Target target, ChaosOrder order) {
+  private CompletionStage<?> carryOut(RequestTarget target, ChaosOrder order) {
     String node = target.text(NODE);
     if (node == null || node.equals(services.config().self().name())) {
       return carryOut(order);

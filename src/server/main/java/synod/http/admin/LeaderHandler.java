@@ -12,7 +12,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.node.config.NodeConfig;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
@@ -39,7 +39,7 @@ public final class LeaderHandler {
    */
   record Leader(String leader, long round, boolean moved) {}
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     String node = candidate(target.text("node"));
     Duration timeout = options.timeout(request, target);
     return Actors.<LeaderMessage, LeaderMessage.Moved>ask(

@@ -15,7 +15,7 @@ import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 
 /**
  * Shows and changes the log levels of this process: {@code /v1/log-level}. Changes last until the
@@ -40,7 +40,7 @@ public final class LogLevelHandler {
     return CompletableFuture.completedFuture(levels());
   }
 
-  public CompletionStage<HttpResponse> set(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> set(HttpRequest request, RequestTarget target) {
     Logger logger = logger(target.text("logger"));
     String level = target.text("level");
     boolean isRoot = logger.getName().equals(Logger.ROOT_LOGGER_NAME);

@@ -17,7 +17,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.http.live.StatusJson;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -83,7 +83,7 @@ public final class MembersHandler {
    */
   record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
-  public CompletionStage<HttpResponse> get(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
             services.system(), WHO, services.membership(), PATIENCE, MembersMessage.Look::new)
         .thenApply(this::present);
@@ -99,7 +99,7 @@ public final class MembersHandler {
     return response(seen.members(), seen.reports());
   }
 
-  public CompletionStage<HttpResponse> put(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target) {
     long epoch = Conditions.epoch(request);
     Duration timeout = options.longTimeout(request, target);
     return bodies.read(

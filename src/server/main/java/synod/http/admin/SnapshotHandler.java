@@ -17,8 +17,8 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
-import synod.http.io.Target;
 import synod.model.Query;
 import synod.model.request.Outcome;
 import synod.node.message.RoleMessage;
@@ -54,7 +54,7 @@ public final class SnapshotHandler {
     this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
     // A read of any key: once it is answered, this replica has applied all writes acknowledged
     // before.

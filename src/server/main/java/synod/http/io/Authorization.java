@@ -10,8 +10,8 @@ import synod.node.config.NodeConfig;
 import synod.node.security.Permission;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
+import synod.server.Authenticator;
 import synod.server.Caller;
-import synod.server.Callers;
 import synod.server.Requirement;
 
 /**
@@ -26,11 +26,11 @@ public final class Authorization {
 
   private final NodeConfig.Security security;
   private final Origins origins;
-  private final Callers callers;
+  private final Authenticator callers;
   private final NodeStatus status;
 
   public Authorization(
-      NodeConfig.Security security, Origins origins, Callers callers, NodeStatus status) {
+      NodeConfig.Security security, Origins origins, Authenticator callers, NodeStatus status) {
     this.status = status;
     this.origins = origins;
     this.security = security;
@@ -104,7 +104,7 @@ public final class Authorization {
         .refused(
             request.caller(),
             request.client(),
-            request.method() + " " + Target.path(request),
+            request.method() + " " + RequestTarget.path(request),
             reason);
   }
 

@@ -46,7 +46,7 @@ public final class RequestOptions {
   }
 
   /** The timeout from the query parameter, the header or the configuration, in this order. */
-  public Duration timeout(HttpRequest request, Target target) {
+  public Duration timeout(HttpRequest request, RequestTarget target) {
     return timeout(request, target, timing.requestTimeout());
   }
 
@@ -54,11 +54,11 @@ public final class RequestOptions {
    * Like {@link #timeout}, but by default the longest timeout that is allowed, for requests that
    * take long.
    */
-  public Duration longTimeout(HttpRequest request, Target target) {
+  public Duration longTimeout(HttpRequest request, RequestTarget target) {
     return timeout(request, target, timing.requestTimeoutMax());
   }
 
-  private Duration timeout(HttpRequest request, Target target, Duration otherwise) {
+  private Duration timeout(HttpRequest request, RequestTarget target, Duration otherwise) {
     Duration timeout = target.duration("timeout");
     String what = "query parameter timeout";
     if (timeout == null) {
@@ -74,7 +74,7 @@ public final class RequestOptions {
     return timeout;
   }
 
-  public Operation read(Target target, Query query) {
+  public Operation read(RequestTarget target, Query query) {
     check(KvLimits.check(query));
     String consistency = target.text("consistency");
     boolean stale = "stale".equals(consistency);

@@ -137,7 +137,7 @@ public final class BatchHandler {
     List<CompletableFuture<?>> soon = new ArrayList<>();
     for (Request each : requests) {
       if (each.operation() instanceof Operation.Write write
-          && (write.command() instanceof Command.Upkeep
+          && (write.command() instanceof Command.Internal
               || write.command() instanceof Command.Authorized)) {
         String why = "this command is for the cluster's nodes alone";
         replies.add(new Reply(each.id(), new Outcome.Refused(Reason.INVALID, why)));

@@ -8,7 +8,7 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.Result;
 import synod.model.request.Operation;
@@ -32,7 +32,7 @@ public final class CompactHandler {
    */
   record Compacted(long compacted) {}
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     if (!target.has("revision")) {
       throw Problem.invalid("query parameter revision is missing: compact up to which one?");
     }

@@ -16,7 +16,7 @@ import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -65,7 +65,7 @@ public final class KeyHandler {
   /**
    * @throws Problem if the request is invalid
    */
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] key = PercentEncoding.decodePath(target.path().substring(PREFIX.length()));
     if (key.length == 0) {
       throw Problem.invalid("the key is empty; keys are listed at /v1/kv");
@@ -89,7 +89,7 @@ public final class KeyHandler {
         .withHeader("Allow", "GET, HEAD, PUT, DELETE");
   }
 
-  private CompletionStage<HttpResponse> get(HttpRequest request, Target target, byte[] key) {
+  private CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target, byte[] key) {
     Duration timeout = options.timeout(request, target);
     if (target.has("revision")) {
       return getPast(request, target, key, timeout);
@@ -112,7 +112,7 @@ public final class KeyHandler {
   }
 
   private CompletionStage<HttpResponse> getPast(
-      HttpRequest request, Target target, byte[] key, Duration timeout) {
+      HttpRequest request, RequestTarget target, byte[] key, Duration timeout) {
     long revision = target.number("revision", 0, Long.MAX_VALUE, 0);
     Query past = new Query.Range(Selection.all(KeyRange.of(key)), revision);
     return reads.large(
@@ -139,7 +139,7 @@ public final class KeyHandler {
     throw Problems.of(outcome);
   }
 
-  private CompletionStage<HttpResponse> put(HttpRequest request, Target target, byte[] key) {
+  private CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target, byte[] key) {
     Command.Condition condition = Conditions.ofWrite(request);
     boolean prev = target.flag("prev");
     Request.Stamp session = options.session(request);
@@ -160,12 +160,13 @@ public final class KeyHandler {
                     prev,
                     timeout,
                     () ->
-                        new LeasedPut(gateway, request.principal(), key, condition, prev)
+                        new LeasedPutHandler(gateway, request.principal(), key, condition, prev)
                             .submit(body, lease, session, timeout)
                             .thenApply(outcome -> written(outcome, prev))));
   }
 
-  private CompletionStage<HttpResponse> delete(HttpRequest request, Target target, byte[] key) {
+  private CompletionStage<HttpResponse> delete(
+      HttpRequest request, RequestTarget target, byte[] key) {
     boolean prev = target.flag("prev");
     Command delete = new Command.Delete(key, Conditions.ofWrite(request), prev);
     RequestOptions.check(KvLimits.check(delete));

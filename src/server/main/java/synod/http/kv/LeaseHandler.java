@@ -13,7 +13,7 @@ import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
@@ -49,7 +49,7 @@ public final class LeaseHandler {
   }
 
   /** Grants a lease. With an id of its own, a client that repeats this gets no second one. */
-  public CompletionStage<HttpResponse> grant(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> grant(HttpRequest request, RequestTarget target) {
     Duration ttl = target.duration("ttl");
     if (ttl == null) {
       throw Problem.invalid("query parameter ttl is missing: how long does it last unrenewed?");
@@ -71,7 +71,8 @@ public final class LeaseHandler {
             });
   }
 
-  public CompletionStage<HttpResponse> renew(HttpRequest request, Target target, String name) {
+  public CompletionStage<HttpResponse> renew(
+      HttpRequest request, RequestTarget target, String name) {
     long id = LeaseId.parse("the path", name);
     return write(request, target, new Command.RenewLeases(List.of(id)))
         .thenApply(
@@ -90,7 +91,8 @@ public final class LeaseHandler {
   /** The store's revision after a lease and its keys are gone. */
   record Revoked(long revision) {}
 
-  public CompletionStage<HttpResponse> revoke(HttpRequest request, Target target, String name) {
+  public CompletionStage<HttpResponse> revoke(
+      HttpRequest request, RequestTarget target, String name) {
     return write(request, target, new Command.RevokeLease(LeaseId.parse("the path", name)))
         .thenApply(
             result -> {
@@ -102,7 +104,8 @@ public final class LeaseHandler {
             });
   }
 
-  private CompletionStage<Result> write(HttpRequest request, Target target, Command command) {
+  private CompletionStage<Result> write(
+      HttpRequest request, RequestTarget target, Command command) {
     RequestOptions.check(KvLimits.check(command));
     return gateway
         .submit(
@@ -133,7 +136,7 @@ public final class LeaseHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> list(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> list(HttpRequest request, RequestTarget target) {
     String after = target.text("after");
     Query query =
         new Query.ListLeases(
@@ -189,7 +192,7 @@ public final class LeaseHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> get(HttpRequest request, Target target, String name) {
+  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target, String name) {
     Query query =
         new Query.GetLease(LeaseId.parse("the path", name), target.bytes("after"), limit(target));
     return reads.large(
@@ -209,7 +212,7 @@ public final class LeaseHandler {
         });
   }
 
-  private static int limit(Target target) {
+  private static int limit(RequestTarget target) {
     return (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
   }
 }

@@ -13,7 +13,7 @@ import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -76,7 +76,7 @@ public final class ListHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
     KeyRange range = range(target);
     if (target.flag("count")) {
@@ -106,7 +106,7 @@ public final class ListHandler {
   }
 
   /** The keys that the request names, by a prefix or by the bounds of a range. */
-  private static KeyRange range(Target target) {
+  private static KeyRange range(RequestTarget target) {
     if (!target.has("from") && !target.has("to")) {
       return KeyRange.withPrefix(target.bytes("prefix"));
     }
@@ -116,7 +116,7 @@ public final class ListHandler {
     return new KeyRange(bound(target, "from"), bound(target, "to"));
   }
 
-  private static byte[] bound(Target target, String name) {
+  private static byte[] bound(RequestTarget target, String name) {
     byte[] bound = target.bytes(name);
     return bound.length == 0 ? NO_BOUND : bound;
   }
@@ -138,7 +138,7 @@ public final class ListHandler {
   record Counted(long count, long revision) {}
 
   private CompletionStage<HttpResponse> count(
-      HttpRequest request, Target target, Query.Range query) {
+      HttpRequest request, RequestTarget target, Query.Range query) {
     Duration timeout = options.timeout(request, target);
     Counting counting =
         new Counting(request.principal(), query, System.nanoTime() + timeout.toNanos());
@@ -187,7 +187,7 @@ public final class ListHandler {
   }
 
   /** The keys must be named, if only by an empty prefix, so that nobody deletes all by mistake. */
-  public CompletionStage<HttpResponse> delete(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> delete(HttpRequest request, RequestTarget target) {
     if (!target.has("prefix") && !target.has("from") && !target.has("to")) {
       throw Problem.invalid("query parameter prefix is missing: it says which keys to delete");
     }

@@ -10,13 +10,13 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
-import synod.server.Callers;
+import synod.server.Authenticator;
 
 /** Tokens for users who show their password: {@code /v1/token}. */
 public final class LoginHandler {
@@ -28,11 +28,14 @@ public final class LoginHandler {
 
   private final ClientGateway gateway;
   private final Authorization authorization;
-  private final Callers callers;
+  private final Authenticator callers;
   private final RequestOptions options;
 
   public LoginHandler(
-      ClientGateway gateway, Authorization authorization, Callers callers, RequestOptions options) {
+      ClientGateway gateway,
+      Authorization authorization,
+      Authenticator callers,
+      RequestOptions options) {
     this.gateway = gateway;
     this.authorization = authorization;
     this.callers = callers;
@@ -40,7 +43,7 @@ public final class LoginHandler {
   }
 
   /** Reads first, so that this node knows every user and password that others know. */
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Authorization.Credentials shown = authorization.credentials(request);
     return gateway
         .submit(
@@ -58,7 +61,7 @@ public final class LoginHandler {
         .thenApply(LoginHandler::answer);
   }
 
-  private static HttpResponse answer(Callers.Login login) {
+  private static HttpResponse answer(Authenticator.Login login) {
     return switch (login.result()) {
       case WELCOME ->
           HttpResponse.create()

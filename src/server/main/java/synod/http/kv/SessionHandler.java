@@ -12,7 +12,7 @@ import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Principal;
@@ -56,7 +56,7 @@ public final class SessionHandler {
   /** A new session. */
   record Opened(String session, long ttlMillis) {}
 
-  public CompletionStage<HttpResponse> open(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> open(HttpRequest request, RequestTarget target) {
     Duration fromQuery = target.duration("ttl");
     Duration timeout = options.timeout(request, target);
     return bodies.read(
@@ -101,7 +101,7 @@ public final class SessionHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> list(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> list(HttpRequest request, RequestTarget target) {
     String client = target.text("client");
     String after = target.text("after");
     Query query =
@@ -125,13 +125,14 @@ public final class SessionHandler {
             });
   }
 
-  public CompletionStage<HttpResponse> keepAlive(HttpRequest request, Target target, String id) {
+  public CompletionStage<HttpResponse> keepAlive(
+      HttpRequest request, RequestTarget target, String id) {
     Request.Stamp stamp = options.session(request, RequestOptions.sessionId("the path", id));
     return done(
         request.principal(), new Command.KeepAlive(), stamp, options.timeout(request, target));
   }
 
-  public CompletionStage<HttpResponse> close(HttpRequest request, Target target, String id) {
+  public CompletionStage<HttpResponse> close(HttpRequest request, RequestTarget target, String id) {
     SessionId session = RequestOptions.sessionId("the path", id);
     return done(
         request.principal(),

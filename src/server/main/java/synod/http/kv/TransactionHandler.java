@@ -18,7 +18,7 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
@@ -56,7 +56,7 @@ public final class TransactionHandler {
     this.options = options;
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Request.Stamp session = options.session(request);
     Duration timeout = options.timeout(request, target);
     return bodies.read(

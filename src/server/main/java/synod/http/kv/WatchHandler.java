@@ -22,8 +22,8 @@ import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
-import synod.http.io.Target;
 import synod.model.KeyChange;
 import synod.model.KvLimits;
 import synod.model.Principal;
@@ -108,7 +108,7 @@ public final class WatchHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] prefix = target.bytes("prefix");
     long from = from(request, target);
     // Returns only the current and the compacted revision, as no change has this number.
@@ -131,7 +131,7 @@ public final class WatchHandler {
   }
 
   /** The first revision requested; 0 if none. */
-  private static long from(HttpRequest request, Target target) {
+  private static long from(HttpRequest request, RequestTarget target) {
     return request
         .getHeader("Last-Event-ID")
         .map(id -> Parameters.number("header Last-Event-ID", id, 0, Long.MAX_VALUE - 1) + 1)

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import synod.http.io.Problem;
-import synod.http.io.Target;
+import synod.http.io.RequestTarget;
 
 /**
  * The events that a reader asks for: those that match all given parameters, and always those about
@@ -28,7 +28,7 @@ public final class EventFilter implements Predicate<StreamEvent> {
   /**
    * @throws Problem if a parameter is invalid
    */
-  static EventFilter of(Target target) {
+  static EventFilter of(RequestTarget target) {
     return new EventFilter(
         list(target, "kind"),
         list(target, "node"),
@@ -44,7 +44,7 @@ public final class EventFilter implements Predicate<StreamEvent> {
         && (key == null || event.keys().contains(key));
   }
 
-  private static Set<String> list(Target target, String name) {
+  private static Set<String> list(RequestTarget target, String name) {
     String text = target.text(name);
     return text == null ? Set.of() : Set.copyOf(List.of(text.split(",")));
   }

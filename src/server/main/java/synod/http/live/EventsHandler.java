@@ -13,8 +13,8 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
+import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
-import synod.http.io.Target;
 
 /**
  * Events of the whole cluster as server-sent events: {@code GET /v1/events}. A client that
@@ -31,7 +31,7 @@ public final class EventsHandler {
     this.node = node;
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Target target) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     EventFilter filter = EventFilter.of(target);
     String last = request.getHeader("Last-Event-ID").orElse("");
     if (view.readers() >= MAX_READERS) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.KeyRange;
@@ -23,7 +23,7 @@ class AuthDraftTest {
   }
 
   private void refuses(String text, Consumer<AuthDraft> change) {
-    assertThatThrownBy(() -> change(change)).isInstanceOf(Refusal.class).hasMessage(text);
+    assertThatThrownBy(() -> change(change)).isInstanceOf(EtcdError.class).hasMessage(text);
   }
 
   @Test

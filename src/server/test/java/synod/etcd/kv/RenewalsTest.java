@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
@@ -67,9 +67,9 @@ class RenewalsTest {
   void aRenewalThatIsRefusedFails() {
     Renewals refused =
         new Renewals(
-            command -> CompletableFuture.failedFuture(Refusal.NO_LEADER), (delay, task) -> {});
+            command -> CompletableFuture.failedFuture(EtcdError.NO_LEADER), (delay, task) -> {});
 
     assertThat(refused.renew(1).handle((ttl, failure) -> failure))
-        .isCompletedWithValue(Refusal.NO_LEADER);
+        .isCompletedWithValue(EtcdError.NO_LEADER);
   }
 }

@@ -26,9 +26,9 @@ public final class EtcdFuzzTargets {
 
   public static final List<FuzzTarget> ALL =
       List.of(
-          new FuzzTarget("grpc", Refusal.class, 128, FuzzTarget.SMALL, EtcdFuzzTargets::grpc),
+          new FuzzTarget("grpc", EtcdError.class, 128, FuzzTarget.SMALL, EtcdFuzzTargets::grpc),
           new FuzzTarget(
-              "etcd-json", Refusal.class, 256, 2 * FuzzTarget.SMALL, EtcdFuzzTargets::json));
+              "etcd-json", EtcdError.class, 256, 2 * FuzzTarget.SMALL, EtcdFuzzTargets::json));
 
   private EtcdFuzzTargets() {}
 
@@ -45,7 +45,7 @@ public final class EtcdFuzzTargets {
   private static void grpc(byte[] input) {
     try {
       read(new GrpcFormat(), Buffer.buffer(), input);
-    } catch (Refusal e) {
+    } catch (EtcdError e) {
       // Few inputs begin with their own length.
     }
     read(new GrpcFormat(), Buffer.buffer(GrpcFormat.prefix(input.length - 1)), input);

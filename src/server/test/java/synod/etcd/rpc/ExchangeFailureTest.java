@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class ExchangeFailureTest {
   @Test
   void aRefusalKeepsItsStatusWhenSeveralStagesHaveWrappedIt() {
-    Throwable failure = new CompletionException(new CompletionException(Refusal.NO_LEADER));
+    Throwable failure = new CompletionException(new CompletionException(EtcdError.NO_LEADER));
 
-    assertThat(Exchange.refusal(failure)).isSameAs(Refusal.NO_LEADER);
+    assertThat(RpcCall.refusal(failure)).isSameAs(EtcdError.NO_LEADER);
   }
 }

@@ -52,17 +52,17 @@ class RequestParsingTest {
         TxnRequest.newBuilder()
             .addAllSuccess(Collections.nCopies(many, RequestOp.getDefaultInstance()));
     assertThatThrownBy(() -> sent(isJson, nested(empty.build())))
-        .isSameAs(Refusal.TOO_MANY_OPERATIONS);
+        .isSameAs(EtcdError.TOO_MANY_OPERATIONS);
 
     WatchCreateRequest.Builder filters =
         WatchCreateRequest.newBuilder().addAllFiltersValue(Collections.nCopies(many, 1));
     assertThatThrownBy(
             () -> sent(isJson, WatchRequest.newBuilder().setCreateRequest(filters).build()))
-        .isSameAs(Refusal.TOO_LARGE);
+        .isSameAs(EtcdError.TOO_LARGE);
 
     Message urls =
         MemberAddRequest.newBuilder().addAllPeerURLs(Collections.nCopies(many, "x")).build();
-    assertThatThrownBy(() -> sent(isJson, urls)).isSameAs(Refusal.TOO_LARGE);
+    assertThatThrownBy(() -> sent(isJson, urls)).isSameAs(EtcdError.TOO_LARGE);
   }
 
   @ParameterizedTest
@@ -86,7 +86,7 @@ class RequestParsingTest {
     assertThat(sent(isJson, deep)).isEqualTo(deep);
 
     TxnRequest tooDeep = nested(nested(deep));
-    assertThatThrownBy(() -> sent(isJson, tooDeep)).isInstanceOf(Refusal.class);
+    assertThatThrownBy(() -> sent(isJson, tooDeep)).isInstanceOf(EtcdError.class);
   }
 
   private static TxnRequest nested(TxnRequest inner) {
@@ -97,7 +97,7 @@ class RequestParsingTest {
   void anErrorQuotesOnlyTheBeginningOfALongValue() {
     byte[] json = ("{\"limit\":\"" + "9".repeat(1 << 20) + "\"}").getBytes(UTF_8);
     assertThatThrownBy(() -> parse(JSON, json, RangeRequest.getDefaultInstance()))
-        .isInstanceOf(Refusal.class)
+        .isInstanceOf(EtcdError.class)
         .message()
         .hasSizeLessThan(300);
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.etcd.rpc.Refusal;
+import synod.etcd.rpc.EtcdError;
 import synod.model.Command;
 import synod.model.FormatVersion;
 import synod.model.Query;
@@ -103,7 +103,7 @@ final class FakeChanges implements ChangeSource {
     pending.add(
         () -> {
           if (isAway) {
-            answer.completeExceptionally(Refusal.NO_LEADER);
+            answer.completeExceptionally(EtcdError.NO_LEADER);
           } else {
             answer.complete((Query.ChangesAnswer) machine.read(query));
           }

@@ -37,7 +37,7 @@ public final class HttpFuzzTargets {
           ChaosHandler.Schedule.class,
           ChaosHandler.Kill.class);
 
-  private static final List<BiConsumer<HttpRequest, Target>> HEADS =
+  private static final List<BiConsumer<HttpRequest, RequestTarget>> HEADS =
       List.of(
           (request, target) -> PercentEncoding.decodePath(target.only(Set.of("prev")).path()),
           OPTIONS::timeout,
@@ -75,7 +75,7 @@ public final class HttpFuzzTargets {
 
   /** The first line is the request's target; the other lines are headers. */
   private static void head(byte[] input) {
-    BiConsumer<HttpRequest, Target> parser = selected(HEADS, input);
+    BiConsumer<HttpRequest, RequestTarget> parser = selected(HEADS, input);
     String[] lines = new String(input, 1, input.length - 1, ISO_8859_1).split("\n", -1);
     MultiMap headers = MultiMap.caseInsensitiveMultiMap();
     for (int i = 1; i < lines.length; i++) {
@@ -87,8 +87,8 @@ public final class HttpFuzzTargets {
       }
     }
     HttpRequest request = new HttpRequest("PUT", lines[0], headers, null, "::1");
-    Target.check(request);
-    parser.accept(request, Target.of(request));
+    RequestTarget.check(request);
+    parser.accept(request, RequestTarget.of(request));
   }
 
   private static void token(byte[] input) {

@@ -18,7 +18,7 @@ import synod.model.FormatVersion;
  * @param compacted changes up to this revision can't be read any more
  * @param oldestHistory no stored record of changes is of revisions below this one
  * @param historyBytes the size of the records of changes
- * @param sum see {@link Records#sum}
+ * @param sum see {@link ChecksummedStore#sum}
  * @param versionsFrom the revision from which on past versions of keys are kept; 0 before there are
  *     any
  */

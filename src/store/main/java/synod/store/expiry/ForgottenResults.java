@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import synod.model.FormatVersion;
 import synod.model.SessionId;
-import synod.store.backend.Records;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 
 /**
@@ -33,7 +33,7 @@ final class ForgottenResults {
   /** The number of consecutive sequences whose records are tracked in one bit set. */
   private static final int GROUP = 1024;
 
-  private final Records records;
+  private final ChecksummedStore records;
   private final Map<Group, BitSet> left =
       new TreeMap<>(Comparator.comparing(Group::session).thenComparingLong(Group::number));
 
@@ -42,7 +42,7 @@ final class ForgottenResults {
 
   private record Group(SessionId session, long number) {}
 
-  ForgottenResults(Records records) {
+  ForgottenResults(ChecksummedStore records) {
     this.records = records;
   }
 

@@ -12,9 +12,9 @@ import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.RecordHash;
-import synod.store.backend.Records;
 import synod.store.backend.StoreKeys;
 
 /**
@@ -47,10 +47,11 @@ public final class Leases {
   private static final byte[] PRESENT = {1};
 
   private final OrderedStore store;
-  private final Records records;
-  private final TreeMap<Long, Lease> open = new TreeMap<>();
-  private final TreeSet<Lease> byDeadline =
-      new TreeSet<>(Comparator.comparingLong(Lease::deadline).thenComparingLong(Lease::id));
+  private final ChecksummedStore records;
+  private final TreeMap<Long, LeaseRecord> open = new TreeMap<>();
+  private final TreeSet<LeaseRecord> byDeadline =
+      new TreeSet<>(
+          Comparator.comparingLong(LeaseRecord::deadline).thenComparingLong(LeaseRecord::id));
 
   /** The number of open leases per client. */
   private final Map<String, Integer> clients = new HashMap<>();
@@ -63,7 +64,7 @@ public final class Leases {
 
   private int chosen;
 
-  private Leases(OrderedStore store, Records records, long logTime) {
+  private Leases(OrderedStore store, ChecksummedStore records, long logTime) {
     this.store = store;
     this.records = records;
     this.logTime = logTime;
@@ -75,18 +76,18 @@ public final class Leases {
    * @param store the committed state, for queries
    * @param records the state with uncommitted changes
    */
-  public static Leases load(OrderedStore store, Records records, long logTime) {
+  public static Leases load(OrderedStore store, ChecksummedStore records, long logTime) {
     Leases leases = new Leases(store, records, logTime);
     try (OrderedStore.Cursor cursor =
         store.scan(StoreKeys.start(StoreKeys.LEASES), StoreKeys.end(StoreKeys.LEASES))) {
       while (cursor.next()) {
-        leases.add(Lease.decode(StoreKeys.leaseId(cursor.key()), cursor.value()));
+        leases.add(LeaseRecord.decode(StoreKeys.leaseId(cursor.key()), cursor.value()));
       }
     }
     return leases;
   }
 
-  private void add(Lease lease) {
+  private void add(LeaseRecord lease) {
     open.put(lease.id(), lease);
     byDeadline.add(lease);
     clients.merge(lease.client(), 1, Integer::sum);
@@ -110,7 +111,7 @@ public final class Leases {
     try (OrderedStore.Cursor keys =
         records.scan(StoreKeys.start(StoreKeys.LEASED), StoreKeys.end(StoreKeys.LEASED))) {
       while (ended.size() < ENDED && size < ENDED_SIZE && endBefore(time)) {
-        Lease lease = byDeadline.first();
+        LeaseRecord lease = byDeadline.first();
         size += lease.size();
         ended.add(end(lease, keys));
       }
@@ -134,12 +135,12 @@ public final class Leases {
   }
 
   /** Null if it is unknown or has ended. */
-  private Lease get(long id) {
-    Lease lease = open.get(id);
+  private LeaseRecord get(long id) {
+    LeaseRecord lease = open.get(id);
     return lease == null || lease.deadline() < logTime ? null : lease;
   }
 
-  /** The size of a lease's keys: see {@link Lease#sizeOf}. */
+  /** The size of a lease's keys: see {@link LeaseRecord#sizeOf}. */
   public int size(long id) {
     return open.get(id).size();
   }
@@ -175,7 +176,7 @@ public final class Leases {
     }
     long ttl =
         Math.max(KvLimits.MIN_TTL_MILLIS, Math.min(ttlMillis, KvLimits.MAX_LEASE_TTL_MILLIS));
-    Lease lease = new Lease(id > 0 ? id : chooseId(), ttl, logTime, 0, client.intern());
+    LeaseRecord lease = new LeaseRecord(id > 0 ? id : chooseId(), ttl, logTime, 0, client.intern());
     add(lease);
     records.put(StoreKeys.lease(lease.id()), null, lease.encode());
     return new Result.LeaseGranted(lease.id(), ttl);
@@ -198,7 +199,7 @@ public final class Leases {
   public Result.LeasesRenewed renew(List<Long> ids) {
     List<Long> ttls = new ArrayList<>(ids.size());
     for (long id : ids) {
-      Lease lease = get(id);
+      LeaseRecord lease = get(id);
       if (lease != null && lease.renewedAt() < logTime) {
         replace(lease, lease.renewed(logTime));
       }
@@ -207,7 +208,7 @@ public final class Leases {
     return new Result.LeasesRenewed(ttls);
   }
 
-  private void replace(Lease old, Lease changed) {
+  private void replace(LeaseRecord old, LeaseRecord changed) {
     byDeadline.remove(old);
     byDeadline.add(changed);
     open.put(changed.id(), changed);
@@ -246,7 +247,7 @@ public final class Leases {
   /**
    * @param leased over the keys of leases
    */
-  private List<byte[]> end(Lease lease, OrderedStore.Cursor leased) {
+  private List<byte[]> end(LeaseRecord lease, OrderedStore.Cursor leased) {
     List<byte[]> keys = keys(lease.id(), Integer.MAX_VALUE, leased);
     open.remove(lease.id());
     byDeadline.remove(lease);
@@ -262,7 +263,7 @@ public final class Leases {
    * @return null if it can
    */
   public Result refusal(long id, long last) {
-    Lease lease = get(id);
+    LeaseRecord lease = get(id);
     if (lease == null) {
       return new Result.LeaseNotFound();
     }
@@ -281,15 +282,15 @@ public final class Leases {
     }
     if (from != 0) {
       records.delete(StoreKeys.leased(from, key), PRESENT);
-      Lease left = open.get(from);
+      LeaseRecord left = open.get(from);
       if (left != null) {
-        replace(left, left.resized(left.size() - Lease.sizeOf(key)));
+        replace(left, left.resized(left.size() - LeaseRecord.sizeOf(key)));
       }
     }
     if (to != 0) {
       records.put(StoreKeys.leased(to, key), null, PRESENT);
-      Lease joined = open.get(to);
-      replace(joined, joined.resized(joined.size() + Lease.sizeOf(key)));
+      LeaseRecord joined = open.get(to);
+      replace(joined, joined.resized(joined.size() + LeaseRecord.sizeOf(key)));
     }
   }
 
@@ -299,7 +300,7 @@ public final class Leases {
    * @param revision the store's, for the answer
    */
   public Query.LeaseAnswer read(Query.GetLease query, long revision) {
-    Lease lease = get(query.id());
+    LeaseRecord lease = get(query.id());
     List<byte[]> keys = new ArrayList<>();
     if (lease == null) {
       return new Query.LeaseAnswer(null, keys, false, revision);
@@ -341,7 +342,7 @@ public final class Leases {
     return new Query.LeasesAnswer(more ? page.subList(0, limit) : page, more, revision);
   }
 
-  private Query.OpenLease show(Lease lease) {
+  private Query.OpenLease show(LeaseRecord lease) {
     return new Query.OpenLease(lease.id(), lease.ttlMillis(), lease.deadline() - logTime);
   }
 }

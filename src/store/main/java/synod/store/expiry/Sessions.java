@@ -17,8 +17,8 @@ import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.model.request.KvCodec;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
-import synod.store.backend.Records;
 import synod.store.backend.StoreKeys;
 
 /**
@@ -53,7 +53,7 @@ public final class Sessions {
   /** The version of a record with several results: their number, then each. */
   private static final int RESULTS = 2;
 
-  private final Records records;
+  private final ChecksummedStore records;
   private final ForgottenResults forgotten;
   private final Map<SessionId, Session> open = new HashMap<>();
 
@@ -70,13 +70,13 @@ public final class Sessions {
   /** Whether the present entry stores the results that it gives a session together. */
   private boolean joinsResults;
 
-  private Sessions(Records records) {
+  private Sessions(ChecksummedStore records) {
     this.records = records;
     this.forgotten = new ForgottenResults(records);
   }
 
   /** Loads the sessions in a store; changes to them go to {@code records}. */
-  public static Sessions load(OrderedStore store, Records records) {
+  public static Sessions load(OrderedStore store, ChecksummedStore records) {
     Sessions sessions = new Sessions(records);
     Session session = null;
     try (OrderedStore.Cursor cursor =
@@ -247,7 +247,7 @@ public final class Sessions {
         : from.intVarint();
   }
 
-  // For DiskForecast
+  // For BlockingPredictor
 
   /** Whether a session expires before this moment of the log's time. */
   public boolean expireBefore(long logTime) {

@@ -14,8 +14,8 @@ import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.request.KvCodec;
 import synod.store.backend.Changes;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
-import synod.store.backend.Records;
 import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
 
@@ -69,7 +69,7 @@ public final class History {
   private static final int WITH_ENDED_VERSIONS = 2;
 
   private final OrderedStore store;
-  private final Records records;
+  private final ChecksummedStore records;
 
   /** The changes of the present entry, from before past versions are kept. */
   private final List<KeyChange> withValues = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class History {
    * @param store the committed state, for queries
    * @param records the state with uncommitted changes
    */
-  public History(OrderedStore store, Records records, StateRecord state) {
+  public History(OrderedStore store, ChecksummedStore records, StateRecord state) {
     this.store = store;
     this.records = records;
     this.keepsVersions = state.version() >= FormatVersion.PAST_VERSIONS;
@@ -157,12 +157,12 @@ public final class History {
    * @param present the key's record before the change; null if there is none
    * @return null before past versions are kept
    */
-  EarlierChanges earlierThanNext(KeyRecord present) {
+  RevisionSkipList earlierThanNext(KeyRecord present) {
     if (!keepsVersions) {
       return null;
     }
     return present == null
-        ? EarlierChanges.NONE.next(0, compacted)
+        ? RevisionSkipList.NONE.next(0, compacted)
         : present.earlier().next(present.modRevision(), compacted);
   }
 

@@ -7,7 +7,7 @@ import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.FormatVersion;
 import synod.model.KeyValue;
-import synod.store.backend.Records;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 
 /**
@@ -36,7 +36,7 @@ public final class KeyRecord {
   private final long modRevision;
   private final long version;
   private final long lease;
-  private final EarlierChanges earlier;
+  private final RevisionSkipList earlier;
   private final byte[] stored;
   private final int valueFrom;
 
@@ -51,7 +51,7 @@ public final class KeyRecord {
       long modRevision,
       long version,
       long lease,
-      EarlierChanges earlier,
+      RevisionSkipList earlier,
       byte[] stored,
       ByteReader value) {
     this.format = format;
@@ -75,7 +75,7 @@ public final class KeyRecord {
       long modRevision,
       long version,
       long lease,
-      EarlierChanges earlier,
+      RevisionSkipList earlier,
       byte[] value) {
     int format = earlier == null ? UNCOUNTED : COUNTED;
     return encode(format, createRevision, modRevision, version, lease, earlier, value);
@@ -83,14 +83,14 @@ public final class KeyRecord {
 
   /**
    * @param lease 0 for none
-   * @param valueHash see {@link Records#deleteUnread}
+   * @param valueHash see {@link ChecksummedStore#deleteUnread}
    */
   static byte[] encodeSeparate(
       long createRevision,
       long modRevision,
       long version,
       long lease,
-      EarlierChanges earlier,
+      RevisionSkipList earlier,
       int valueBytes,
       long valueHash) {
     byte[] place = new ByteWriter(16).varint(valueBytes).varint(valueHash).toBytes();
@@ -103,7 +103,7 @@ public final class KeyRecord {
       long modRevision,
       long version,
       long lease,
-      EarlierChanges earlier,
+      RevisionSkipList earlier,
       byte[] value) {
     int earlierSize = earlier == null ? 0 : earlier.size(modRevision);
     int size =
@@ -130,7 +130,7 @@ public final class KeyRecord {
   }
 
   /** The record of a deleted key, which is kept as long as its past versions can be read. */
-  static byte[] encodeDeleted(long revision, EarlierChanges earlier) {
+  static byte[] encodeDeleted(long revision, RevisionSkipList earlier) {
     ByteWriter to = new ByteWriter(32).oneByte(DELETED).varint(revision);
     earlier.write(to, revision);
     return to.toBytes();
@@ -150,15 +150,17 @@ public final class KeyRecord {
     }
     if (format == DELETED) {
       long revision = from.varint();
-      EarlierChanges earlier = EarlierChanges.read(from, revision);
+      RevisionSkipList earlier = RevisionSkipList.read(from, revision);
       return new KeyRecord(format, 0, revision, 0, 0, earlier, stored, from);
     }
     long createRevision = from.varint();
     long modRevision = from.varint();
     long version = from.varint();
     long lease = isLeased ? from.varint() : 0;
-    EarlierChanges earlier =
-        format == UNCOUNTED ? EarlierChanges.NONE : EarlierChanges.read(from.part(), modRevision);
+    RevisionSkipList earlier =
+        format == UNCOUNTED
+            ? RevisionSkipList.NONE
+            : RevisionSkipList.read(from.part(), modRevision);
     return new KeyRecord(
         format, createRevision, modRevision, version, lease, earlier, stored, from);
   }
@@ -196,7 +198,7 @@ public final class KeyRecord {
     return lease;
   }
 
-  EarlierChanges earlier() {
+  RevisionSkipList earlier() {
     return earlier;
   }
 

@@ -12,15 +12,15 @@ import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
-import synod.store.backend.Records;
 import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;
 
 /** The keys of the store: how commands change them and queries read them. */
 public final class Keys {
   private final OrderedStore store;
-  private final Records records;
+  private final ChecksummedStore records;
   private final History history;
   private final Leases leases;
 
@@ -30,7 +30,7 @@ public final class Keys {
    * @param history records every change
    * @param leases know their keys
    */
-  public Keys(OrderedStore store, Records records, History history, Leases leases) {
+  public Keys(OrderedStore store, ChecksummedStore records, History history, Leases leases) {
     this.store = store;
     this.records = records;
     this.history = history;
@@ -98,7 +98,7 @@ public final class Keys {
     leases.move(key, old == null ? 0 : old.lease(), lease);
     long created = old == null ? revision : old.createRevision();
     long version = old == null ? 1 : old.version() + 1;
-    EarlierChanges earlier = history.earlierThanNext(present);
+    RevisionSkipList earlier = history.earlierThanNext(present);
     byte[] record;
     if (earlier != null && value.length > KvLimits.MAX_INLINE_BYTES) {
       long hash = records.putOnce(StoreKeys.value(revision, key), value);
@@ -115,7 +115,7 @@ public final class Keys {
   private void remove(byte[] storeKey, KeyRecord old, byte[] key, long revision) {
     leases.move(key, old.lease(), 0);
     if (history.keepsVersions()) {
-      EarlierChanges earlier = history.earlierThanNext(old);
+      RevisionSkipList earlier = history.earlierThanNext(old);
       records.put(storeKey, old.stored(), KeyRecord.encodeDeleted(revision, earlier));
     } else {
       records.delete(storeKey, old.stored());

@@ -8,7 +8,7 @@ import synod.store.backend.StoreKeys;
 
 /**
  * Reads versions of keys that later changes have ended, for one query. The {@link History} has each
- * of them with the change that ended it, which {@link EarlierChanges} lead to.
+ * of them with the change that ended it, which {@link RevisionSkipList} lead to.
  *
  * <p>What a key needs at the compacted revision was ended by a later change, if it was, so no
  * compaction up to there deletes it.

@@ -24,7 +24,7 @@ public final class StoreFuzzTargets {
           KeyRecord::decode,
           History::readChanges,
           record -> Session.decode(new SessionId(1, 0), record),
-          record -> Lease.decode(1, record),
+          record -> LeaseRecord.decode(1, record),
           record -> Restores.Restore.decode(1, record),
           record -> KvCodec.readResult(new ByteReader(record)),
           record -> AccessControl.read(new ByteReader(record)));

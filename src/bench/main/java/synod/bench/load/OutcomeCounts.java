@@ -1,0 +1,49 @@
+package synod.bench.load;
+
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/**
+ * Counts the outcomes of one load's operations, and records the latency of successes. Thread-safe.
+ */
+public final class OutcomeCounts {
+  private static final long LONGEST_NANOS = 3_600_000_000_000L;
+  private static final int SIGNIFICANT_DIGITS = 3;
+
+  private final Recorder nanos = new Recorder(1, LONGEST_NANOS, SIGNIFICANT_DIGITS);
+  private final LongAdder failures = new LongAdder();
+  private final LongAdder succeeded = new LongAdder();
+  private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+
+  public void succeeded(long tookNanos) {
+    nanos.recordValue(Math.max(1, Math.min(LONGEST_NANOS, tookNanos)));
+    succeeded.increment();
+  }
+
+  public void failed(String why) {
+    lastFailure.set(why);
+    failures.increment();
+  }
+
+  /** The latencies since the last call. */
+  public Histogram take() {
+    return nanos.getIntervalHistogram();
+  }
+
+  /** Since the beginning. */
+  public long successes() {
+    return succeeded.sum();
+  }
+
+  /** Since the beginning. */
+  public long failures() {
+    return failures.sum();
+  }
+
+  /** The latest failure; empty if there was none. */
+  public String lastFailure() {
+    return lastFailure.get();
+  }
+}

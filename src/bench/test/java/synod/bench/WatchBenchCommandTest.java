@@ -1,0 +1,89 @@
+package synod.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import synod.cli.io.Failures;
+import synod.testkit.PackagedNodes;
+
+/** That all is measured on a real node, not how fast it is. */
+@Timeout(120)
+class WatchBenchCommandTest {
+  @TempDir private Path directory;
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  private int run(String... options) {
+    return new CommandLine(new WatchBenchCommand())
+        .setExecutionExceptionHandler(new Failures())
+        .setOut(new PrintWriter(out))
+        .setErr(new PrintWriter(err))
+        .execute(options);
+  }
+
+  @Tag("nightly")
+  @Test
+  void everyWatchIsToldEveryPutAndTheMemoryOfIdleOnesIsMeasured() throws Exception {
+    PackagedNodes.use();
+    Path file = directory.resolve("r.json");
+
+    int exitCode =
+        run(
+            "--targets=grpc",
+            "--nodes=1",
+            "--watches=20",
+            "--idle=2000",
+            "--clients=4",
+            "--rate=50",
+            "--rounds=2",
+            "--seconds=1",
+            "--warm-up=0",
+            "--dir=" + directory,
+            "--json=" + file);
+
+    assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
+    JsonNode json = new ObjectMapper().readTree(file.toFile());
+    JsonNode rounds = json.path("delaysMillis").path("grpc");
+    assertThat(rounds.findValuesAsText("events")).containsExactly("1000", "1000");
+    assertThat(rounds.path(0).path("p50").asDouble()).isBetween(0.01, 10_000.0);
+    assertThat(rounds.path(0).path("cpu").asDouble()).isPositive();
+    JsonNode memory = json.path("memoryBytes").path("grpc");
+    assertThat(memory.path("with").path("live").asLong())
+        .isGreaterThan(memory.path("without").path("live").asLong());
+    assertThat(memory.path("with").path("resident").asLong()).isPositive();
+    assertThat(out.toString()).contains("each of 20 watches", "2,000 idle watches");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--targets=http | --targets: grpc, etcd or grpc:FILE.jar, not \"http\"",
+        "--targets=raft | unknown target \"raft\"",
+        "--watches=150 | --watches: a multiple of --clients 100",
+        "--idle=0 | --idle",
+        "--clients=0 | --clients",
+        "--rate=0 | --rate",
+        "--rounds=0 | --rounds",
+        "--seconds=0 | --seconds",
+        "--warm-up=-1 | --warm-up",
+        "--nodes=0 | --nodes"
+      })
+  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+    int exitCode = run(options.strip().split(" "));
+
+    assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
+    assertThat(err.toString()).contains(named.strip());
+  }
+}

@@ -1,0 +1,63 @@
+package synod.client;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The leases that a client keeps alive, among them some without keys for the next use. */
+final class LeaseKeeper {
+  /** Time after which a lease that nobody uses is revoked. */
+  static final Duration IDLE = Duration.ofMinutes(1);
+
+  private final Set<Lease> open = ConcurrentHashMap.newKeySet();
+  private final Deque<Lease> spare = new ArrayDeque<>();
+
+  void add(Lease lease) {
+    open.add(lease);
+  }
+
+  void remove(Lease lease) {
+    open.remove(lease);
+  }
+
+  synchronized void addSpare(Lease lease) {
+    spare.push(lease);
+  }
+
+  synchronized boolean removeSpare(Lease lease) {
+    return spare.remove(lease);
+  }
+
+  /** A lease that is alive and has this ttl. */
+  synchronized Optional<Lease> takeSpare(Duration ttl) {
+    for (Iterator<Lease> all = spare.iterator(); all.hasNext(); ) {
+      Lease lease = all.next();
+      if (!lease.isAlive()) {
+        all.remove();
+      } else if (lease.ttl().equals(ttl)) {
+        all.remove();
+        if (lease.borrow()) {
+          return Optional.of(lease);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Completes when all are revoked, or some can't be. */
+  CompletableFuture<Void> revokeAll() {
+    return CompletableFuture.allOf(
+        open.stream()
+            .map(
+                lease -> {
+                  lease.lose("the client was closed");
+                  return lease.revoke();
+                })
+            .toArray(CompletableFuture[]::new));
+  }
+}

@@ -1,0 +1,173 @@
+package synod.client.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import synod.client.Lease;
+import synod.client.Pending;
+import synod.client.Range;
+import synod.client.SynodClient;
+import synod.client.TxnResult;
+import synod.client.exception.LeaseEndedException;
+import synod.client.exception.RefusedException;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Selection.Order;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Target;
+import synod.model.request.Outcome.Reason;
+
+/**
+ * The line of those who want a name: the keys {@code NAME/LEASE}, in the order in which they were
+ * created. The first one owns the name, and every other one waits for that before it. Clients of
+ * etcd do the same.
+ */
+final class LockQueue {
+  private static final byte[] NO_VALUE = {};
+
+  private final SynodClient client;
+  private final String name;
+  private final Duration ttl;
+
+  LockQueue(SynodClient client, String name, Duration ttl) {
+    this.client = client;
+    this.name = name;
+    this.ttl = ttl;
+  }
+
+  /** The keys of the line in the order of their age. */
+  Range keys() {
+    return Range.prefix(name + "/").orderBy(Order.CREATE_REVISION);
+  }
+
+  /** The owner's key with its value. */
+  Pending<Optional<KeyValue>> owner() {
+    Pending<Optional<KeyValue>> owner = new Pending<>();
+    client
+        .range(keys().limit(1))
+        .thenApply(read -> read.entries().stream().findFirst())
+        .whenComplete((found, failure) -> complete(owner, found, failure));
+    return owner;
+  }
+
+  /** Takes the last place, and completes when it has become the first. */
+  Pending<Ownership> enter(byte[] value) {
+    Pending<Ownership> turn = new Pending<>();
+    enter(value, true, turn);
+    return turn;
+  }
+
+  /**
+   * The same, but leaves the line after some time; then the result is empty.
+   *
+   * @param patience if zero, the line is only entered if there is none
+   */
+  Pending<Optional<Ownership>> enter(byte[] value, Duration patience) {
+    Pending<Ownership> turn = new Pending<>();
+    Pending<Optional<Ownership>> result = new Pending<>();
+    turn.whenComplete(
+        (owned, failure) -> {
+          if (turn.isCancelled()) {
+            result.complete(Optional.empty());
+          } else if (failure != null) {
+            complete(result, null, failure);
+          } else if (!result.complete(Optional.of(owned))) {
+            owned.release();
+          }
+        });
+    result.whenComplete((owned, failure) -> turn.cancel(false));
+    enter(value, !patience.isZero(), turn);
+    if (!patience.isZero()) {
+      Future<?> timer = client.scheduler().later(patience, () -> result.complete(Optional.empty()));
+      result.whenComplete((owned, failure) -> timer.cancel(false));
+    }
+    return result;
+  }
+
+  /**
+   * @param waits whether to enter although there are others; if not, the turn is cancelled then
+   */
+  private void enter(byte[] value, boolean waits, Pending<Ownership> turn) {
+    if (turn.isDone()) {
+      return;
+    }
+    client
+        .borrowLease(ttl)
+        .whenComplete(
+            (lease, failure) -> {
+              if (failure == null) {
+                enter(value, waits, turn, lease);
+              } else {
+                complete(turn, null, failure);
+              }
+            });
+  }
+
+  private void enter(byte[] value, boolean waits, Pending<Ownership> turn, Lease lease) {
+    byte[] key = (name + "/" + lease.name()).getBytes(UTF_8);
+    List<Transaction.Step> put = List.of(new Transaction.Put(key, value, lease.id(), false));
+    Comparison nobodyElse =
+        new Comparison(
+            KeyRange.withPrefix((name + "/").getBytes(UTF_8)),
+            Target.CREATE_REVISION,
+            Relation.EQUAL,
+            0,
+            NO_VALUE);
+    client
+        .transact(new Transaction(List.of(nobodyElse), put, waits ? put : List.of()), null)
+        .whenComplete(
+            (entered, failure) -> {
+              if (failure == null) {
+                if (entered.succeeded() || waits) {
+                  begin(new Ownership(client, lease, key, entered.revision()), entered, turn);
+                } else {
+                  lease.giveBack();
+                  turn.cancel(false);
+                }
+                return;
+              }
+              lease.revoke();
+              if (cause(failure) instanceof LeaseEndedException) {
+                // It was kept for this use, and has ended meanwhile.
+                enter(value, waits, turn);
+              } else {
+                complete(turn, null, failure);
+              }
+            });
+  }
+
+  private void begin(Ownership place, TxnResult entered, Pending<Ownership> turn) {
+    if (!entered.succeeded()) {
+      new QueuedRequest(client, before(place), place, turn).begin();
+    } else if (!place.begin(turn)) {
+      place.release();
+      turn.completeExceptionally(
+          new RefusedException(
+              Reason.UNAVAILABLE,
+              name + " was lost before the store's answer came: try again, or with a longer ttl"));
+    }
+  }
+
+  /** The key right before a place, without its value. */
+  private Range before(Ownership place) {
+    return keys().createdUpTo(place.token() - 1).descending().limit(1).keysOnly();
+  }
+
+  static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  static <T> void complete(Pending<T> pending, T result, Throwable failure) {
+    if (failure == null) {
+      pending.complete(result);
+    } else {
+      pending.completeExceptionally(cause(failure));
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package synod.client.recipe;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import synod.client.Pending;
+import synod.client.Range;
+import synod.client.RangeResult;
+import synod.client.SynodClient;
+import synod.client.Watch;
+import synod.client.exception.RefusedException;
+import synod.model.KeyChange;
+import synod.model.request.Outcome.Reason;
+
+/** A place in a line that isn't the first one yet. */
+final class QueuedRequest {
+  /** Between two looks at the line if no node answers. */
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final SynodClient client;
+  private final Range before;
+  private final Ownership place;
+  private final Pending<Ownership> turn;
+
+  /**
+   * @param before the key right before the place
+   * @param turn completes when there is none; if it is cancelled, the place is given up
+   */
+  QueuedRequest(SynodClient client, Range before, Ownership place, Pending<Ownership> turn) {
+    this.client = client;
+    this.before = before;
+    this.place = place;
+    this.turn = turn;
+  }
+
+  void begin() {
+    place.lost().thenAccept(this::fail);
+    turn.whenComplete(
+        (owned, failure) -> {
+          if (failure != null) {
+            place.release();
+          }
+        });
+    look();
+  }
+
+  private void fail(String why) {
+    turn.completeExceptionally(
+        new RefusedException(Reason.UNAVAILABLE, "lost the place in the line: " + why));
+  }
+
+  private void look() {
+    if (turn.isDone()) {
+      return;
+    }
+    // Read first: a key before this place can only go away until the own one is read.
+    CompletableFuture<RangeResult> previous = client.range(before);
+    client
+        .get(place.key())
+        .thenCombine(
+            previous,
+            (own, found) -> {
+              if (own.found() == null) {
+                fail("somebody has deleted the key");
+              } else if (!found.entries().isEmpty()) {
+                awaitDeletion(found.entries().get(0).key(), found.revision() + 1);
+              } else if (!place.begin(turn)) {
+                fail("its lease could not be renewed in time");
+              }
+              return Optional.empty();
+            })
+        .exceptionally(
+            failure -> {
+              client.scheduler().later(PAUSE, this::look);
+              return Optional.empty();
+            });
+  }
+
+  private void awaitDeletion(byte[] other, long from) {
+    CompletableFuture<Void> deleted = new CompletableFuture<>();
+    Watch watch =
+        client.watch(
+            other,
+            from,
+            (changes, revision) -> {
+              if (changes.stream().anyMatch(KeyChange::isDelete)) {
+                deleted.complete(null);
+              }
+            });
+    watch.ended().whenComplete((end, failure) -> look());
+    deleted.thenRun(watch::close);
+    turn.whenComplete((owned, failure) -> watch.close());
+  }
+}

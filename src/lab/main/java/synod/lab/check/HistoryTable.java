@@ -1,0 +1,58 @@
+package synod.lab.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import synod.lab.history.OperationHistory;
+import synod.lab.search.Subject;
+
+/** Formats operations as a table: times, process, node, operation and outcome. */
+final class HistoryTable {
+  private HistoryTable() {}
+
+  /** One row per line under a header; empty columns are omitted. */
+  static String of(List<Subject.Line> lines, String timeUnit) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("from (" + timeUnit + ")", "to", "process", "node", "operation"));
+    for (Subject.Line line : lines) {
+      rows.add(List.of(line.from(), line.to(), line.process(), line.node(), line.text()));
+    }
+    StringBuilder text = new StringBuilder();
+    for (List<String> row : rows) {
+      text.append(text.isEmpty() ? " " : "\n ");
+      for (int column = 0; column < row.size(); column++) {
+        text.append(cell(rows, column, row.get(column)));
+      }
+    }
+    return text.toString().replaceAll(" +(\n|$)", "$1");
+  }
+
+  private static String cell(List<List<String>> rows, int column, String content) {
+    int width = 0;
+    for (List<String> row : rows.subList(1, rows.size())) {
+      width = Math.max(width, row.get(column).length());
+    }
+    if (width == 0) {
+      return "";
+    }
+    width = Math.max(width, rows.get(0).get(column).length());
+    return String.format(Locale.ROOT, (" %" + (column < 2 ? "" : "-") + width + "s "), content);
+  }
+
+  /** Nanoseconds as seconds from the origin; empty for {@link OperationHistory#NEVER}. */
+  static String seconds(long nanos, long origin) {
+    return nanos == OperationHistory.NEVER
+        ? ""
+        : String.format(Locale.ROOT, "%.6f", (nanos - origin) / 1e9);
+  }
+
+  /** The table's line for an operation of a history. */
+  static Subject.Line line(OperationHistory.Entry entry, long origin) {
+    return new Subject.Line(
+        seconds(entry.invokedAt(), origin),
+        seconds(entry.completedAt(), origin),
+        entry.process(),
+        entry.node(),
+        entry.operation() + " -> " + entry.outcome());
+  }
+}

@@ -1,0 +1,123 @@
+package synod.lab.machine;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import synod.cli.io.CommandFailedException;
+import synod.node.security.Tls;
+
+/**
+ * The certificate authority of one run, made by {@code scripts/certs}: nodes have its certificates,
+ * and clients trust no other. Thread-safe.
+ */
+final class CertificateAuthority {
+  private static final String CLOCK = "authority";
+
+  /** Certificates must be valid for nodes whose clocks are a day behind. */
+  private static final long SECONDS_AHEAD = -2 * 86_400;
+
+  /** As long as the authority itself, since a clock goes up to 60 days ahead several times. */
+  private static final int DAYS = 3_650;
+
+  private final Path directory;
+  private final Optional<Clocks> clocks;
+  private final SSLContext trust;
+
+  private CertificateAuthority(Path directory, Optional<Clocks> clocks, SSLContext trust) {
+    this.directory = directory;
+    this.clocks = clocks;
+    this.trust = trust;
+  }
+
+  /**
+   * Creates the authority and a certificate for each node.
+   *
+   * @param nodes as in {@code n1=10.0.0.1}
+   * @param clocks the nodes' clocks, if they can be set
+   * @throws CommandFailedException with the reason for a failure
+   */
+  static CertificateAuthority create(Path directory, List<String> nodes, Optional<Clocks> clocks) {
+    certify(directory, nodes, clocks);
+    try {
+      return new CertificateAuthority(directory, clocks, Tls.trusting(directory.resolve("ca.crt")));
+    } catch (IOException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Creates a certificate for one more node.
+   *
+   * @param node as in {@code n1=10.0.0.1}
+   * @throws CommandFailedException with the reason for a failure
+   */
+  void certify(String node) {
+    certify(directory, List.of(node), clocks);
+  }
+
+  private static void certify(Path directory, List<String> nodes, Optional<Clocks> clocks) {
+    List<String> command = new ArrayList<>();
+    clocks.ifPresent(
+        set -> {
+          set.set(CLOCK, SECONDS_AHEAD);
+          command.addAll(set.wearing(CLOCK));
+        });
+    // Set by the scripts; tests run in the repository.
+    String root = Objects.requireNonNullElse(System.getenv("SYNOD_ROOT"), "");
+    command.add(Path.of(root, "scripts", "certs").toString());
+    command.addAll(List.of("--dir", directory.toString(), "--days", Integer.toString(DAYS)));
+    command.addAll(nodes);
+    Shell.run(command);
+  }
+
+  /** The nodes' settings, in the format of {@code application.conf}. */
+  String settings() {
+    return """
+    synod.security.tls { certificate = "%1$s/{node}.crt", key = "%1$s/{node}.key", ca = "%1$s/ca.crt" }
+    """
+        .formatted(directory);
+  }
+
+  /** The file with the CA's certificate. */
+  Path certificate() {
+    return directory.resolve("ca.crt");
+  }
+
+  /** For HTTP clients of the nodes. */
+  SSLContext trust() {
+    return trust;
+  }
+
+  /**
+   * Encrypts a connection to a node. The next bytes that the connection itself receives belong to
+   * an answer.
+   *
+   * @param protocols the application protocols to offer, if any
+   * @return the encrypted socket; the JDK closes the connection once nothing refers to this
+   */
+  Socket encrypted(Socket connection, String... protocols) throws IOException {
+    SSLSocket socket =
+        (SSLSocket)
+            trust
+                .getSocketFactory()
+                .createSocket(
+                    connection,
+                    connection.getInetAddress().getHostAddress(),
+                    connection.getPort(),
+                    true);
+    // With TLS 1.3 a server sends session tickets after the handshake.
+    socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(protocols);
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+}

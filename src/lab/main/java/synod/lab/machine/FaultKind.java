@@ -1,0 +1,60 @@
+package synod.lab.machine;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Kinds of faults that can be selected. */
+public enum FaultKind {
+  KILL,
+  POWER_LOSS,
+  ROLLING_RESTART,
+  PAUSE,
+  PARTITION,
+  LATENCY,
+  LOSS,
+  BANDWIDTH,
+  DISK_FULL,
+  FILE_TABLE,
+  SLOW_READERS,
+  HOSTILE,
+  CLOCK,
+  MEMBERS,
+  TURNOVER,
+  TURNOVER_KILL,
+  ROLES;
+
+  /** The kind in lower case, as on the command line. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Set<FaultKind> all() {
+    return EnumSet.allOf(FaultKind.class);
+  }
+
+  /**
+   * @param list labels with commas between them
+   * @throws IllegalArgumentException naming the unknown one
+   */
+  public static Set<FaultKind> parse(String list) {
+    Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
+    for (String word : list.strip().split("\\s*,\\s*", -1)) {
+      kinds.add(
+          Arrays.stream(values())
+              .filter(kind -> kind.label().equals(word))
+              .findAny()
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "unknown fault \"" + word + "\": there are " + labels(all()))));
+    }
+    return kinds;
+  }
+
+  public static String labels(Set<FaultKind> kinds) {
+    return kinds.stream().map(FaultKind::label).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,76 @@
+package synod.model;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A set of keys, as the fewest ranges that have all of them. They are in order, apart from each
+ * other, and none is {@link KeyRange#isOneKey}.
+ */
+record KeyRangeSet(List<KeyRange> ranges) {
+  private static final KeyRangeSet NONE = new KeyRangeSet(List.of());
+
+  /** The set of all keys that the selected grants cover. */
+  static KeyRangeSet of(
+      List<AccessControl.Grant> grants, Predicate<AccessControl.Grant> isSelected) {
+    // Runs for each role that is decoded, where streams would allocate far more than its bytes.
+    List<KeyRange> sorted = new ArrayList<>();
+    for (AccessControl.Grant grant : grants) {
+      if (isSelected.test(grant) && !grant.range().isEmpty()) {
+        sorted.add(withEnd(grant.range()));
+      }
+    }
+    if (sorted.isEmpty()) {
+      return NONE;
+    }
+    sorted.sort(Comparator.comparing(KeyRange::key, Arrays::compareUnsigned));
+    List<KeyRange> merged = new ArrayList<>();
+    for (KeyRange next : sorted) {
+      KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+      if (last == null || !reaches(last.end(), next.key())) {
+        merged.add(next);
+      } else if (isBehind(next.end(), last.end())) {
+        merged.set(merged.size() - 1, new KeyRange(last.key(), next.end()));
+      }
+    }
+    return new KeyRangeSet(List.copyOf(merged));
+  }
+
+  /** The same range, named by the first key behind it though it may have only one key. */
+  static KeyRange withEnd(KeyRange range) {
+    return range.isOneKey()
+        ? new KeyRange(range.key(), Arrays.copyOf(range.key(), range.key().length + 1))
+        : range;
+  }
+
+  private static boolean reaches(byte[] end, byte[] key) {
+    return isOpen(end) || Arrays.compareUnsigned(end, key) >= 0;
+  }
+
+  /** Whether a range with the first end has keys behind one with the second. */
+  static boolean isBehind(byte[] end, byte[] other) {
+    return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
+  }
+
+  private static boolean isOpen(byte[] end) {
+    return end.length == 1 && end[0] == 0;
+  }
+
+  /** The end of the range that has a key; null if none has it. */
+  byte[] endFrom(byte[] key) {
+    int low = 0;
+    int high = ranges.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(ranges.get(middle).key(), key) <= 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low > 0 && ranges.get(low - 1).contains(key) ? ranges.get(low - 1).end() : null;
+  }
+}

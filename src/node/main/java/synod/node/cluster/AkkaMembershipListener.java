@@ -1,0 +1,100 @@
+package synod.node.cluster;
+
+import akka.actor.Address;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+
+/**
+ * Publishes the Akka cluster's membership in the node's status. It is information for the operator:
+ * nothing in the protocol depends on it.
+ */
+public final class AkkaMembershipListener {
+  /** The maximum age of the published membership. */
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+
+  public enum Command {
+    LOOK
+  }
+
+  private AkkaMembershipListener() {}
+
+  public static Behavior<Command> create(NodeContext node) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  Cluster cluster = Cluster.get(context.getSystem());
+                  timers.startTimerWithFixedDelay(Command.LOOK, LOOK_INTERVAL);
+                  return Behaviors.receiveMessage(
+                      look -> {
+                        show(node, cluster.state());
+                        forgetFormerMembers(node, cluster);
+                        return Behaviors.same();
+                      });
+                }));
+  }
+
+  /**
+   * As long as a former member is out of reach, others can't join in full. Only a node that hears
+   * the present leader knows who that is: Akka shuts out the process that this names for good.
+   */
+  private static void forgetFormerMembers(NodeContext node, Cluster cluster) {
+    Members members = node.members();
+    NodeStatus.View view = node.status().view();
+    if (members.epoch() == 0
+        || !view.leadership().isHeard()
+        || view.leader().epoch() != members.epoch()) {
+      return;
+    }
+    for (Member member : cluster.state().getUnreachable()) {
+      boolean hasLeft =
+          members.former().stream().anyMatch(former -> isAt(former, member.address()))
+              && members.nodes().stream().noneMatch(present -> isAt(present, member.address()));
+      if (hasLeft && member.status() != MemberStatus.down()) {
+        cluster.manager().tell(new Down(member.address()));
+      }
+    }
+  }
+
+  private static boolean isAt(NodeConfig.Node node, Address address) {
+    return node.akkaAddress(address.system()).equals(address.toString());
+  }
+
+  private static void show(NodeContext node, ClusterEvent.CurrentClusterState state) {
+    Set<String> members = new TreeSet<>();
+    for (Member member : state.getMembers()) {
+      if (member.status().equals(MemberStatus.up())) {
+        members.add(name(node, member));
+      }
+    }
+    Set<String> unreachable = new TreeSet<>();
+    state.getUnreachable().forEach(member -> unreachable.add(name(node, member)));
+    NodeStatus.View seen = node.status().view();
+    if (!members.equals(seen.members()) || !unreachable.equals(seen.unreachable())) {
+      node.status().update(view -> view.withMembers(Set.copyOf(members), Set.copyOf(unreachable)));
+      node.events().publish(new NodeEvent.MembershipChanged(node.name(), members, unreachable));
+    }
+  }
+
+  private static String name(NodeContext node, Member member) {
+    Address address = member.address();
+    return node.members().allKnown().stream()
+        .filter(peer -> isAt(peer, address))
+        .map(NodeConfig.Node::name)
+        .findFirst()
+        .orElse(address.toString());
+  }
+}

@@ -1,0 +1,113 @@
+package synod.node.cluster;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderMessage.Result;
+import synod.node.runtime.NodeContext;
+import synod.node.status.NodeStatus;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * Transfers leadership to a chosen node, from any node: asks that node's proposer to take over, as
+ * a leader does that is stopping, until it leads. The old leader goes on until a higher ballot
+ * deposes it, so that a node which doesn't answer leaves no gap.
+ */
+public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
+  public static final String NAME = "leader";
+
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+
+  private final NodeContext node;
+  private final TimerScheduler<LeaderMessage> timers;
+  private final List<Transfer> transfers = new ArrayList<>();
+
+  private final class Transfer {
+    private final LeaderMessage.Move move;
+    private final long deadline;
+    private long askAt;
+
+    Transfer(LeaderMessage.Move move) {
+      this.move = move;
+      askAt = node.now();
+      deadline = askAt + move.patience().toNanos();
+    }
+
+    /** Repeats the request if it is due; ends the transfer if it succeeded or timed out. */
+    boolean isOver() {
+      NodeStatus.View view = node.status().view();
+      long now = node.now();
+      if (view.leader().proposer().equals(move.to())) {
+        return end(Result.MOVED, view.leader());
+      }
+      if (now - deadline >= 0) {
+        return end(Result.NOT_IN_TIME, view.leader());
+      }
+      if (now - askAt >= 0) {
+        askAt = now + node.paxos().retransmitInterval().toNanos();
+        node.peers().send(move.to(), Role.PROPOSER, new Message.Handover(view.leader()));
+      }
+      return false;
+    }
+
+    private boolean end(Result result, Ballot leader) {
+      getContext()
+          .getLog()
+          .info("{} is to lead: {}, the leader is {}", move.to(), result, leader.proposer());
+      move.replyTo().tell(new LeaderMessage.Moved(result, leader));
+      return true;
+    }
+  }
+
+  private LeaderTransferActor(
+      ActorContext<LeaderMessage> context, TimerScheduler<LeaderMessage> timers, NodeContext node) {
+    super(context);
+    this.timers = timers;
+    this.node = node;
+  }
+
+  public static Behavior<LeaderMessage> create(NodeContext node) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new LeaderTransferActor(context, timers, node)));
+  }
+
+  @Override
+  public Receive<LeaderMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(LeaderMessage.Move.class, this::onMove)
+        .onMessageEquals(LeaderMessage.Timer.LOOK, this::onLook)
+        .build();
+  }
+
+  private Behavior<LeaderMessage> onMove(LeaderMessage.Move move) {
+    NodeStatus.View view = node.status().view();
+    if (!view.leadership().isHeard()) {
+      move.replyTo().tell(new LeaderMessage.Moved(Result.NO_LEADER, view.leader()));
+    } else if (view.leader().proposer().equals(move.to())) {
+      move.replyTo().tell(new LeaderMessage.Moved(Result.LED_ALREADY, view.leader()));
+    } else {
+      transfers.add(new Transfer(move));
+      return onLook();
+    }
+    return this;
+  }
+
+  private Behavior<LeaderMessage> onLook() {
+    transfers.removeIf(Transfer::isOver);
+    if (transfers.isEmpty()) {
+      timers.cancelAll();
+    } else if (!timers.isTimerActive(LeaderMessage.Timer.LOOK)) {
+      timers.startTimerWithFixedDelay(LeaderMessage.Timer.LOOK, LOOK_INTERVAL);
+    }
+    return this;
+  }
+}

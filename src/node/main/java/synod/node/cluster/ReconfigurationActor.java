@@ -1,0 +1,473 @@
+package synod.node.cluster;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.bytes.CodecException;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.CborSerializable;
+import synod.node.message.GatewayMessage;
+import synod.node.message.MembersMessage;
+import synod.node.message.MembersMessage.Changed;
+import synod.node.message.MembersMessage.Report;
+import synod.node.message.MembersMessage.Seen;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
+import synod.node.status.MemberStates;
+import synod.node.status.NodeStatus;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.store.Epoch;
+
+/**
+ * Replaces the members of the cluster, from any node: asks all of them how far they are, and has a
+ * {@link Command.Configure} applied if the new ones are fit to go on. Also surveys the members at
+ * intervals, for the log and the metrics.
+ */
+public final class ReconfigurationActor extends AbstractBehavior<MembersMessage> {
+  public static final String NAME = "members";
+
+  private static final Logger LOG = LoggerFactory.getLogger("synod.members");
+
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long to wait for nodes that may be down. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /** The same for those that Akka's failure detector has given up; they may just be back. */
+  private static final Duration PATIENCE_WITH_UNREACHABLE = Duration.ofMillis(100);
+
+  /** Former members that are remembered, so that they hear that they are out. */
+  private static final int FORMER = 8;
+
+  private static final String KEEP_RUNNING =
+      ". Leave all machines running until the members are known again";
+
+  private enum Timer implements MembersMessage.Internal {
+    LOOK,
+    SURVEY
+  }
+
+  private record Answered(List<Reply> replies) implements MembersMessage.Internal {}
+
+  private final NodeContext node;
+  private final TimerScheduler<MembersMessage> timers;
+  private final ActorRef<GatewayMessage.Replies> answers;
+
+  /** What waits for something; each is told to look, and says whether it is over. */
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  /** Those who wait for the latest round of {@link MembersMessage.Look}; empty once it is over. */
+  private List<ActorRef<Seen>> lookers = List.of();
+
+  /** The members that it asks. */
+  private Members lookedAt;
+
+  private final Map<Long, Proposed> proposed = new TreeMap<>();
+  private long lastId;
+
+  /** Why the last change wasn't made. Commands that wait for a new node ask again and again. */
+  private String lastDetail = "";
+
+  private interface Waiting {
+    boolean isOver(long now);
+  }
+
+  private record Proposed(MembersMessage.Change change, long deadline) {}
+
+  /** A question to all nodes. */
+  private final class Round implements Waiting {
+    private final long nonce = node.randomPositive();
+    private final long began = node.now();
+    private final Members members = node.members();
+    private final List<String> asked;
+    private final SortedMap<String, Report> reports = new TreeMap<>();
+    private final Consumer<Seen> then;
+
+    Round(Stream<String> names, Consumer<Seen> then) {
+      this.asked = names.distinct().filter(name -> members.known(name).isPresent()).toList();
+      this.then = then;
+      for (String name : asked) {
+        if (name.equals(node.name())) {
+          reports.put(name, report());
+        } else {
+          peer(name).tell(new MembersMessage.Ask(fingerprint(), node.name(), nonce));
+        }
+      }
+    }
+
+    @Override
+    public boolean isOver(long now) {
+      if (asked.stream().anyMatch(name -> isAwaited(name, now))) {
+        return false;
+      }
+      then.accept(new Seen(members, Collections.unmodifiableSortedMap(reports)));
+      return true;
+    }
+
+    private boolean isAwaited(String name, long now) {
+      boolean isUnreachable = node.status().view().unreachable().contains(name);
+      Duration patience = isUnreachable ? PATIENCE_WITH_UNREACHABLE : PATIENCE;
+      return !reports.containsKey(name) && now - began < patience.toNanos();
+    }
+  }
+
+  private ReconfigurationActor(
+      ActorContext<MembersMessage> context,
+      TimerScheduler<MembersMessage> timers,
+      NodeContext node) {
+    super(context);
+    this.node = node;
+    this.timers = timers;
+    this.answers =
+        context.messageAdapter(
+            GatewayMessage.Replies.class, answered -> new Answered(answered.replies()));
+    timers.startTimerWithFixedDelay(Timer.SURVEY, SURVEY_INTERVAL);
+  }
+
+  public static Behavior<MembersMessage> create(NodeContext node) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new ReconfigurationActor(context, timers, node)));
+  }
+
+  @Override
+  public Receive<MembersMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(MembersMessage.Look.class, this::onLookAround)
+        .onMessage(MembersMessage.Change.class, this::onChange)
+        .onMessage(MembersMessage.Ask.class, this::onAsk)
+        .onMessage(MembersMessage.Answer.class, this::onAnswer)
+        .onMessage(MembersMessage.Introduce.class, this::onIntroduce)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessageEquals(Timer.LOOK, this::onLook)
+        .onMessageEquals(Timer.SURVEY, this::onSurvey)
+        .build();
+  }
+
+  private Behavior<MembersMessage> onLook() {
+    long now = node.now();
+    // What ends may begin something else that waits.
+    List<Waiting> all = List.copyOf(waiting);
+    waiting.clear();
+    all.stream().filter(one -> !one.isOver(now)).forEach(waiting::add);
+    if (waiting.isEmpty()) {
+      timers.cancel(Timer.LOOK);
+    } else if (!timers.isTimerActive(Timer.LOOK)) {
+      timers.startTimerWithFixedDelay(Timer.LOOK, LOOK_INTERVAL);
+    }
+    return this;
+  }
+
+  private Behavior<MembersMessage> await(Waiting one) {
+    waiting.add(one);
+    return onLook();
+  }
+
+  // How far nodes are
+
+  /** All who ask meanwhile share a round, so that many of them cost no more than one. */
+  private Behavior<MembersMessage> onLookAround(MembersMessage.Look look) {
+    if (!lookers.isEmpty() && lookedAt == node.members()) {
+      lookers.add(look.replyTo());
+      return this;
+    }
+    List<ActorRef<Seen>> together = new ArrayList<>(List.of(look.replyTo()));
+    lookers = together;
+    lookedAt = node.members();
+    return await(
+        new Round(
+            lookedAt.nodes().stream().map(NodeConfig.Node::name),
+            seen -> {
+              together.forEach(one -> one.tell(seen));
+              together.clear();
+            }));
+  }
+
+  private Behavior<MembersMessage> onSurvey() {
+    // Until the cluster has formed, no disk has a vote; programs without epochs don't answer.
+    return node.status().view().membership() == NodeStatus.Membership.FORMING
+            || node.status().replica().clusterVersion() < FormatVersion.EPOCHS
+        ? this
+        : await(new Round(node.members().nodes().stream().map(NodeConfig.Node::name), this::show));
+  }
+
+  private void show(Seen seen) {
+    if (seen.isOutdated(node.config())) {
+      return; // a node that catches up would warn of members that are past
+    }
+    MemberStates states = MemberStates.of(seen);
+    if (node.status().memberStates().filter(states::equals).isEmpty()) {
+      node.status().memberStates(states);
+      if (states.lacksVotes()) {
+        LOG.warn(states.summary());
+      } else {
+        LOG.info(states.summary());
+      }
+    }
+  }
+
+  private Behavior<MembersMessage> onAsk(MembersMessage.Ask question) {
+    if (question.fingerprint().equals(fingerprint())
+        && node.members().known(question.from()).isPresent()) {
+      peer(question.from())
+          .tell(new MembersMessage.Answer(fingerprint(), node.name(), question.nonce(), report()));
+    }
+    return this;
+  }
+
+  private Report report() {
+    NodeStatus.View view = node.status().view();
+    boolean isSound =
+        Stream.of(Role.ACCEPTOR, Role.LEARNER)
+            .map(view.roles()::get)
+            .allMatch(role -> role != null && role.state() != NodeStatus.RoleState.FAILED);
+    Members members = node.members();
+    return new Report(
+        node.storage().disk(),
+        members.epoch(),
+        // The learner enters an epoch at once, and updates the status only after a piece of work.
+        Math.max(view.appliedSlot(), members.from() - 1),
+        isSound,
+        node.isVoter(),
+        view.leader().epoch());
+  }
+
+  private Behavior<MembersMessage> onAnswer(MembersMessage.Answer answer) {
+    if (answer.fingerprint().equals(fingerprint())) {
+      for (Waiting one : waiting) {
+        if (one instanceof Round round && round.nonce == answer.nonce()) {
+          round.reports.put(answer.from(), answer.report());
+        }
+      }
+    }
+    return onLook();
+  }
+
+  private Behavior<MembersMessage> onIntroduce(MembersMessage.Introduce question) {
+    ActorRefResolver.get(getContext().getSystem())
+        .<CborSerializable>resolveActorRef(question.replyTo())
+        .tell(RunningCluster.of(node.config(), node.members()));
+    return this;
+  }
+
+  // Changes
+
+  private Behavior<MembersMessage> onChange(MembersMessage.Change change) {
+    List<String> problems = MembersCheck.problems(change.nodes());
+    if (!problems.isEmpty()) {
+      return answer(change, MembersMessage.Result.INVALID, String.join("; ", problems));
+    }
+    int version = node.status().replica().clusterVersion();
+    if (version < FormatVersion.EPOCHS) {
+      return answer(change, MembersMessage.Result.REFUSED, whyTooOld(version));
+    }
+    long deadline = node.now() + change.patience().toNanos();
+    Stream<String> names = change.nodes().stream().map(NodeConfig.Node::name);
+    // As of now, like the reports: one that is dead keeps the others' waiting meanwhile.
+    long chosen = node.status().view().progress().chosenSlot();
+    return await(new Round(names, seen -> propose(change, seen, chosen, deadline)));
+  }
+
+  /** Only the leader's node knows the versions of the others' programs. */
+  private String whyTooOld(int version) {
+    Map<String, Integer> announced = node.status().replica().announced();
+    List<String> older =
+        node.members().nodes().stream()
+            .map(NodeConfig.Node::name)
+            .filter(name -> announced.getOrDefault(name, 0) < FormatVersion.EPOCHS)
+            .toList();
+    return String.format(
+        Locale.ROOT,
+        "members can be changed from format version %d on, and %s has %d: %s",
+        FormatVersion.EPOCHS,
+        node.name(),
+        version,
+        announced.isEmpty() || older.isEmpty()
+            ? "it is catching up, or not all nodes run a newer program yet"
+            : "start a newer program on " + String.join(", ", older));
+  }
+
+  /**
+   * @param chosen the highest slot known to be chosen when the nodes were asked
+   */
+  private void propose(MembersMessage.Change change, Seen seen, long chosen, long deadline) {
+    Members present = seen.members();
+    if (present.epoch() < change.from()) {
+      answer(
+          change,
+          MembersMessage.Result.REFUSED,
+          node.name() + " hasn't heard of epoch " + change.from() + " yet");
+      return;
+    }
+    if (present.epoch() != change.from()) {
+      answer(change, MembersMessage.Result.OTHER_EPOCH, "the members have changed meanwhile");
+      return;
+    }
+    Members next;
+    byte[] bytes;
+    try {
+      next = next(change, seen);
+      bytes = next.encode(node.clusterId());
+      // What one node can't read in the log, none can, and all would stop for good.
+      Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), node.clusterId());
+    } catch (IllegalArgumentException | CodecException e) {
+      answer(change, MembersMessage.Result.INVALID, e.getMessage());
+      return;
+    }
+    long highest =
+        seen.reports().values().stream().mapToLong(Report::applied).reduce(chosen, Math::max);
+    String objection = MembersCheck.objection(next, seen, highest);
+    if (!objection.isEmpty()) {
+      answer(change, MembersMessage.Result.REFUSED, objection);
+      return;
+    }
+    proposed.put(++lastId, new Proposed(change, deadline));
+    Command command = new Command.Configure(change.from(), bytes);
+    long millis = Math.max(1, Duration.ofNanos(deadline - node.now()).toMillis());
+    Request request = new Request(lastId, new Operation.Write(command), null, millis);
+    node.tell(Role.GATEWAY, new GatewayMessage.Requests(List.of(request), answers));
+  }
+
+  private Members next(MembersMessage.Change change, Seen seen) {
+    List<String> acceptors =
+        change.nodes().stream()
+            .filter(each -> each.roles().contains(Role.ACCEPTOR))
+            .map(NodeConfig.Node::name)
+            .toList();
+    Quorums before = seen.members().quorums();
+    int majority = acceptors.size() / 2 + 1;
+    boolean isSameSize = acceptors.size() == before.size();
+    int phase1 = isSameSize ? before.phase1() : majority;
+    int phase2 = isSameSize ? before.phase2() : majority;
+    SortedMap<String, String> disks = new TreeMap<>();
+    for (String acceptor : acceptors) {
+      Report report = seen.reports().get(acceptor);
+      String now = report == null ? seen.members().disks().get(acceptor) : report.disk();
+      String disk = change.disks().getOrDefault(acceptor, now);
+      if (disk != null) {
+        disks.put(acceptor, disk);
+      }
+    }
+    if (new HashSet<>(disks.values()).size() < disks.size()) {
+      throw new IllegalArgumentException("two acceptors have the same disk: " + disks);
+    }
+    List<NodeConfig.Node> former =
+        Stream.concat(seen.members().nodes().stream(), seen.members().former().stream())
+            .filter(old -> change.nodes().stream().noneMatch(one -> one.name().equals(old.name())))
+            .limit(FORMER)
+            .toList();
+    return new Members(
+        change.from() + 1,
+        0,
+        change.nodes(),
+        former,
+        List.of(),
+        new Quorums(
+            acceptors,
+            change.phase1() == 0 ? phase1 : change.phase1(),
+            change.phase2() == 0 ? phase2 : change.phase2()),
+        disks);
+  }
+
+  private Behavior<MembersMessage> onAnswered(Answered answered) {
+    answered.replies().forEach(reply -> onReply(proposed.remove(reply.id()), reply.outcome()));
+    return this;
+  }
+
+  private Behavior<MembersMessage> onReply(Proposed done, Outcome outcome) {
+    if (outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Configured configured) {
+      return await(now -> hasLeader(done, configured.epoch(), now));
+    } else if (outcome instanceof Outcome.Written) {
+      return answer(
+          done.change(),
+          MembersMessage.Result.OTHER_EPOCH,
+          "somebody else has changed the members at the same time");
+    } else if (outcome instanceof Outcome.Refused refused) {
+      return answer(done.change(), MembersMessage.Result.REFUSED, refused.detail());
+    }
+    return answer(
+        done.change(),
+        MembersMessage.Result.UNKNOWN,
+        "no answer in time: the change may still take effect" + KEEP_RUNNING);
+  }
+
+  /** Only then is all that was chosen before held by enough of the new acceptors. */
+  private boolean hasLeader(Proposed done, long epoch, long now) {
+    Members members = node.members();
+    if (members.epoch() >= epoch && node.status().view().leader().epoch() >= epoch) {
+      answer(done.change(), MembersMessage.Result.DONE, "");
+      return true;
+    } else if (now - done.deadline() >= 0) {
+      answer(
+          done.change(),
+          MembersMessage.Result.UNKNOWN,
+          "epoch " + epoch + " has begun, but no leader of it is heard" + KEEP_RUNNING);
+      return true;
+    } else if (members.epoch() >= epoch && members.node(node.name()).isEmpty()) {
+      // Leaders don't talk to a node that has no part any more.
+      waiting.add(askForLeader(done, epoch));
+      return true;
+    }
+    return false;
+  }
+
+  private Round askForLeader(Proposed done, long epoch) {
+    return new Round(
+        node.members().nodes().stream().map(NodeConfig.Node::name),
+        seen -> {
+          if (seen.reports().values().stream().anyMatch(one -> one.leaderEpoch() >= epoch)) {
+            answer(done.change(), MembersMessage.Result.DONE, "");
+          } else {
+            waiting.add(later -> hasLeader(done, epoch, later));
+          }
+        });
+  }
+
+  private Behavior<MembersMessage> answer(
+      MembersMessage.Change change, MembersMessage.Result result, String detail) {
+    if (!detail.isEmpty() && !detail.equals(lastDetail)) {
+      getContext().getLog().info("a change of members: {}, {}", result, detail);
+    }
+    lastDetail = detail;
+    change.replyTo().tell(new Changed(result, node.members(), detail));
+    return this;
+  }
+
+  private String fingerprint() {
+    return node.config().fingerprint();
+  }
+
+  private ActorRef<CborSerializable> peer(String name) {
+    return ActorRefResolver.get(getContext().getSystem())
+        .resolveActorRef(
+            Peers.systemPath(node.config(), node.members().known(name).orElseThrow(), NAME));
+  }
+}

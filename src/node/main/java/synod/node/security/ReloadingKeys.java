@@ -1,0 +1,64 @@
+package synod.node.security;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/** Presents the current certificate in each new handshake. The alias is the key's algorithm. */
+final class ReloadingKeys extends X509ExtendedKeyManager {
+  private final Supplier<OwnCertificate> latest;
+
+  ReloadingKeys(Supplier<OwnCertificate> latest) {
+    this.latest = latest;
+  }
+
+  private String alias(String... types) {
+    String algorithm = latest.get().key().getAlgorithm();
+    return List.of(types).contains(algorithm) ? algorithm : null;
+  }
+
+  @Override
+  public String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
+    return alias(type);
+  }
+
+  @Override
+  public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+    return alias(type);
+  }
+
+  @Override
+  public String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
+    return alias(types);
+  }
+
+  @Override
+  public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+    return alias(types);
+  }
+
+  @Override
+  public String[] getServerAliases(String type, Principal[] issuers) {
+    return alias(type) == null ? null : new String[] {type};
+  }
+
+  @Override
+  public String[] getClientAliases(String type, Principal[] issuers) {
+    return getServerAliases(type, issuers);
+  }
+
+  @Override
+  public X509Certificate[] getCertificateChain(String alias) {
+    return latest.get().chain().toArray(X509Certificate[]::new);
+  }
+
+  @Override
+  public PrivateKey getPrivateKey(String alias) {
+    return latest.get().key();
+  }
+}

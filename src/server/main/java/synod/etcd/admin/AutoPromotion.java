@@ -1,0 +1,66 @@
+package synod.etcd.admin;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.javadsl.AskPattern;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.node.service.NodeServices;
+import synod.paxos.Role;
+
+/**
+ * Gives this node its vote as soon as it has caught up, if it was added to a running cluster to get
+ * one: see {@link ClusterService#add}.
+ */
+public final class AutoPromotion {
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final NodeServices services;
+  private final Cancellable timer;
+  private CompletionStage<?> change = CompletableFuture.completedFuture(null);
+
+  /** Begins to look after it. */
+  public AutoPromotion(NodeServices services) {
+    this.services = services;
+    timer =
+        services
+            .system()
+            .scheduler()
+            .scheduleWithFixedDelay(
+                INTERVAL, INTERVAL, this::look, services.system().executionContext());
+  }
+
+  private void look() {
+    Members present = services.members().get();
+    String self = services.config().self().name();
+    Set<Role> roles = present.node(self).map(NodeConfig.Node::roles).orElse(Set.of());
+    boolean mayLead = roles.contains(Role.PROPOSER);
+    if (mayLead && roles.contains(Role.ACCEPTOR)) {
+      timer.cancel();
+    } else if (mayLead
+        && services.status().view().ready()
+        && change.toCompletableFuture().isDone()) {
+      change = ask(present, self);
+    }
+  }
+
+  private CompletionStage<?> ask(Members present, String self) {
+    List<NodeConfig.Node> nodes =
+        present.nodes().stream()
+            .map(node -> node.name().equals(self) ? ClusterService.voter(node) : node)
+            .toList();
+    return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
+        services.membership(),
+        replyTo ->
+            new MembersMessage.Change(
+                present.epoch(), nodes, 0, 0, present.disks(), PATIENCE, replyTo),
+        PATIENCE.plusSeconds(2),
+        services.system().scheduler());
+  }
+}

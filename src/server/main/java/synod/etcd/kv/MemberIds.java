@@ -1,0 +1,69 @@
+package synod.etcd.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.rpc.EtcdError;
+import synod.node.status.NodeStatus;
+
+/**
+ * Names the cluster and its members by numbers, as etcd does. The numbers are derived from the
+ * cluster's id and the nodes' names, so that all nodes agree on them. May be used by any thread.
+ */
+public final class MemberIds {
+  private static final long LEAST = 1L << 60;
+
+  private final NodeStatus status;
+  private final long member;
+  private volatile long cluster;
+
+  public MemberIds(NodeStatus status) {
+    this.status = status;
+    this.member = member(status.view().node());
+  }
+
+  /**
+   * The header of an answer.
+   *
+   * @param revision the store's, at or after the request
+   * @throws EtcdError while the cluster hasn't formed
+   */
+  public ResponseHeader header(long revision) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(cluster())
+        .setMemberId(member)
+        .setRevision(revision)
+        .setRaftTerm(status.view().leader().round())
+        .build();
+  }
+
+  private long cluster() {
+    if (cluster == 0) {
+      String id = status.view().clusterId();
+      if (id == null) {
+        throw EtcdError.NO_LEADER;
+      }
+      cluster = number("cluster " + id);
+    }
+    return cluster;
+  }
+
+  /** The number of the node with this name. */
+  public static long member(String node) {
+    return number("member " + node);
+  }
+
+  /** Always of 16 hexadecimal digits: etcdctl pads shorter ones, which scripts don't expect. */
+  private static long number(String text) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+      long number = ByteBuffer.wrap(digest).getLong() & Long.MAX_VALUE;
+      return number < LEAST ? number + LEAST : number;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package synod.etcd.rpc;
+
+import io.vertx.core.http.HttpServerRequest;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import synod.server.Authenticator;
+import synod.server.Caller;
+import synod.server.Requirement;
+
+/**
+ * Enforces the {@link Requirement} of each call, with the errors of etcd 3.5. Where no token is
+ * needed, calls from web pages are refused, because any site can make a browser send them.
+ */
+public final class CallAuthorization {
+  private static final String SCHEME = "Bearer ";
+
+  private static final Set<EtcdError> REFUSALS =
+      Set.of(
+          EtcdError.NO_USER,
+          EtcdError.INVALID_TOKEN,
+          EtcdError.OLD_AUTH,
+          EtcdError.PERMISSION_DENIED);
+
+  /** For these calls etcd reports refusals with the code UNKNOWN, and some with another prefix. */
+  private static final Pattern LOCKS =
+      Pattern.compile("/v3(lockpb|electionpb|(beta)?/(lock|election)/).*");
+
+  private static final Pattern MAINTENANCE =
+      Pattern.compile("(?i).*maintenance/(defragment|hash|hashkv|snapshot)");
+
+  private final Authenticator callers;
+  private final boolean certificatesNameUsers;
+
+  public CallAuthorization(Authenticator callers, boolean certificatesNameUsers) {
+    this.callers = callers;
+    this.certificatesNameUsers = certificatesNameUsers;
+  }
+
+  /**
+   * Identifies the caller from the call's headers.
+   *
+   * @param maySendCertificate whether the name in the client's certificate counts if the call has
+   *     no token. As in etcd it does not count for JSON, which proxies forward for their own
+   *     clients
+   */
+  Caller caller(HttpServerRequest call, boolean maySendCertificate) {
+    boolean isNamed = maySendCertificate && certificatesNameUsers;
+    SSLSession session = isNamed ? call.connection().sslSession() : null;
+    return callers.identify(token(call), () -> name(session));
+  }
+
+  /** Whether a request has valid credentials, or the node requires none. */
+  public boolean isKnown(HttpServerRequest call) {
+    Caller caller = caller(call, true);
+    return caller.check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED
+        && !isWebPage(caller, call);
+  }
+
+  private static boolean isWebPage(Caller caller, HttpServerRequest call) {
+    return call.getHeader("Origin") != null && caller.isAnonymous();
+  }
+
+  /**
+   * @throws EtcdError if the caller does not meet the requirement, or is a web page
+   */
+  void require(Requirement needed, Caller caller, HttpServerRequest call) {
+    switch (caller.check(needed)) {
+      case NO_USER -> throw EtcdError.NO_USER;
+      case INVALID_TOKEN -> throw EtcdError.INVALID_TOKEN;
+      case DENIED -> throw EtcdError.PERMISSION_DENIED;
+      case NOT_KNOWN -> throw EtcdError.ACCESS_UNKNOWN;
+      case ALLOWED -> {
+        if (isWebPage(caller, call)) {
+          throw EtcdError.PERMISSION_DENIED;
+        }
+      }
+    }
+  }
+
+  /**
+   * Records an error in the audit log if it is about credentials or permissions.
+   *
+   * @param caller null if the credentials have not been read
+   * @return the error as etcd reports it for this call
+   */
+  EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
+    if (!REFUSALS.contains(error)) {
+      return error;
+    }
+    String text = error.getMessage();
+    callers.audit().refused(caller, call.remoteAddress().hostAddress(), call.path(), text);
+    if (MAINTENANCE.matcher(call.path()).matches()) {
+      return new EtcdError(EtcdError.Code.UNKNOWN, text.replace("etcdserver:", "auth:"));
+    }
+    return LOCKS.matcher(call.path()).matches()
+        ? new EtcdError(EtcdError.Code.UNKNOWN, text)
+        : error;
+  }
+
+  /** The common name of the client's certificate; empty if there is none. */
+  private static String name(SSLSession session) {
+    try {
+      if (session != null) {
+        X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
+        for (Rdn part : new LdapName(own.getSubjectX500Principal().getName()).getRdns()) {
+          if (part.getType().equalsIgnoreCase("CN")) {
+            return part.getValue().toString();
+          }
+        }
+      }
+    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
+      return ""; // The client has shown none, or one without a name.
+    }
+    return "";
+  }
+
+  private static String token(HttpServerRequest call) {
+    String token = call.getHeader("token");
+    String shown = token != null ? token : call.getHeader("Authorization");
+    if (shown == null) {
+      return "";
+    }
+    return shown.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+        ? shown.substring(SCHEME.length()).strip()
+        : shown;
+  }
+}

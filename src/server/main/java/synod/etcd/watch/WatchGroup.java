@@ -1,0 +1,59 @@
+package synod.etcd.watch;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import synod.model.KeyRange;
+
+/**
+ * Watches that are up to date and have the same interest. A change is matched and its event made
+ * once for all of them. Belongs to the event loop.
+ */
+final class WatchGroup {
+  private final WatchFilter interest;
+  private final KeyRange range;
+  private final Map<WatchCall, Set<Watcher>> ofCalls = new LinkedHashMap<>(2);
+
+  WatchGroup(Watcher first) {
+    interest = first.interest();
+    range = first.range();
+  }
+
+  KeyRange range() {
+    return range;
+  }
+
+  WatchFilter interest() {
+    return interest;
+  }
+
+  void add(Watcher watcher) {
+    ofCalls.computeIfAbsent(watcher.call(), first -> new LinkedHashSet<>(2)).add(watcher);
+  }
+
+  void remove(Watcher watcher) {
+    Set<Watcher> ofCall = ofCalls.get(watcher.call());
+    ofCall.remove(watcher);
+    if (ofCall.isEmpty()) {
+      ofCalls.remove(watcher.call());
+    }
+  }
+
+  boolean isEmpty() {
+    return ofCalls.isEmpty();
+  }
+
+  /** Goes through the calls with their watches; the action may end any of them. */
+  void forEachCall(BiConsumer<WatchCall, List<Watcher>> action) {
+    for (WatchCall call : ofCalls.keySet().toArray(new WatchCall[0])) {
+      Set<Watcher> ofCall = ofCalls.get(call);
+      if (ofCall != null) {
+        action.accept(call, new ArrayList<>(ofCall));
+      }
+    }
+  }
+}

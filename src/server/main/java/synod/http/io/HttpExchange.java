@@ -1,0 +1,374 @@
+package synod.http.io;
+
+import io.netty.handler.codec.http2.Http2Error;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import synod.model.Principal;
+import synod.server.EventLoop;
+import synod.server.MemoryBudget;
+import synod.server.Sockets;
+
+/**
+ * One request and its response, which is sent as fast as the client reads it. Belongs to the event
+ * loop.
+ */
+public final class HttpExchange implements HttpRequest.Body {
+  /**
+   * Limit on the bytes of a response passed to the socket at a time, and on those waiting in it.
+   * Socket buffers are outside the heap, and there is one for each connection.
+   */
+  public static final int PART_BYTES = 16 << 10;
+
+  private final EventLoop loop;
+  private final HttpServerRequest wire;
+  private final HttpServerResponse response;
+  private final HttpRequest request;
+  private final long announced;
+
+  /** Null if the body isn't wanted; then it is read and discarded, up to a limit. */
+  private HttpRequest.Reader reader;
+
+  private long received;
+  private boolean hasArrived;
+  private boolean awaitsContinue;
+  private boolean isLast;
+
+  /** Null for nothing. */
+  private Runnable whenSent;
+
+  /** The piece that is being sent, and how many of its bytes were passed to the socket. */
+  private byte[] piece;
+
+  /** Memory reserved for the piece; null if it is small. */
+  private MemoryBudget.Reservation reservation;
+
+  private int sent;
+  private Future<Void> lastPart = Future.succeededFuture();
+  private ResponseStream stream;
+  private Runnable afterStream;
+  private boolean ended;
+
+  private final Consumer<HttpExchange> whenEnded;
+
+  /**
+   * @param whenEnded called when the response was passed to the socket, or the client has gone
+   */
+  public HttpExchange(EventLoop loop, HttpServerRequest wire, Consumer<HttpExchange> whenEnded) {
+    this.loop = loop;
+    this.whenEnded = whenEnded;
+    this.wire = wire;
+    response = wire.response();
+    MultiMap headers = wire.headers();
+    request =
+        new HttpRequest(
+            wire.method().name(), wire.uri(), headers, this, wire.remoteAddress().hostAddress());
+    // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
+    announced = announced(headers, isHttp2() ? -1 : 0);
+    hasArrived = announced == 0 && !isHttp2();
+    if (isHttp2()) {
+      NettyAdapter.guardUpgrade(wire.connection());
+    }
+    if (!hasArrived) {
+      awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
+      wire.handler(this::receive);
+      wire.endHandler(end -> bodyEnded());
+      wire.exceptionHandler(failure -> bodyBroken());
+    }
+    response.exceptionHandler(failure -> abandoned());
+  }
+
+  private static long announced(MultiMap headers, long withoutLength) {
+    if (headers.contains("Transfer-Encoding")) {
+      return -1;
+    }
+    String length = headers.get("Content-Length");
+    try {
+      return length == null ? withoutLength : Long.parseLong(length);
+    } catch (NumberFormatException e) {
+      // The request was refused already.
+      return -1;
+    }
+  }
+
+  private boolean isHttp2() {
+    return wire.version() == HttpVersion.HTTP_2;
+  }
+
+  /**
+   * Closes the connection, or in HTTP/2 only this stream: other requests may share the connection.
+   */
+  private void cutOff() {
+    if (isHttp2()) {
+      response.reset(ended ? Http2Error.NO_ERROR.code() : Http2Error.CANCEL.code());
+      abandoned();
+    } else {
+      Sockets.abort(wire.connection());
+    }
+  }
+
+  public HttpRequest request() {
+    return request;
+  }
+
+  /** Whether the response may take long, because it waits for an event or has no end. */
+  public boolean isLong() {
+    return isWaiting() || stream != null;
+  }
+
+  /** Sets a task to run when the response has been sent. */
+  public void whenSent(Runnable task) {
+    whenSent = task;
+  }
+
+  /** Whether the server only waits, either for the client's body or for an event. */
+  public boolean isWaiting() {
+    return request.isWaiting() || !hasArrived;
+  }
+
+  // Request body
+
+  @Override
+  public long announced() {
+    return announced;
+  }
+
+  @Override
+  public void read(HttpRequest.Reader to) {
+    reader = to;
+    if (hasArrived) {
+      bodyEnded();
+    } else if (awaitsContinue) {
+      awaitsContinue = false;
+      response.writeContinue();
+    }
+  }
+
+  private void receive(Buffer bytes) {
+    received += bytes.length();
+    if (reader != null) {
+      reader.take(bytes.getBytes());
+    } else if (received > Bodies.MAX_DISCARDED_BYTES) {
+      cutOff();
+    }
+  }
+
+  private void bodyEnded() {
+    hasArrived = true;
+    if (announced >= 0 && received != announced) {
+      bodyBroken();
+    } else if (reader != null) {
+      reader.end();
+    }
+  }
+
+  private void bodyBroken() {
+    if (reader != null) {
+      reader.broken();
+    }
+  }
+
+  /** The client has disconnected. */
+  private void abandoned() {
+    if (!ended) {
+      request.disconnected();
+      finish();
+    }
+  }
+
+  // Response
+
+  /** Sends the response, once. Any thread may call. */
+  public void send(HttpResponse answer) {
+    loop.execute(() -> begin(answer));
+  }
+
+  private void begin(HttpResponse answer) {
+    stream = answer.stream();
+    afterStream = answer.afterStream();
+    keep(answer.reservation(), this::cutOff);
+    if (ended) {
+      closeStream();
+      return;
+    }
+    if (!request.principal().equals(Principal.NOBODY)) {
+      Sockets.authenticated(wire.connection());
+    }
+    response.setStatusCode(answer.status());
+    MultiMap headers = response.headers();
+    for (int i = 0; i < answer.headers().size(); i += 2) {
+      headers.set(answer.headers().get(i), answer.headers().get(i + 1));
+    }
+    headers.set("Server", "synod").set("Date", HttpDate.now());
+    // A client that was told to wait before it sends the body may send it or not, so the start of
+    // its next request can't be found.
+    if (awaitsContinue) {
+      headers.set("Connection", "close");
+    }
+    isLast = "close".equals(headers.get("Connection"));
+    if (isHttp2()) {
+      isLast &= !hasArrived;
+      headers.remove("Connection"); // RFC 9113 forbids it, and clients discard such a response.
+    }
+    boolean hasLength = answer.length() != HttpResponse.UNKNOWN;
+    if (answer.status() == 204) {
+      response.headersEndHandler(complete -> headers.remove("Content-Length"));
+    } else if (hasLength && answer.status() != 304) {
+      headers.set("Content-Length", Long.toString(answer.length()));
+    }
+    if (stream != null) {
+      if (!hasLength) {
+        isLast |= wire.version() == HttpVersion.HTTP_1_0;
+        response.setChunked(true);
+      }
+      CompletionStage<ResponseStream.Piece> first = stream.next();
+      if (!first.toCompletableFuture().isDone()) {
+        release(); // The response holds nothing yet, and that piece may be waiting for memory.
+      }
+      take(first);
+    } else {
+      piece = request.method().equals("HEAD") ? new byte[0] : answer.body();
+      if (reservation != null) {
+        reservation.resize(piece.length);
+      }
+      push();
+    }
+  }
+
+  private void nextPiece() {
+    sent = 0;
+    // Pieces that are ready at once would otherwise nest until the stack overflows.
+    loop.next(
+        () -> {
+          if (!ended) {
+            take(stream.next());
+          }
+        });
+  }
+
+  private void take(CompletionStage<ResponseStream.Piece> coming) {
+    coming.whenComplete((next, failure) -> loop.execute(() -> taken(next, failure)));
+  }
+
+  private void taken(ResponseStream.Piece next, Throwable failure) {
+    if (failure != null) {
+      cutOff();
+    } else if (next == null) {
+      if (!ended) {
+        end(response.end());
+      }
+    } else {
+      keep(next.reservation(), this::forget);
+      piece = next.bytes();
+      if (next.reservation() == null && reservation != null) {
+        reservation.resize(piece.length);
+      }
+      push();
+    }
+  }
+
+  /**
+   * Takes over the memory reserved for the next bytes, until they are sent or evicted. The first
+   * piece of a stream may come with the reservation of the whole response, or replace it with its
+   * own.
+   */
+  private void keep(MemoryBudget.Reservation next, Runnable evict) {
+    if (next == null) {
+      return;
+    }
+    if (reservation != null) {
+      reservation.release();
+    }
+    reservation = next;
+    if (ended) {
+      next.release();
+    } else {
+      next.evictBy(evict);
+    }
+  }
+
+  /** Evicts the piece from memory; it is read again once the client continues to read. */
+  private void forget() {
+    piece = null;
+  }
+
+  /** Passes bytes to the socket until its buffer is full, and continues when it has space again. */
+  private void push() {
+    while (!ended) {
+      // Vert.x reports a full queue only after 16 parts, for which no memory would be reserved.
+      if (!lastPart.isComplete()) {
+        lastPart.onComplete(written -> push());
+        return;
+      }
+      if (piece == null) {
+        take(stream.again());
+        return;
+      }
+      int length = Math.min(PART_BYTES, piece.length - sent);
+      Buffer part =
+          length == piece.length
+              ? Buffer.buffer(piece)
+              : Buffer.buffer(length).appendBytes(piece, sent, length);
+      sent += length;
+      if (reservation != null) {
+        reservation.progress();
+      }
+      if (sent < piece.length) {
+        lastPart = response.write(part);
+      } else if (stream == null) {
+        end(response.end(part));
+        return;
+      } else {
+        lastPart = response.write(part);
+        release();
+        nextPiece();
+        return;
+      }
+    }
+  }
+
+  private void release() {
+    piece = null;
+    if (reservation != null) {
+      reservation.release();
+      reservation = null;
+    }
+  }
+
+  private void end(Future<Void> written) {
+    finish();
+    if (isLast) {
+      written.onComplete(done -> cutOff());
+    } else if (whenSent != null) {
+      written.onComplete(done -> whenSent.run());
+    }
+  }
+
+  /** Ends a response that has no end of its own; others are completed. */
+  public void stopStream() {
+    if (stream != null && !ended && response.isChunked()) {
+      isLast = true;
+      end(response.end());
+    }
+  }
+
+  private void finish() {
+    ended = true;
+    release();
+    closeStream();
+    whenEnded.accept(this);
+  }
+
+  private void closeStream() {
+    if (stream != null) {
+      stream.close();
+      stream = null;
+      afterStream.run();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package synod.http.io;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A request's target: the path, percent-encoded as sent, and the query parameters, decoded to bytes
+ * on demand. Unknown and repeated parameters are refused, so that typing errors are noticed.
+ */
+public final class RequestTarget {
+  /** Printable characters that a URL must not contain. */
+  private static final String FORBIDDEN = "\"<>\\^`{|}#";
+
+  private final String path;
+  private final Map<String, String> parameters;
+
+  private RequestTarget(String path, Map<String, String> parameters) {
+    this.path = path;
+    this.parameters = parameters;
+  }
+
+  /**
+   * @throws Problem if a parameter is repeated
+   */
+  public static RequestTarget of(HttpRequest request) {
+    String raw = request.target();
+    int query = raw.indexOf('?');
+    return new RequestTarget(path(request), query < 0 ? Map.of() : parse(raw.substring(query + 1)));
+  }
+
+  /**
+   * Refuses a target with characters that a URL doesn't allow, or with another host than the
+   * request's.
+   *
+   * @throws Problem that names the fault
+   */
+  public static void check(HttpRequest request) {
+    String raw = request.target();
+    for (int i = 0; i < raw.length(); i++) {
+      char c = raw.charAt(i);
+      boolean isAllowed =
+          c > ' ' && c < 127 && FORBIDDEN.indexOf(c) < 0 && (c != '%' || isOctet(raw, i + 1));
+      if (!isAllowed) {
+        throw Problem.invalid(
+            "the address must have everything percent-encoded that a URL does not allow: "
+                + (c > ' ' ? "'" + c + "'" : "character " + (int) c)
+                + " at position "
+                + i);
+      }
+    }
+    int scheme = raw.startsWith("/") ? -1 : raw.indexOf("://");
+    if (scheme >= 0) {
+      String authority = raw.substring(scheme + 3).split("[/?]", 2)[0];
+      if (!request.getHeader("Host").orElse(authority).equalsIgnoreCase(authority)) {
+        throw Problem.invalid("the address names another host than the header Host");
+      }
+    }
+  }
+
+  private static boolean isOctet(String raw, int at) {
+    return at + 1 < raw.length()
+        && Character.digit(raw.charAt(at), 16) >= 0
+        && Character.digit(raw.charAt(at + 1), 16) >= 0;
+  }
+
+  /** The path, percent-encoded. Never fails. */
+  public static String path(HttpRequest request) {
+    String raw = request.target();
+    int query = raw.indexOf('?');
+    return withoutAuthority(query < 0 ? raw : raw.substring(0, query));
+  }
+
+  /** The path, percent-encoded. */
+  public String path() {
+    return path;
+  }
+
+  /**
+   * @throws Problem if there are other parameters than these
+   */
+  public RequestTarget only(Set<String> known) {
+    for (String name : parameters.keySet()) {
+      if (!known.contains(name)) {
+        throw Problem.invalid(
+            "unknown query parameter "
+                + name
+                + (known.isEmpty()
+                    ? "; there are none here"
+                    : "; known here are " + new TreeSet<>(known)));
+      }
+    }
+    return this;
+  }
+
+  public boolean has(String name) {
+    return parameters.containsKey(name);
+  }
+
+  public byte[] bytes(String name) {
+    return PercentEncoding.decodeQuery(parameters.getOrDefault(name, ""));
+  }
+
+  /** The parameter as text; null if it isn't given. */
+  public String text(String name) {
+    if (!has(name)) {
+      return null;
+    }
+    String text = PercentEncoding.text(bytes(name));
+    if (text == null) {
+      throw Problem.invalid("query parameter " + name + " is not UTF-8");
+    }
+    return text;
+  }
+
+  /** A parameter that is {@code true} or {@code false}; false if it isn't given. */
+  public boolean flag(String name) {
+    String text = text(name);
+    if (text == null || text.equals("false")) {
+      return false;
+    }
+    if (!text.equals("true")) {
+      throw Problem.invalid("query parameter " + name + " must be true or false, not " + text);
+    }
+    return true;
+  }
+
+  public long number(String name, long smallest, long largest, long otherwise) {
+    String text = text(name);
+    return text == null
+        ? otherwise
+        : Parameters.number("query parameter " + name, text, smallest, largest);
+  }
+
+  /** The parameter as a duration; null if it isn't given. */
+  public Duration duration(String name) {
+    String text = text(name);
+    return text == null ? null : Parameters.duration("query parameter " + name, text);
+  }
+
+  private static Map<String, String> parse(String query) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    for (String pair : query.split("&")) {
+      if (!pair.isEmpty()) {
+        int equals = pair.indexOf('=');
+        String name =
+            PercentEncoding.text(
+                PercentEncoding.decodeQuery(equals < 0 ? pair : pair.substring(0, equals)));
+        if (parameters.put(name == null ? pair : name, equals < 0 ? "" : pair.substring(equals + 1))
+            != null) {
+          throw Problem.invalid("query parameter " + name + " is given twice");
+        }
+      }
+    }
+    return parameters;
+  }
+
+  /** Proxies may send the absolute form, {@code http://host:port/path}. */
+  private static String withoutAuthority(String path) {
+    int scheme = path.startsWith("/") ? -1 : path.indexOf("://");
+    if (scheme < 0) {
+      return path;
+    }
+    int slash = path.indexOf('/', scheme + 3);
+    return slash < 0 ? "/" : path.substring(slash);
+  }
+}

@@ -1,0 +1,120 @@
+package synod.server;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import synod.model.AccessControl;
+import synod.model.Principal;
+import synod.node.security.AccessTokens;
+import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
+
+/**
+ * Authenticates callers for all interfaces. Belongs to the event loop.
+ *
+ * <p>There are two kinds of tokens. Tokens from the node's configuration carry permissions and are
+ * not restricted by roles. Users get a token for their password, and their roles decide what they
+ * may do.
+ */
+public final class Authenticator {
+  private final Optional<AccessTokens> tokens;
+  private final NodeStatus status;
+  private final UserTokens userTokens;
+  private final Passwords passwords;
+  private final AuditLog audit;
+
+  /**
+   * @param loop queues a task on the event loop
+   */
+  public Authenticator(NodeServices services, Executor loop, AuditLog audit) {
+    this.audit = audit;
+    passwords = new Passwords(loop);
+    tokens = services.config().security().tokens();
+    status = services.status();
+    userTokens =
+        new UserTokens(
+            services.config().security().userTokenTtl(),
+            System::currentTimeMillis,
+            () -> status.view().clusterId());
+  }
+
+  /**
+   * Identifies the sender of a request. Invalid credentials are reported by {@link Caller#check}.
+   *
+   * @param token empty if the request has none
+   * @param certificateName supplies the common name of the client's certificate, or an empty
+   *     string. It counts only without a token
+   */
+  public Caller identify(String token, Supplier<String> certificateName) {
+    AccessControl access = status.access();
+    Principal owner = Principal.NOBODY;
+    if (!token.isEmpty() && tokens.isPresent() && !tokens.get().of(token).isEmpty()) {
+      owner = Principal.NODE;
+    } else if (!token.isEmpty() && access.isEnabled()) {
+      owner = userTokens.of(token, access);
+    }
+    return new Caller(status, access, tokens, token, owner, certificateName);
+  }
+
+  /**
+   * The result of a login.
+   *
+   * @param token null without {@link Result#WELCOME}
+   */
+  public record Login(Result result, String token) {
+    public enum Result {
+      WELCOME,
+      /** There is no such user, or the password is wrong. */
+      WRONG,
+      /** Too many passwords are being compared already. */
+      BUSY,
+      /** Users and roles are not enabled. */
+      NO_USERS
+    }
+
+    private static Login failed(Result result) {
+      return new Login(result, null);
+    }
+  }
+
+  /**
+   * Checks a password against the users that this node knows now. All interfaces share the limits
+   * of {@link Passwords}.
+   *
+   * @param client the client's IP address
+   */
+  public CompletionStage<Login> login(String name, String password, String client) {
+    AccessControl before = status.access();
+    if (!before.isEnabled()) {
+      return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
+    }
+    AccessControl.User user = before.users().get(name);
+    Principal claimed = new Principal(name, user == null ? -1 : user.since());
+    return passwords
+        .matches(password, claimed, user == null ? "" : user.passwordHash(), client)
+        .thenApply(
+            matches -> {
+              AccessControl access = status.access();
+              if (matches.orElse(false) && access.judge(claimed) == AccessControl.Verdict.ALLOWED) {
+                return new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));
+              }
+              // An unknown name is not logged: it may be a password in the wrong field.
+              audit.loginFailed(
+                  user == null ? "an unknown user" : "user " + AuditLog.quoted(name),
+                  client,
+                  matches.isEmpty() ? "too many logins are waiting" : "invalid credentials");
+              return Login.failed(matches.isEmpty() ? Login.Result.BUSY : Login.Result.WRONG);
+            });
+  }
+
+  /** Hashes passwords, also new ones. */
+  public Passwords passwords() {
+    return passwords;
+  }
+
+  public AuditLog audit() {
+    return audit;
+  }
+}

@@ -1,0 +1,75 @@
+package synod.store;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import synod.model.Command;
+
+/**
+ * Compares this replica with the others by the fingerprints of their whole state right after a
+ * slot, which they report through the log. If two replicas differ, that doesn't tell which is
+ * wrong; so each takes its latest comparison with every other one, and considers itself wrong if it
+ * differs from at least half of all.
+ *
+ * <p>Local to a replica and in memory only: nothing in the state depends on it. Reports of slots
+ * that aren't remembered any more, or were applied before a restart, are ignored.
+ */
+public final class ReplicaComparison {
+  /** The number of latest slots whose fingerprints are remembered. */
+  static final int REMEMBERED = 4096;
+
+  private final long[] slots = new long[REMEMBERED];
+  private final long[] fingerprints = new long[REMEMBERED];
+  private Set<String> differing = Set.of();
+
+  ReplicaComparison() {}
+
+  /** Remembers the fingerprint of this replica's state right after a slot. */
+  void remember(long slot, long fingerprint) {
+    int at = (int) (slot % REMEMBERED);
+    slots[at] = slot;
+    fingerprints[at] = fingerprint;
+  }
+
+  void compare(String node, Command.ReportState report) {
+    int at = (int) Long.remainderUnsigned(report.slot(), REMEMBERED);
+    if (report.slot() > 0 && slots[at] == report.slot()) {
+      boolean isEqual = fingerprints[at] == report.fingerprint();
+      if (isEqual == differing.contains(node)) {
+        Set<String> changed = new TreeSet<>(differing);
+        if (isEqual) {
+          changed.remove(node);
+        } else {
+          changed.add(node);
+        }
+        differing = Collections.unmodifiableSet(changed);
+      }
+    }
+  }
+
+  /** The nodes whose latest report that could be compared differs. */
+  public Set<String> differing() {
+    return differing;
+  }
+
+  /**
+   * The reason to consider this replica wrong, if there is one.
+   *
+   * @param replicas the names of all replicas in the cluster, including this one. What a node said
+   *     that has left it doesn't count any more
+   */
+  public Optional<String> verdict(Collection<String> replicas) {
+    List<String> others = differing.stream().filter(replicas::contains).toList();
+    return !others.isEmpty() && 2 * others.size() >= replicas.size()
+        ? Optional.of(
+            "the state differs from that of "
+                + String.join(", ", others)
+                + " at the same slot, which is at least half of all "
+                + replicas.size()
+                + " replicas")
+        : Optional.empty();
+  }
+}
