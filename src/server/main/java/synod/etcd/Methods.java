@@ -78,7 +78,7 @@ import synod.etcd.watch.Watches;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 
-/** The calls that clients can make, by their names in gRPC and by their paths in JSON. */
+/** The table of RPC methods, indexed by gRPC name and by JSON path. */
 final class Methods {
   private final Map<String, Method<?, ?>> byName = new HashMap<>();
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
@@ -177,7 +177,7 @@ final class Methods {
         Method.single(LeaseLeasesRequest.getDefaultInstance(), request -> READ_KEYS, leases::list));
   }
 
-  /** Some clients still use the path that these calls had at first. */
+  /** Also registers the method under its legacy path, which some clients still use. */
   private void addLease(String name, String path, Method<?, ?> method) {
     add("etcdserverpb.Lease/Lease" + name, "lease/" + path, method);
     byPath.put("kv/lease/" + path, method);
@@ -225,17 +225,17 @@ final class Methods {
             ResignRequest.getDefaultInstance(), request -> WRITE_KEYS, elections::resign));
   }
 
-  /** The names of all calls. */
+  /** The gRPC names of all methods. */
   Set<String> names() {
     return byName.keySet();
   }
 
-  /** The call with this name, as in {@code etcdserverpb.KV/Range}. */
+  /** Looks up a method by its gRPC name, such as {@code etcdserverpb.KV/Range}. */
   Optional<Method<?, ?>> named(String name) {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** The call at this path behind the interface's version, as in {@code kv/range}. */
+  /** Looks up a method by its JSON path without the version prefix, such as {@code kv/range}. */
   Optional<Method<?, ?>> at(String path) {
     return Optional.ofNullable(byPath.get(path));
   }
@@ -307,7 +307,7 @@ final class Methods {
     byPath.put(path, method);
   }
 
-  /** A call that this node answers from what it knows. */
+  /** A method that this node answers from its local state. */
   private static <Q extends Message, A extends Message> Method<Q, A> local(
       Q example, Requirement needed, Function<Q, A> answer) {
     return Method.single(

@@ -1,5 +1,6 @@
 /**
- * etcd's v3 interface: gRPC and JSON on one port, so that programs for etcd can use Synod. Reaches
- * the store as {@link synod.http} does, and shares its thread and memory.
+ * The etcd v3 API, served as gRPC and JSON on one port, so that etcd clients can use Synod. It
+ * accesses the store in the same way as {@link synod.http}, and shares that package's event loop
+ * and memory budgets.
  */
 package synod.etcd;

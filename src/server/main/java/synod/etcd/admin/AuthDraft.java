@@ -20,8 +20,8 @@ import synod.model.AccessControl.User;
 import synod.model.KeyRange;
 
 /**
- * A change of users and roles, before it is proposed. Refuses what etcd refuses; every method
- * throws a {@link EtcdError} for that.
+ * A change to users and roles that has not been proposed yet. Its methods throw an {@link
+ * EtcdError} for any change that etcd would reject.
  */
 final class AuthDraft {
   static final EtcdError NO_SUCH_USER = EtcdError.of(FAILED_PRECONDITION, "user name not found");
@@ -50,7 +50,7 @@ final class AuthDraft {
     tokenKey = before.tokenKey();
   }
 
-  /** The changed state, to replace the one that this draft began with. */
+  /** The new state, which replaces the state that this draft was created from. */
   AccessControl toAccess() {
     return new AccessControl(nextRevision(), isEnabled, tokenKey, users, roles);
   }
@@ -65,7 +65,9 @@ final class AuthDraft {
   }
 
   /**
-   * @param newKey for the tokens of users; those from before end
+   * Enables authentication.
+   *
+   * @param newKey the key that signs user tokens; tokens issued earlier become invalid
    */
   void enable(byte[] newKey) {
     if (isEnabled) {
@@ -177,7 +179,7 @@ final class AuthDraft {
         });
   }
 
-  /** Replaces what the role might do with the same range before. */
+  /** Grants a permission, replacing any permission that the role has on the same range. */
   void grant(String name, Grant grant) {
     summary =
         "granted role "

@@ -32,9 +32,9 @@ import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.rpc.Method;
 import synod.server.Requirement;
 
-/** The calls for users and roles. */
+/** Registers the methods of the Auth service. */
 public final class AuthMethods {
-  /** Takes a call with its name in gRPC and its path in JSON. */
+  /** Registers a method under its gRPC name and its JSON path. */
   public interface Table {
     void add(String name, String path, Method<?, ?> method);
   }
@@ -52,7 +52,7 @@ public final class AuthMethods {
     methods.addRoles(auth);
   }
 
-  /** Adds a call that changes users or roles. */
+  /** Registers a method that changes users or roles. */
   private <Q extends Message, A extends Message> void add(
       String name, String path, Q example, Method.Single<Q, A> service) {
     add(name, path, example, Requirement.CHANGE_USERS, service);

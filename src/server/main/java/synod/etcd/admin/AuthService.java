@@ -48,8 +48,8 @@ import synod.server.Passwords;
 import synod.server.SharedResources;
 
 /**
- * Users and roles. Changes are made by whoever users and roles don't restrict. Belongs to the event
- * loop.
+ * The Auth service, which manages users and roles. Only unrestricted callers may change them.
+ * Confined to the event loop.
  */
 public final class AuthService {
   private static final EtcdError WRONG_PASSWORD =
@@ -58,7 +58,7 @@ public final class AuthService {
 
   private static final int TOKEN_KEY_BYTES = 32;
 
-  /** Only tells how far the replica must be. */
+  /** A read whose result is ignored; it only ensures that the replica is up to date. */
   private static final Query ANY = new Query.Get(new byte[] {0}, 0);
 
   private final SharedResources resources;
@@ -76,7 +76,7 @@ public final class AuthService {
     return identity.header(resources.services().status().view().revision());
   }
 
-  /** The users and roles with every change that was acknowledged before the call. */
+  /** Reads the users and roles, including every change that was acknowledged before the call. */
   private CompletionStage<AccessControl> present(Answers<?> call) {
     return resources
         .gateway()
@@ -89,9 +89,9 @@ public final class AuthService {
   }
 
   /**
-   * The same, for a call that not everybody may make.
+   * Like {@link #present}, for calls that only unrestricted callers may make.
    *
-   * @return fails with a {@link EtcdError} if users and roles restrict the caller
+   * @return fails with an {@link EtcdError} if the caller is restricted
    */
   private CompletionStage<AccessControl> administered(Answers<?> call) {
     return present(call)
@@ -112,10 +112,10 @@ public final class AuthService {
   }
 
   /**
-   * Makes a change of users and roles, again if somebody else was faster.
+   * Changes users and roles, and retries if a concurrent change was applied first.
    *
-   * @param change made to a draft; it may be made several times
-   * @param answer from the header
+   * @param change modifies a draft; it may run several times
+   * @param answer builds the response from its header
    */
   <A extends Message> CompletionStage<Answer<A>> change(
       Answers<?> call, Consumer<AuthDraft> change, Function<ResponseHeader, A> answer) {
@@ -201,9 +201,9 @@ public final class AuthService {
   }
 
   /**
-   * The hash of a new password, made only for those who may set it.
+   * Hashes a new password. The hash is computed only if the caller may set passwords.
    *
-   * @param given a hash that was made elsewhere, perhaps by etcd, which takes it in base64
+   * @param given a precomputed hash to use instead, either plain or in base64 as etcd expects it
    */
   private CompletionStage<String> hash(String password, String given, Answers<?> call) {
     if (!password.isEmpty() || given.isEmpty()) {
@@ -250,7 +250,7 @@ public final class AuthService {
             hash -> change(call, draft -> draft.setPassword(request.getName(), hash), answer));
   }
 
-  /** Everybody may ask for himself. */
+  /** Any user may look up their own account. */
   CompletionStage<Answer<AuthUserGetResponse>> user(AuthUserGetRequest request, Answers<?> call) {
     return present(call)
         .thenApply(
@@ -285,7 +285,7 @@ public final class AuthService {
 
   // Roles
 
-  /** Everybody may ask for the roles that he has. */
+  /** Any user may look up the roles granted to them. */
   CompletionStage<Answer<AuthRoleGetResponse>> role(AuthRoleGetRequest request, Answers<?> call) {
     return present(call)
         .thenApply(

@@ -14,8 +14,8 @@ import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
 /**
- * Gives this node its vote as soon as it has caught up, if it was added to a running cluster to get
- * one: see {@link ClusterService#add}.
+ * Promotes this node to a voting member as soon as it has caught up, if it was added to a running
+ * cluster as a voting member. See {@link ClusterService#add}.
  */
 public final class AutoPromotion {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -25,7 +25,7 @@ public final class AutoPromotion {
   private final Cancellable timer;
   private CompletionStage<?> change = CompletableFuture.completedFuture(null);
 
-  /** Begins to look after it. */
+  /** Starts the periodic check. */
   public AutoPromotion(NodeServices services) {
     this.services = services;
     timer =

@@ -38,12 +38,12 @@ import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.SharedResources;
 
-/** The cluster's nodes as members. */
+/** The Cluster service, which presents the cluster's nodes as etcd members. */
 public final class ClusterService {
-  /** Leaves room for the port and a number in a node's name. */
+  /** Maximum length of the host in a node name. Leaves room for the port and a numeric suffix. */
   private static final int MAX_HOST_IN_NAME = 48;
 
-  /** Time after a node's start within which Akka's gossip has told it of all that run. */
+  /** Time after startup within which a node learns of all running nodes through Akka's gossip. */
   private static final Duration GOSSIP_WITHIN = Duration.ofSeconds(15);
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
@@ -60,8 +60,9 @@ public final class ClusterService {
   }
 
   /**
-   * A node may serve before it has heard the others' names and URLs. A client that takes its
-   * endpoints from the list would miss them, so the call waits for up to half of its time.
+   * Lists the members. A node can serve requests before it has learned the names and URLs of the
+   * other nodes. A client that takes its endpoints from the list would miss those nodes, so the
+   * call waits for them for up to half of its timeout.
    */
   public CompletionStage<Answer<MemberListResponse>> list(
       MemberListRequest request, Answers<?> call) {
@@ -96,9 +97,9 @@ public final class ClusterService {
   }
 
   /**
-   * Adds a node that will be found by its peer URL when it starts. It learns at first. If it isn't
-   * to remain a learner, it may lead at once and gets its vote by {@link AutoPromotion}, so that a
-   * member that never starts does no harm.
+   * Adds a node, which is identified by its peer URL when it starts. It joins without a vote, so
+   * that a member that never starts does no harm. Unless it is added as a learner, it may lead
+   * immediately, and {@link AutoPromotion} gives it a vote later.
    */
   public CompletionStage<Answer<MemberAddResponse>> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -132,8 +133,8 @@ public final class ClusterService {
   }
 
   /**
-   * A name made of the address, since clients give none. One that comes back after it was removed
-   * is another member.
+   * Derives a node name from the address, since clients do not supply a name. A node that is
+   * removed and added again gets a new name, because it is a different member.
    */
   private static String newName(String host, int port, Members present) {
     String address = host.replaceAll("[^a-zA-Z0-9.-]", "-").replaceFirst("^[^a-zA-Z0-9]", "m-");
@@ -177,7 +178,7 @@ public final class ClusterService {
                         .build()));
   }
 
-  /** The same node with a vote. */
+  /** Returns a copy of the node as a voting member. */
   static NodeConfig.Node voter(NodeConfig.Node node) {
     return new NodeConfig.Node(
         node.name(),
@@ -209,7 +210,7 @@ public final class ClusterService {
         .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
   }
 
-  /** The same node at another address. */
+  /** Returns a copy of the node with a new peer address. */
   private static NodeConfig.Node at(NodeConfig.Node node, List<String> peerUrls) {
     URI url = peerUrl(peerUrls);
     return new NodeConfig.Node(
@@ -221,7 +222,7 @@ public final class ClusterService {
         node.roles());
   }
 
-  /** A member may have several; the others aren't needed. */
+  /** Validates all of a member's peer URLs and returns the first; only that URL is used. */
   private static URI peerUrl(List<String> texts) {
     List<URI> urls = texts.stream().map(ClusterService::peerUrl).toList();
     return urls.stream().findFirst().orElseThrow(() -> EtcdError.MEMBER_URLS);
@@ -241,10 +242,10 @@ public final class ClusterService {
   }
 
   /**
-   * Replaces one member.
+   * Replaces or removes one member.
    *
-   * @param next empty if it leaves
-   * @param notNow why it can't be done while the new members aren't fit to go on
+   * @param next the replacement; empty to remove the member
+   * @param notNow the error to report if the new members are not ready to take over
    */
   private CompletionStage<ResponseHeader> change(
       Answers<?> call, NodeConfig.Node member, Optional<NodeConfig.Node> next, EtcdError notNow) {
@@ -280,7 +281,7 @@ public final class ClusterService {
   private synod.etcd.messages.Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
     Set<String> told = toldBy(node);
-    // What started by etcd's flags tells the others; the configuration doesn't know it.
+    // Nodes started with etcd's flags announce their names and URLs, which the configuration lacks.
     boolean isKnown = node.httpPort() != 0;
     List<String> urls = told.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
@@ -288,7 +289,7 @@ public final class ClusterService {
     }
     return synod.etcd.messages.Member.newBuilder()
         .setID(MemberIds.member(node.name()))
-        // Without a name, clients know that a member hasn't started yet.
+        // An empty name indicates to clients that the member has not started yet.
         .setName(
             told.stream()
                 .flatMap(role -> EtcdOptions.nameOf(role).stream())
@@ -301,7 +302,7 @@ public final class ClusterService {
         .build();
   }
 
-  /** The roles of a node in the Akka cluster, sorted; none if it isn't there. */
+  /** The sorted Akka cluster roles of a node; empty if the node has not joined the Akka cluster. */
   private Set<String> toldBy(NodeConfig.Node node) {
     Cluster cluster = Cluster.get(services.system());
     if (node.name().equals(services.config().self().name())) {

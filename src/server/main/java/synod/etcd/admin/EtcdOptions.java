@@ -9,16 +9,17 @@ import java.util.Optional;
 import synod.etcd.rpc.Listener;
 
 /**
- * How a node serves clients of etcd, where that is told by etcd's flags instead of the cluster's
+ * Options of the etcd API for a node that is configured with etcd's flags instead of the cluster
  * configuration.
  *
- * @param name of this member for clients; the other nodes are told. Empty for the node's name
- * @param listeners where it listens and what it serves there
- * @param clientUrls at which clients reach it; the other nodes are told. None for the address in
- *     the configuration
- * @param certificatesNameUsers whether the common name in a client's certificate is a user name
- * @param maxStreams limit on the calls of one connection
- * @param progressInterval after which a watch without changes is told how far it is
+ * @param name the member name shown to clients and announced to the other nodes; empty to use the
+ *     node's name
+ * @param listeners the addresses to listen on, and the services offered at each address
+ * @param clientUrls the URLs advertised to clients and announced to the other nodes; empty to use
+ *     the address in the configuration
+ * @param certificatesNameUsers whether the common name in a client certificate is a user name
+ * @param maxStreams maximum number of concurrent calls per connection
+ * @param progressInterval interval between progress notifications on an idle watch
  */
 public record EtcdOptions(
     String name,
@@ -28,27 +29,28 @@ public record EtcdOptions(
     long maxStreams,
     Duration progressInterval) {
 
-  /** Kubernetes watches hundreds of things over one connection. */
+  /** Kubernetes opens hundreds of watches over one connection. */
   public static final long MAX_STREAMS = 4_000;
 
   public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
-  /** Everything as the cluster's configuration says. */
+  /** The options of a node that takes all settings from the cluster configuration. */
   public static final EtcdOptions CONFIGURED =
       new EtcdOptions("", List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
 
   private static final String ROLES = "akka.cluster.roles";
 
-  /** What an Akka role begins with that is one of a node's clientUrls. */
+  /** Prefix of the Akka roles that carry a node's client URLs. */
   private static final String URL_ROLE = "etcd-client-url=";
 
-  /** What an Akka role begins with that is the name. */
+  /** Prefix of the Akka role that carries the member name. */
   private static final String NAME_ROLE = "etcd-name=";
 
   /**
-   * Tells the other nodes the name and the clientUrls, as roles of this node in the Akka cluster.
+   * Adds the name and the client URLs to this node's Akka cluster roles, which announces them to
+   * the other nodes.
    *
-   * @param akka the node's actor system's configuration
+   * @param akka the configuration of the node's actor system
    */
   public Config announcedIn(Config akka) {
     List<String> roles = new ArrayList<>(akka.getStringList(ROLES));
@@ -57,12 +59,12 @@ public record EtcdOptions(
     return akka.withValue(ROLES, ConfigValueFactory.fromIterable(roles));
   }
 
-  /** The URL that an Akka role stands for, if it does. */
+  /** The client URL encoded in an Akka role, if any. */
   static Optional<String> urlOf(String role) {
     return after(URL_ROLE, role);
   }
 
-  /** The name that an Akka role stands for, if it does. */
+  /** The member name encoded in an Akka role, if any. */
   static Optional<String> nameOf(String role) {
     return after(NAME_ROLE, role);
   }

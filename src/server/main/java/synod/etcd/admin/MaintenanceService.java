@@ -34,11 +34,11 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 
-/** Calls of operators and monitoring to one node. Belongs to the event loop. */
+/** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
   /**
-   * The version of etcd whose interface this is. Clients decide by it what they may use: Kubernetes
-   * takes progress requests from 3.5.13 on.
+   * The etcd version whose API is implemented. Clients enable features based on it: Kubernetes
+   * sends progress requests only to 3.5.13 and later.
    */
   public static final String VERSION = "3.5.17";
 
@@ -81,7 +81,7 @@ public final class MaintenanceService {
         .build();
   }
 
-  /** An alarm ends by itself when there is room again, so that nobody has to end it. */
+  /** Lists alarms. An alarm clears itself once space is available, so disarming it does nothing. */
   public AlarmResponse alarm(AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be set by hand here");
@@ -99,7 +99,7 @@ public final class MaintenanceService {
     return answer.build();
   }
 
-  /** The store makes room for itself, so there is nothing to do. */
+  /** Does nothing, because the store reclaims space automatically. */
   public DefragmentResponse defragment() {
     return DefragmentResponse.newBuilder().setHeader(identity.header(0)).build();
   }
@@ -115,11 +115,11 @@ public final class MaintenanceService {
                         .build()));
   }
 
-  /** A hash of all keys as of a revision, the same on every node. */
+  /** Computes a hash of all keys at a revision. The hash is the same on every node. */
   public CompletionStage<Answer<HashKVResponse>> hashAt(HashKVRequest request, Answers<?> call) {
     long revision = request.getRevision();
     CRC32C hash = new CRC32C();
-    // Clients take 0 for none, which would be the hash of an empty store.
+    // Without this seed an empty store would hash to 0, which clients treat as no hash.
     hash.update(1);
     return ranges
         .readParts(

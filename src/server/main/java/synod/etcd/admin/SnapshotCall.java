@@ -25,9 +25,9 @@ import synod.server.SharedResources;
 import synod.storage.snapshot.SnapshotFrame;
 
 /**
- * Sends a snapshot of the whole store, for backups: the same bytes as {@code GET /v1/snapshot}, in
- * an {@link SnapshotFrame}. It contains every write that was acknowledged before the call. Reads
- * the disk as fast as the client takes the answers.
+ * Streams a snapshot of the whole store, for backups: the same bytes as {@code GET /v1/snapshot},
+ * in a {@link SnapshotFrame}. The snapshot contains every write that was acknowledged before the
+ * call. It is read from disk only as fast as the client receives it.
  */
 public final class SnapshotCall implements Requests<SnapshotRequest> {
   private static final int PART_BYTES = 64 << 10;
@@ -50,7 +50,7 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
 
   @Override
   public CompletionStage<Void> take(SnapshotRequest request) {
-    // Once any key is read, this replica has applied all writes acknowledged before.
+    // A linearizable read ensures that this replica has applied all acknowledged writes.
     Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
     return resources
         .gateway()
@@ -68,7 +68,8 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
   }
 
   private CompletionStage<Void> begin(RoleMessage.SnapshotReply taken) {
-    // Users may have been enabled since this node's last state: so it is checked only now.
+    // Checked after the read, because the replica may not have known that authentication is
+    // enabled.
     AccessControl access = services.status().access();
     if (!access.isUnrestricted(call.principal())) {
       AccessControl.Verdict verdict = access.judge(call.principal());
@@ -110,7 +111,7 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
                         resources.loop()));
   }
 
-  /** The next part, with what fills up the last one. */
+  /** Reads the next part of the snapshot, and pads it if it is the last part. */
   private byte[] read(Snapshot snapshot, long offset) {
     byte[] part =
         services

@@ -1,2 +1,2 @@
-/** The Auth, Cluster and Maintenance services of etcd's interface. */
+/** The Auth, Cluster and Maintenance services of the etcd API. */
 package synod.etcd.admin;

@@ -9,7 +9,7 @@ import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.Selection;
 
-/** Turns etcd's messages about keys into the store's own terms, and back. */
+/** Converts between etcd's key-value messages and the store's types. */
 public final class Conversion {
   private Conversion() {}
 
@@ -24,7 +24,7 @@ public final class Conversion {
   }
 
   /**
-   * @throws EtcdError if it isn't valid
+   * @throws EtcdError if the request is invalid
    */
   static Selection selection(RangeRequest request) {
     return new Selection(
@@ -59,13 +59,13 @@ public final class Conversion {
   }
 
   private static Selection.Bounds bounds(long min, long max) {
-    // No revision lies below 0.
+    // Revisions are never negative, so a negative maximum matches nothing.
     return max < 0
         ? new Selection.Bounds(Long.MAX_VALUE, 0)
         : new Selection.Bounds(Math.max(0, min), max);
   }
 
-  /** An answer without a header. */
+  /** Builds a range response without a header. */
   static RangeResponse.Builder answer(Selection selection, RangeReader.Range found) {
     RangeResponse.Builder answer =
         RangeResponse.newBuilder().setMore(found.more()).setCount(found.count());
@@ -86,11 +86,11 @@ public final class Conversion {
             .setModRevision(entry.modRevision())
             .setVersion(entry.version())
             .setLease(entry.lease());
-    // The store tells values by which keys are sorted, even if only keys are asked for.
+    // When sorting by value, the store returns the values even for a keys-only request.
     return withValue ? message.setValue(shared(entry.value())).build() : message.build();
   }
 
-  /** The same bytes; nobody writes to those of keys and values. */
+  /** Wraps the bytes without copying them, which is safe because keys and values are immutable. */
   public static ByteString shared(byte[] bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }

@@ -35,11 +35,11 @@ import synod.server.Requirement;
 import synod.server.SharedResources;
 
 /**
- * Keys: reads, writes, transactions and compaction. A write is carried out once, whatever becomes
- * of the leader meanwhile. Belongs to the event loop.
+ * The KV service: reads, writes, transactions and compaction. A write is not applied twice, even if
+ * the leader changes. Confined to the event loop.
  */
 public final class KvService {
-  /** Only tells the revisions; no change has this number. */
+  /** A query that matches no change, used to get the current and compacted revisions. */
   private static final Query REVISIONS = new Query.ListChanges(new byte[0], Long.MAX_VALUE, 1);
 
   private final SharedResources resources;
@@ -68,7 +68,7 @@ public final class KvService {
                     : range(request, selection, answer.revision(), call));
   }
 
-  /** Whether a selection has all of one key. */
+  /** Whether the selection is a single key with its value and no other options. */
   private static boolean isPlainGet(Selection selection) {
     return selection.range().isOneKey() && selection.equals(Selection.all(selection.range()));
   }
@@ -83,8 +83,8 @@ public final class KvService {
   }
 
   /**
-   * No memory is reserved while the leader is asked, which may take long: its answer only tells how
-   * far the replica must be.
+   * Determines the revision that the replica must have reached, and then reads the range. No memory
+   * is reserved during the first step, because contacting the leader can be slow.
    */
   private CompletionStage<Answer<RangeResponse>> range(
       RangeRequest request, Selection selection, Answers<?> call) {
@@ -101,8 +101,8 @@ public final class KvService {
   }
 
   /**
-   * The compacted revision as etcd counts: one above the store's, whose own changes are gone. So a
-   * watch can begin there, as clients expect.
+   * Converts the store's compacted revision to etcd's, which is one higher. The store discards the
+   * changes at its compacted revision, whereas etcd clients expect that a watch can start there.
    *
    * @param last the store's compacted revision
    */
@@ -202,7 +202,8 @@ public final class KvService {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
-                // The result has no revision, and the header must name one without the key.
+                // The result has no revision, so find a revision for the header at which the key is
+                // absent.
                 return read(Principal.NODE, new Query.Get(range.key(), 0), true, call.timeout())
                     .thenCompose(
                         now ->
@@ -239,7 +240,7 @@ public final class KvService {
                           .setHeader(identity.header(now.revision()))
                           .build());
               if (request.getRevision() <= 1) {
-                // Nothing was changed before the first revision.
+                // There are no changes before the first revision.
                 return CompletableFuture.completedFuture(done);
               }
               return write(
@@ -256,7 +257,7 @@ public final class KvService {
             });
   }
 
-  /** A request with a value of the largest size is too large by itself, as with etcd. */
+  /** As in etcd, the limit applies to the whole request, so a maximum-size value exceeds it. */
   private static void checkSize(Message request) {
     if (request.getSerializedSize() > KvLimits.MAX_VALUE_BYTES) {
       throw EtcdError.TOO_LARGE;
@@ -294,7 +295,10 @@ public final class KvService {
             });
   }
 
-  /** Reads what the transaction has read: only that it did is part of its outcome. */
+  /**
+   * Builds the response. The outcome does not contain the results of the transaction's reads, so
+   * they are fetched here.
+   */
   private CompletionStage<Answer<TxnResponse>> answer(
       TransactionRequest transaction, Result.Transacted outcome, Duration timeout) {
     List<Query.Range> queries = transaction.transaction().reads(outcome);
@@ -303,7 +307,7 @@ public final class KvService {
         ? CompletableFuture.completedFuture(
             new Answer<>(transaction.answer(outcome, List.of(), header)))
         : ranges
-            // The transaction was allowed to read it.
+            // The caller's permissions were checked when the transaction was applied.
             .read(Principal.NODE, queries, outcome.revision(), timeout)
             .handle(
                 (found, failure) -> {
@@ -312,15 +316,15 @@ public final class KvService {
                         transaction.answer(outcome, found.ranges(), header), found.memory());
                   }
                   if (outcome.changes() > 0) {
-                    throw EtcdError.TIMED_OUT; // Any other one would say that nothing has changed.
+                    throw EtcdError.TIMED_OUT; // Any other error would imply that nothing changed.
                   }
                   throw failure == null ? ranges.tooLarge() : new CompletionException(failure);
                 });
   }
 
   /**
-   * Carries a transaction out whose client has left, with as much time as any may have. It only
-   * ends what the client has begun, so it is the node that does it.
+   * Runs a transaction for a client that has disconnected, with the maximum timeout. It runs with
+   * the node's permissions, because it only cleans up after the client.
    */
   public void transactAlone(TxnRequest request) {
     write(

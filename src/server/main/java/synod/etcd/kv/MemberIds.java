@@ -10,8 +10,8 @@ import synod.etcd.rpc.EtcdError;
 import synod.node.status.NodeStatus;
 
 /**
- * Names the cluster and its members by numbers, as etcd does. The numbers are derived from the
- * cluster's id and the nodes' names, so that all nodes agree on them. May be used by any thread.
+ * The numeric cluster and member IDs that the etcd API uses. They are derived from the cluster ID
+ * and the node names, so that all nodes agree on them. Thread-safe.
  */
 public final class MemberIds {
   private static final long LEAST = 1L << 60;
@@ -26,10 +26,10 @@ public final class MemberIds {
   }
 
   /**
-   * The header of an answer.
+   * Builds a response header.
    *
-   * @param revision the store's, at or after the request
-   * @throws EtcdError while the cluster hasn't formed
+   * @param revision the store's revision at the time of the request, or later
+   * @throws EtcdError if the cluster has not formed yet
    */
   public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
@@ -51,12 +51,14 @@ public final class MemberIds {
     return cluster;
   }
 
-  /** The number of the node with this name. */
+  /** The member ID of the node with this name. */
   public static long member(String node) {
     return number("member " + node);
   }
 
-  /** Always of 16 hexadecimal digits: etcdctl pads shorter ones, which scripts don't expect. */
+  /**
+   * IDs always have 16 hex digits, because etcdctl pads shorter IDs and scripts don't expect that.
+   */
   private static long number(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));

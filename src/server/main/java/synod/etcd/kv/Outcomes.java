@@ -5,14 +5,14 @@ import synod.model.Query;
 import synod.model.Result;
 import synod.model.request.Outcome;
 
-/** Finds in what the gateway tells either the answer, or why there is none. */
+/** Extracts results from the gateway's outcomes, and maps failures to etcd errors. */
 public final class Outcomes {
   private Outcomes() {}
 
   /**
-   * The answer to a query.
+   * Returns the answer to a query.
    *
-   * @throws EtcdError if there is none
+   * @throws EtcdError if the query failed
    */
   public static Query.Answer answer(Outcome outcome) {
     if (!(outcome instanceof Outcome.Answered answered)) {
@@ -22,9 +22,9 @@ public final class Outcomes {
   }
 
   /**
-   * The result of a command.
+   * Returns the result of a command.
    *
-   * @throws EtcdError if the gateway has none
+   * @throws EtcdError if the gateway has no result
    */
   public static Result result(Outcome outcome) {
     if (!(outcome instanceof Outcome.Written written)) {
@@ -42,20 +42,20 @@ public final class Outcomes {
         case UNAVAILABLE -> EtcdError.NO_LEADER;
       };
     }
-    // The write may or may not be applied: clients know that of this text.
+    // Clients know that after this error the write may or may not have been applied.
     return EtcdError.TIMED_OUT;
   }
 
   /**
-   * Why a revision can't be read.
+   * The error for a revision that cannot be read.
    *
-   * @param oldest the oldest one that can be
+   * @param oldest the oldest readable revision
    */
   static EtcdError unreadable(long revision, long oldest) {
     return revision < oldest ? EtcdError.COMPACTED : EtcdError.FUTURE;
   }
 
-  /** Why a command changed nothing. */
+  /** The error for a command that changed nothing. */
   public static EtcdError refusal(Result result) {
     if (result instanceof Result.RangeTooLarge) {
       return EtcdError.of(

@@ -15,9 +15,9 @@ import synod.model.KvLimits;
 import synod.model.Result;
 
 /**
- * Gathers the renewals of all clients' leases, so that many of them take one command. One that
- * comes after a pause is sent at once: until its first renewal is answered, etcd's client gives a
- * lease up after a few seconds without its node, whatever the ttl. Belongs to the event loop.
+ * Batches the lease renewals of all clients into few commands. The first renewal after an idle
+ * period is sent immediately: until its first renewal is answered, etcd's client abandons a lease
+ * after a few seconds without a response, regardless of the TTL. Confined to the event loop.
  */
 final class Renewals {
   private static final Duration GATHER = Duration.ofMillis(50);
@@ -25,13 +25,13 @@ final class Renewals {
   private final Function<Command, CompletionStage<Result>> store;
   private final BiConsumer<Duration, Runnable> timer;
 
-  /** By lease. */
+  /** The renewals of the next batch, by lease ID. */
   private Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
 
   private boolean isGathering;
 
   /**
-   * @param store has a command applied; fails with a {@link EtcdError}
+   * @param store submits a command; its result fails with an {@link EtcdError}
    * @param timer runs a task on the event loop after a delay
    */
   Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
@@ -40,7 +40,8 @@ final class Renewals {
   }
 
   /**
-   * @return the lease's ttl in milliseconds, 0 if it has ended; fails with a {@link EtcdError}
+   * @return the lease's TTL in milliseconds, or 0 if the lease no longer exists; fails with an
+   *     {@link EtcdError}
    */
   CompletionStage<Long> renew(long lease) {
     CompletableFuture<Long> renewed =

@@ -21,8 +21,8 @@ import synod.model.Result;
 import synod.model.Transaction;
 
 /**
- * A transaction as etcd's clients ask for it, with the store's own form of it: step stands for
- * operation, in the same order, so that the outcome can be told in etcd's terms.
+ * An etcd transaction request together with the equivalent store transaction. Each operation
+ * becomes one step, in the same order, so that the outcome can be converted to etcd's response.
  */
 final class TransactionRequest {
   private static final byte[] NO_VALUE = {};
@@ -31,7 +31,7 @@ final class TransactionRequest {
   private final Transaction transaction;
 
   /**
-   * @throws EtcdError if it isn't valid, whatever the store holds
+   * @throws EtcdError if the request is invalid regardless of the store's contents
    */
   TransactionRequest(TxnRequest request) {
     this.request = request;
@@ -49,7 +49,7 @@ final class TransactionRequest {
   }
 
   /**
-   * @param max the most operations of a kind
+   * @param max maximum number of comparisons, and of operations in each branch
    */
   private static Transaction transaction(TxnRequest request, int max) {
     int most =
@@ -127,7 +127,7 @@ final class TransactionRequest {
   }
 
   /**
-   * @throws EtcdError if it isn't valid, whatever the store holds
+   * @throws EtcdError if the request is invalid regardless of the store's contents
    */
   static Transaction.Put put(PutRequest put) {
     if (put.getKey().isEmpty()) {
@@ -149,14 +149,14 @@ final class TransactionRequest {
         put.getPrevKv());
   }
 
-  // Answers
+  // Responses
 
-  /** Why a transaction that was to read this revision changed nothing. */
+  /** The error for a transaction that failed because it reads an unavailable revision. */
   EtcdError refusal(Result.Unreadable unreadable) {
     return hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
   }
 
-  /** Whether it may read a revision below this one. */
+  /** Whether either branch reads at a revision lower than {@code below}. */
   private static boolean hasRead(TxnRequest request, long below) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
         .anyMatch(
@@ -168,15 +168,15 @@ final class TransactionRequest {
   }
 
   /**
-   * @param outcome of the transaction
-   * @param found the answers to {@link Transaction#reads}
+   * @param outcome the outcome of the transaction
+   * @param found the results of {@link Transaction#reads}
    */
   TxnResponse answer(
       Result.Transacted outcome, List<RangeReader.Range> found, ResponseHeader header) {
     return new Telling(outcome, found).answer(request, header);
   }
 
-  /** Goes the way that the transaction has taken. */
+  /** Builds the response by following the branches that the transaction took. */
   private static final class Telling {
     private final ResponseHeader afterChanges;
     private final Iterator<Boolean> succeeded;

@@ -1,2 +1,2 @@
-/** The KV and Lease services of etcd's interface. */
+/** The KV and Lease services of the etcd API. */
 package synod.etcd.kv;

@@ -24,7 +24,7 @@ import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 
-/** Elections, each won by the first one in a line: see {@link LockCandidate}. */
+/** The Election service. The first candidate in the queue leads; see {@link LockCandidate}. */
 public final class ElectionService {
   private static final EtcdError NOT_LEADER =
       new EtcdError(EtcdError.Code.UNKNOWN, "election: not leader");
@@ -43,7 +43,7 @@ public final class ElectionService {
     this.watching = watching;
   }
 
-  /** Waits until the client is elected, for as long as it does. */
+  /** Waits until the client is elected or cancels the call. */
   public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
     LockCandidate contender = new LockCandidate(keys, watching, answers);
     return new Requests<>() {
@@ -129,7 +129,7 @@ public final class ElectionService {
             });
   }
 
-  /** The first one in a line, if there is any. */
+  /** Reads the first key in an election's queue, if there is one. */
   CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
     KeyRange line = LockCandidate.line(name);
     return keys.range(
@@ -148,7 +148,7 @@ public final class ElectionService {
     }
   }
 
-  /** With the memory that was reserved for the leader's value, which may be large. */
+  /** Builds the response, which keeps the memory reserved for the leader's possibly large value. */
   static Answer<LeaderResponse> response(Answer<RangeResponse> found) {
     RangeResponse range = found.message();
     return new Answer<>(
@@ -156,7 +156,7 @@ public final class ElectionService {
         found.memory());
   }
 
-  /** Tells who is elected, and then each change. */
+  /** Streams the current leader, and then every change of leader. */
   public Requests<LeaderRequest> observe(Answers<LeaderResponse> answers) {
     return new Observer(this, watching, answers);
   }

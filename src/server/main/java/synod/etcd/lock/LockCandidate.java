@@ -30,9 +30,10 @@ import synod.model.Principal;
 import synod.server.MemoryBudget;
 
 /**
- * One client in the line for a lock or an election. A line is the keys under a name in the order in
- * which they were created, and the first one has it. Clients form such lines by themselves too, so
- * the keys have the form that they all expect. Belongs to the event loop.
+ * One client in the queue for a lock or an election. The queue consists of the keys under a name,
+ * in creation order; the owner of the first key holds the lock or leads. Client libraries also
+ * implement this queue themselves, so the keys have the format that they expect. Confined to the
+ * event loop.
  */
 public final class LockCandidate {
   private final KvService keys;
@@ -42,10 +43,13 @@ public final class LockCandidate {
   private ByteString key;
   private long lease;
 
-  /** The revision that created the key; 0 before that. */
+  /** The revision that created the key; 0 until the key exists. */
   private long revision;
 
-  /** Whether the key is this call's to delete: an earlier one may have the lock by it. */
+  /**
+   * Whether this call should delete the key if the client disconnects. False while an earlier call
+   * might hold the lock with the same key.
+   */
   private boolean isWaiting;
 
   private ResponseHeader header;
@@ -54,13 +58,13 @@ public final class LockCandidate {
   /** Completes when the predecessor's key is deleted; null before the first wait. */
   private CompletableFuture<Void> awaited;
 
-  /** Makes a call for watches that gives its answers to this node. */
+  /** Creates an internal watch call, whose responses go to the given receiver. */
   public interface Watching {
     WatchCall begin(Answers<WatchResponse> answers);
   }
 
   /**
-   * @param call of the client that waits
+   * @param call the call of the waiting client
    */
   LockCandidate(KvService keys, Watching watching, Answers<?> call) {
     this.keys = keys;
@@ -68,7 +72,7 @@ public final class LockCandidate {
     this.call = call;
   }
 
-  /** All keys in the line of a name. */
+  /** The range of all keys in the queue with this name. */
   static KeyRange line(ByteString name) {
     return KeyRange.withPrefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
   }
@@ -81,18 +85,18 @@ public final class LockCandidate {
     return revision;
   }
 
-  /** Names a revision at which this contender was the first. Clients use it as a fencing token. */
+  /** A header with a revision at which this candidate was first. Clients use it for fencing. */
   ResponseHeader header() {
     return header;
   }
 
   /**
-   * Takes the last place of a line, or keeps the one that the lease has in it, and waits until it
-   * is the first.
+   * Joins the queue, or keeps the position that the lease already has in it, and waits until this
+   * candidate is first.
    *
-   * @param lease its end gives the place up
-   * @param value null to keep the value of a key that exists
-   * @param expired what to tell the client if that happens while it waits
+   * @param lease the lease of the key; the candidate leaves the queue when the lease ends
+   * @param value the key's value; null to keep the value of an existing key
+   * @param expired the error to report if the key is deleted during the wait
    */
   CompletionStage<LockCandidate> enter(
       ByteString name, long lease, ByteString value, EtcdError expired) {
@@ -129,7 +133,7 @@ public final class LockCandidate {
             });
   }
 
-  /** A transaction with one operation that takes place only while this key is in the line. */
+  /** A transaction that runs the operation only if this candidate is still in the queue. */
   private TxnRequest change(RequestOp operation) {
     return ifCreated(key, revision, operation);
   }
@@ -200,7 +204,7 @@ public final class LockCandidate {
             });
   }
 
-  /** Waits until a key is deleted, or maybe was. */
+  /** Waits until a key is deleted. Also completes if the watch ends, so the caller must recheck. */
   private CompletionStage<Void> awaitDelete(ByteString other, long from) {
     CompletableFuture<Void> deleted = new CompletableFuture<>();
     if (isGone) {
@@ -226,7 +230,7 @@ public final class LockCandidate {
     return deleted.whenComplete((done, failure) -> watch.close());
   }
 
-  /** Gives the place up if the client has left before it was the first. */
+  /** Leaves the queue if the client disconnected before it became first. */
   void close() {
     isGone = true;
     if (awaited != null) {
@@ -242,7 +246,7 @@ public final class LockCandidate {
     }
   }
 
-  /** Takes the answers to a watch, and waits for the first one with an event or its end. */
+  /** Receives the responses of a watch, and completes on the first event or when the watch ends. */
   private record Deletion(CompletableFuture<Void> deleted, Answers<?> call)
       implements Answers<WatchResponse> {
     @Override

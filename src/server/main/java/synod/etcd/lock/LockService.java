@@ -14,9 +14,9 @@ import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
 
-/** Locks, each held by the first one in a line: see {@link LockCandidate}. */
+/** The Lock service. The first candidate in the queue holds the lock; see {@link LockCandidate}. */
 public final class LockService {
-  /** For a client that names no lease; nobody renews it. */
+  /** TTL of the lease granted to a client that supplies none. That lease is never renewed. */
   static final long DEFAULT_TTL_MILLIS = 60_000;
 
   private static final EtcdError EXPIRED =
@@ -32,7 +32,7 @@ public final class LockService {
     this.watching = watching;
   }
 
-  /** Waits for the lock for as long as the client does. */
+  /** Waits until the client holds the lock or cancels the call. */
   public Requests<LockRequest> lock(Answers<LockResponse> answers) {
     LockCandidate contender = new LockCandidate(keys, watching, answers);
     return new Requests<>() {

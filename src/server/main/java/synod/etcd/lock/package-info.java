@@ -1,2 +1,2 @@
-/** The Lock and Election services of etcd's interface. */
+/** The Lock and Election services of the etcd API. */
 package synod.etcd.lock;

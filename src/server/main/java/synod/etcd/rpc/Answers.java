@@ -8,24 +8,26 @@ import synod.model.Principal;
 import synod.server.MemoryBudget;
 
 /**
- * The answers to one call. Once the client is gone, nothing is sent. Belongs to the event loop.
+ * The response side of a call. Nothing is sent after the client has disconnected. Confined to the
+ * event loop.
  *
- * @param <A> the answers' message
+ * @param <A> the response message type
  */
 public interface Answers<A extends Message> {
   /**
-   * Sends an answer, behind those before it.
+   * Queues a response after the earlier responses.
    *
-   * @param memory reserved for it, released when it is sent; null if it is small
-   * @return completes when the connection has taken it, or never will
+   * @param memory the memory reserved for the response, released once it is sent; null for a small
+   *     response
+   * @return completes when the response has been written to the connection or dropped
    */
   CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory);
 
   /**
-   * Sends small answers that differ in little.
+   * Sends small responses that share most of their fields.
    *
-   * @param own for each answer, its other fields
-   * @return as for {@link #send}, of the last one
+   * @param own the remaining fields of each response
+   * @return as for {@link #send}, for the last response
    */
   default CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     CompletionStage<Void> last = Requests.DONE;
@@ -36,21 +38,21 @@ public interface Answers<A extends Message> {
   }
 
   /**
-   * Sends the last answer and ends the call.
+   * Sends the last response and ends the call.
    *
    * @param memory as for {@link #send}
    */
   void end(A last, MemoryBudget.Reservation memory);
 
-  /** Whether an answer may be sent in parts, for which its length must be known. */
+  /** Whether a response can be sent in parts. Its total length must be known in advance. */
   default boolean takesParts() {
     return false;
   }
 
   /**
-   * Begins an answer in parts.
+   * Starts a response that is sent in parts.
    *
-   * @param length of all parts together
+   * @param length the total length of all parts
    */
   default void beginParts(long length) {
     throw new UnsupportedOperationException("this call takes no answer in parts");
@@ -64,24 +66,24 @@ public interface Answers<A extends Message> {
     throw new UnsupportedOperationException("this call takes no answer in parts");
   }
 
-  /** Ends the call after all answers. */
+  /** Ends the call after all queued responses have been sent. */
   void end();
 
-  /** Ends the call with an error; answers that wait to be sent are dropped. */
+  /** Ends the call with an error; unsent responses are dropped. */
   void fail(Throwable failure);
 
   /** Records that one request of a stream was refused, although the stream continues. */
   default void refused(EtcdError refusal) {}
 
-  /** Whether nobody waits for an answer any more. */
+  /** Whether the call has ended, so that no more responses can be sent. */
   boolean isOver();
 
-  /** Whoever made the call: what he may do is decided by users and roles. */
+  /** The caller's identity, which determines the caller's permissions. */
   Principal principal();
 
   /** The client's IP address. */
   String client();
 
-  /** Time limit for the work on a request. */
+  /** The timeout for processing one request. */
   Duration timeout();
 }

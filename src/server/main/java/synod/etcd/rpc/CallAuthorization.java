@@ -27,7 +27,7 @@ public final class CallAuthorization {
           EtcdError.OLD_AUTH,
           EtcdError.PERMISSION_DENIED);
 
-  /** For these calls etcd reports refusals with the code UNKNOWN, and some with another prefix. */
+  /** For these methods etcd reports auth errors with code UNKNOWN, some with a different prefix. */
   private static final Pattern LOCKS =
       Pattern.compile("/v3(lockpb|electionpb|(beta)?/(lock|election)/).*");
 
@@ -45,8 +45,8 @@ public final class CallAuthorization {
   /**
    * Identifies the caller from the call's headers.
    *
-   * @param maySendCertificate whether the name in the client's certificate counts if the call has
-   *     no token. As in etcd it does not count for JSON, which proxies forward for their own
+   * @param maySendCertificate whether to use the name in the client certificate if the call has no
+   *     token. As in etcd, this is false for JSON, which proxies forward on behalf of their own
    *     clients
    */
   Caller caller(HttpServerRequest call, boolean maySendCertificate) {
@@ -115,7 +115,7 @@ public final class CallAuthorization {
         }
       }
     } catch (SSLPeerUnverifiedException | InvalidNameException e) {
-      return ""; // The client has shown none, or one without a name.
+      return ""; // The client sent no certificate, or its name is invalid.
     }
     return "";
   }

@@ -18,33 +18,35 @@ import java.util.function.Predicate;
 import synod.server.Sockets;
 
 /**
- * Limits the connections and the streams of all clients. Every request is a stream, whatever its
- * path, and counts until HTTP/2 has closed it, which can be long after its response was written.
- * Streams without valid credentials have a separate limit, so they never displace streams that have
- * them. Belongs to the event loop.
+ * Limits the connections and streams of all clients. Every request is a stream, whatever its path,
+ * and counts until HTTP/2 has closed it, which can be long after its response was written.
+ * Unauthenticated streams have a separate limit, so they never evict authenticated streams.
+ * Confined to the event loop.
  */
 public final class Clients {
   private static final int MAX_CONNECTIONS = 1024;
 
-  /** Most of these streams are watches, which hold little while there are no changes. */
+  /** Most of these streams are watches, which use little memory while idle. */
   public static final int MAX_STREAMS = 4_000;
 
-  /** For logins, health checks, and refusals that the client has not read. */
+  /**
+   * Maximum number of unauthenticated streams: logins, health checks and unread error responses.
+   */
   public static final int MAX_STRANGERS_STREAMS = 512;
 
-  /** Measured heap size of a stream with usual headers, most of it in Vert.x and Netty. */
+  /** Measured heap size of a stream with typical headers, most of it in Vert.x and Netty. */
   private static final int STREAM_BYTES = 5 << 10;
 
-  /** A stream counts once more for each multiple of this that its headers take on the heap. */
+  /** A stream counts as one additional stream per this many bytes of heap used by its headers. */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
   /** Heap size of a header without its text. */
   private static final int HEADER_OVERHEAD_BYTES = 128;
 
-  /** Limit on the flushes of one turn of the event loop that become a single one. */
+  /** Maximum number of flushes in one event loop iteration that are consolidated into one. */
   private static final int MAX_FLUSHES_JOINED = 256;
 
-  /** Vert.x's name of the handler that closes a connection on which nothing is sent. */
+  /** The name of the Vert.x handler that closes idle connections. */
   private static final String IDLE = "idle";
 
   /** Least recently used first. */
@@ -60,10 +62,10 @@ public final class Clients {
     private final ChannelHandlerContext channel;
     private final String address;
 
-    /** By stream ID, oldest first. */
+    /** Open streams by ID, oldest first. */
     private final Map<Integer, OpenStream> streams = new LinkedHashMap<>(2);
 
-    /** Whether any of its requests had valid credentials. */
+    /** Whether any request on this connection had valid credentials. */
     private boolean isKnown;
 
     Client(HttpConnection connection) {
@@ -100,7 +102,7 @@ public final class Clients {
       ofClients.add(client, weight);
     }
 
-    /** Displaces the oldest streams of the busiest connection of the busiest address. */
+    /** Evicts the oldest streams of the busiest connection of the busiest address. */
     boolean makeRoom(Client client, int weight) {
       while (ofClients.total() + weight > limit) {
         String address = ofAddresses.giverTo(client.address).orElse(client.address);
@@ -135,7 +137,7 @@ public final class Clients {
       for (Map.Entry<String, String> header : request.headers()) {
         bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
       }
-      // A response at /v1 may have one part in memory that is not reserved elsewhere.
+      // A /v1 response may hold one chunk in memory that is not reserved elsewhere.
       boolean holdsPart =
           pool == known && id > 0 && String.valueOf(request.path()).startsWith("/v1");
       weight = (holdsPart ? 4 : 1) + bytes / HEADER_BYTES_PER_STREAM;
@@ -146,7 +148,7 @@ public final class Clients {
       return pool == known;
     }
 
-    /** An estimate of the heap that the stream takes without its messages, in bytes. */
+    /** The estimated heap size of the stream in bytes, excluding its messages. */
     long bytes() {
       return (long) STREAM_BYTES * weight;
     }
@@ -186,14 +188,15 @@ public final class Clients {
     }
   }
 
-  /** Called once the client has begun to speak. */
+  /** Called when the client has sent its first bytes. */
   public void opened(HttpConnection connection) {
     Client client = new Client(connection);
     Sockets.established(connection);
     ChannelPipeline pipeline = client.channel.pipeline();
     if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
       FrameCorrections.install(http2.decoder(), client.channel);
-      // Vert.x flushes headers and body of every answer, with a system call each.
+      // Vert.x flushes the headers and body of every response separately, with one system call
+      // each.
       pipeline.addBefore(
           client.channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
       http2
@@ -208,7 +211,7 @@ public final class Clients {
               });
     }
     if (pipeline.get(IDLE) != null) {
-      // From now on it may be silent for any time, as watches are.
+      // From now on the connection may be idle indefinitely, as watches often are.
       pipeline.remove(IDLE);
     }
     Client leaving = clients.size() < MAX_CONNECTIONS ? null : leavingFor(client);
@@ -221,8 +224,8 @@ public final class Clients {
   }
 
   /**
-   * The connection that a new one replaces: one that never had valid credentials, else an idle one,
-   * else one of the address with the most.
+   * Chooses the connection to evict for a new connection. Prefers a connection that never had valid
+   * credentials, then an idle connection, then a connection from the busiest address.
    */
   private Client leavingFor(Client client) {
     Optional<String> giver = connections.giverTo(client.address);
@@ -239,10 +242,10 @@ public final class Clients {
   }
 
   /**
-   * Counts a new request, or aborts it if there is no room.
+   * Admits a new request, or aborts it if the stream limit is reached.
    *
-   * @param isKnown whether it has valid credentials, or needs none
-   * @return empty if it must not be answered
+   * @param isKnown whether the request has valid credentials, or needs none
+   * @return empty if the request must not be answered
    */
   public Optional<OpenStream> admit(HttpServerRequest request, boolean isKnown) {
     Client client = clients.get(request.connection());

@@ -4,9 +4,9 @@ import com.google.protobuf.Message;
 import java.util.List;
 
 /**
- * The fields that answers to many calls have in common. Belongs to the event loop.
+ * The fields shared by the responses to many calls. Confined to the event loop.
  *
- * @param <A> the answers' message
+ * @param <A> the response message type
  */
 public final class CommonFields<A extends Message> {
   private final A fields;
@@ -17,18 +17,18 @@ public final class CommonFields<A extends Message> {
     this.fields = fields;
   }
 
-  /** The whole answer that has these other fields. */
-  @SuppressWarnings("unchecked") // a message's builder makes messages of its own class
+  /** Merges the common fields with the given fields into a complete response. */
+  @SuppressWarnings("unchecked") // a message's builder creates messages of the same class
   A with(A own) {
     return (A) fields.toBuilder().mergeFrom(own).build();
   }
 
   /**
-   * Whole answers in gRPC's format, one behind the other. Instances of one application number their
-   * watches alike, so a call mostly gets the bytes that were made for the one before.
+   * Encodes complete responses as consecutive gRPC messages. The last result is cached: instances
+   * of one application assign the same watch IDs, so most calls can reuse it.
    *
-   * @param own for each answer, its other fields; the list is kept
-   * @return nobody may write to them
+   * @param own the remaining fields of each response; the list is retained
+   * @return shared bytes, which must not be modified
    */
   byte[] encodedWithEach(List<A> own) {
     if (!own.equals(lastOwn)) {

@@ -4,14 +4,14 @@ import synod.model.AccessControl;
 import synod.node.status.NodeStatus;
 
 /**
- * Why a call fails, as clients of etcd are told. They decide by the code and by the text, word for
- * word: never change one. Has no stack trace, because the cause is the client or the cluster's
- * state, not an error in this program.
+ * An error as reported to etcd clients. Clients match on the code and on the exact text, so neither
+ * may change. It has no stack trace, because it is caused by the client or by the cluster's state,
+ * not by a bug.
  */
 public final class EtcdError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** gRPC's codes with their numbers, and the HTTP status that goes with each. */
+  /** The gRPC status codes, each with its number and the corresponding HTTP status. */
   public enum Code {
     UNKNOWN(2, 500),
     INVALID_ARGUMENT(3, 400),
@@ -93,7 +93,7 @@ public final class EtcdError extends RuntimeException {
   static final EtcdError INVALID_TOKEN = of(Code.UNAUTHENTICATED, "invalid auth token");
   static final EtcdError ACCESS_UNKNOWN = of(Code.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN);
 
-  /** Ends a stream. etcd's clients then authenticate again and resume it, if they still may. */
+  /** Ends a stream. etcd's clients then authenticate again and resume it if they are permitted. */
   public static final EtcdError RECONNECT =
       of(Code.UNAVAILABLE, "the credentials of this stream are no longer valid");
 
@@ -104,12 +104,12 @@ public final class EtcdError extends RuntimeException {
     this.code = code;
   }
 
-  /** With etcd's beginning of each text. */
+  /** Creates an error whose text has the "etcdserver: " prefix. */
   public static EtcdError of(Code code, String text) {
     return new EtcdError(code, "etcdserver: " + text);
   }
 
-  /** Why users and roles don't allow something. Clients authenticate again for some of these. */
+  /** The error for a failed permission check. Clients authenticate again after some of them. */
   public static EtcdError of(AccessControl.Verdict verdict) {
     return switch (verdict) {
       case NO_USER -> NO_USER;

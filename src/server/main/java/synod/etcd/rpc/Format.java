@@ -4,36 +4,36 @@ import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 
-/** The form of a call's messages over HTTP. */
+/** The wire format of a call's messages over HTTP. */
 public interface Format {
-  /** There is no whole request yet. */
+  /** Indicates that no complete request has arrived yet. */
   int NONE = -1;
 
   /**
-   * The length of the next request.
+   * Returns the length of the next request.
    *
-   * @param arrived what has arrived behind the requests before
-   * @param isAll whether nothing follows
-   * @param isFirst whether no request came before
-   * @return {@link #NONE} if there is none, or if a part is missing
-   * @throws EtcdError if it can't be read, or would be too large
+   * @param arrived the bytes received after the previous request
+   * @param isAll whether the client has finished sending
+   * @param isFirst whether this is the call's first request
+   * @return {@link #NONE} if there is no complete request
+   * @throws EtcdError if the request is malformed or too large
    */
   int nextRequest(Buffer arrived, boolean isAll, boolean isFirst);
 
   /**
-   * Reads the next request.
+   * Parses the next request.
    *
-   * @param length as {@link #nextRequest} says
-   * @throws EtcdError if it isn't valid
+   * @param length the length returned by {@link #nextRequest}
+   * @throws EtcdError if the request is invalid
    */
   <Q extends Message> Q read(Buffer arrived, int length, Q example);
 
   byte[] write(Message answer, boolean isStream);
 
   /**
-   * Sets what comes before the first answer.
+   * Sets the response headers before the first message is sent.
    *
-   * @param length of the only answer, if there is no stream
+   * @param length the length of the single response of a unary call
    */
   void begin(HttpServerResponse response, boolean isStream, int length);
 
@@ -43,7 +43,7 @@ public interface Format {
   /**
    * Ends a call that has failed.
    *
-   * @param hasBegun whether an answer was sent already
+   * @param hasBegun whether a response has already been sent
    */
   void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal);
 }

@@ -19,7 +19,7 @@ final class FrameCorrections extends Http2FrameListenerDecorator {
   static void install(Http2ConnectionDecoder connection, ChannelHandlerContext channel) {
     FrameCorrections corrections = new FrameCorrections(connection.frameListener());
     connection.frameListener(corrections);
-    corrections.onSettingsRead(channel, null); // Vert.x has the first frame already.
+    corrections.onSettingsRead(channel, null); // Vert.x has already seen the first frame.
   }
 
   /** Vert.x needs none of a client's settings, and would retain thousands of unknown ones. */
@@ -54,7 +54,7 @@ final class FrameCorrections extends Http2FrameListenerDecorator {
         channel, stream, corrected(headers), dependency, weight, isExclusive, padding, isLast);
   }
 
-  /** Some commands of etcdctl send a whole URL as the authority, which Vert.x would refuse. */
+  /** Some etcdctl commands send a whole URL as the :authority header, which Vert.x would reject. */
   private static Http2Headers corrected(Http2Headers headers) {
     String authority = String.valueOf(headers.authority());
     int scheme = authority.indexOf(AFTER_SCHEME);

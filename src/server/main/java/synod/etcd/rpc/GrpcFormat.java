@@ -16,14 +16,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * gRPC over HTTP/2: each message has a byte that tells whether it is compressed, and its length in
- * front. The status comes last, in the trailers. Messages aren't compressed; a client that
- * compresses its own is told so, as gRPC demands.
+ * gRPC over HTTP/2. Each message is prefixed with a compression flag and its length, and the status
+ * follows in the trailers. Compression is not supported: a compressed request fails with the error
+ * that gRPC specifies.
  */
 public final class GrpcFormat implements Format {
   public static final String CONTENT_TYPE = "application/grpc";
 
-  /** Limit on the length of a request; etcd's own. */
+  /** Maximum length of a request, the same as in etcd. */
   private static final long MAX_REQUEST_BYTES = 2 << 20;
 
   private static final int PREFIX_BYTES = 5;
@@ -48,7 +48,7 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a message's parser makes messages of its own class
+  @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
     byte[] bytes = arrived.getBytes(PREFIX_BYTES, length);
     try {
@@ -104,8 +104,8 @@ public final class GrpcFormat implements Format {
   }
 
   /**
-   * Messages that have some fields in common, one behind the other. These are encoded only once: in
-   * protobuf, fields may come in any order.
+   * Encodes consecutive messages that share some fields. The shared fields are encoded only once,
+   * which works because protobuf allows fields in any order.
    */
   static byte[] writeEach(Message common, List<? extends Message> own) {
     byte[] shared = common.toByteArray();
@@ -161,7 +161,7 @@ public final class GrpcFormat implements Format {
     response.end();
   }
 
-  /** Percent-encodes what can't stand in a header. */
+  /** Percent-encodes the characters that are not allowed in a header. */
   private static String encoded(String text) {
     StringBuilder encoded = new StringBuilder(text.length());
     for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * JSON as etcd has it: the request is the body, whole; each answer of a stream is a line with the
- * message as its "result".
+ * The format of etcd's JSON gateway. The whole body is the request, and each response of a stream
+ * is one line with the message in its "result" field.
  */
 public final class JsonFormat implements Format {
   private static final String CONTENT_TYPE = "application/json";
 
-  /** Limit on the length of a request, which is longer in base64. */
+  /** Maximum length of a request. It is higher than for gRPC to allow for base64 encoding. */
   private static final int MAX_REQUEST_BYTES = 3 << 20;
 
   @Override
@@ -60,7 +60,7 @@ public final class JsonFormat implements Format {
       error.put("message", refusal.getMessage());
       response.end(Buffer.buffer(JsonMessages.line(Map.of("error", error))));
     } else {
-      // Some clients read the one, some the other.
+      // Some clients read "error", and other clients read "message".
       error.put("error", refusal.getMessage());
       error.put("message", refusal.getMessage());
       error.put("code", refusal.code().number());

@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages in protobuf's JSON form, as far as etcd's messages need it. Answers have the fields'
- * names as in the .proto files, 64-bit numbers as strings, and no field that is zero or empty.
- * Requests may also have names in camelCase, and numbers and enums in either form; what isn't known
- * is ignored.
+ * The subset of protobuf's JSON mapping that etcd's messages need. Responses use the field names of
+ * the .proto files, encode 64-bit numbers as strings, and omit zero and empty fields. Requests may
+ * also use camelCase names, and strings or numbers for integers and enums. Unknown fields are
+ * ignored.
  */
 public final class JsonMessages {
-  /** Limit on the length of a parser's message, which may quote the request. */
+  /** Maximum length of a parser's error message, which may quote the request. */
   private static final int MAX_SHOWN = 200;
 
   /** Jackson would otherwise keep the field names of all requests in a shared table. */
@@ -33,7 +33,7 @@ public final class JsonMessages {
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
-              // Every other level of a transaction is in an array as well.
+              // Every second level of a nested transaction also adds an array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
                   .build())
@@ -42,7 +42,7 @@ public final class JsonMessages {
   private JsonMessages() {}
 
   /**
-   * @param isResult whether it is one of a stream's
+   * @param isResult whether to wrap the message in a "result" line, as in a stream
    */
   static byte[] write(Message message, boolean isResult) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
@@ -95,7 +95,7 @@ public final class JsonMessages {
     }
   }
 
-  /** An object with texts, numbers and further objects, on a line of its own. */
+  /** Encodes a map of strings, integers and nested maps as one line of JSON. */
   public static byte[] line(Map<String, ?> object) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     try (JsonGenerator to = JSON.createGenerator(bytes)) {
@@ -123,10 +123,10 @@ public final class JsonMessages {
   }
 
   /**
-   * @param json nothing at all for an empty message
-   * @throws EtcdError if it isn't valid
+   * @param json the request; empty input gives an empty message
+   * @throws EtcdError if the JSON is invalid
    */
-  @SuppressWarnings("unchecked") // a builder makes messages of its own class
+  @SuppressWarnings("unchecked") // a builder creates messages of the same class
   static <Q extends Message> Q read(byte[] json, Q example) {
     Message.Builder message = example.newBuilderForType();
     try (JsonParser from = JSON.createParser(json)) {
@@ -140,7 +140,7 @@ public final class JsonMessages {
     return (Q) message.build();
   }
 
-  /** Without the place in the source, which Jackson writes on lines of its own. */
+  /** The error message without the source location, which Jackson puts on separate lines. */
   private static String shown(Exception e) {
     String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     return line.length() > MAX_SHOWN ? line.substring(0, MAX_SHOWN) + "..." : line;
@@ -215,7 +215,7 @@ public final class JsonMessages {
     };
   }
 
-  /** Base64 in either alphabet. */
+  /** Decodes standard or URL-safe base64. */
   private static byte[] bytes(String text) {
     return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
   }

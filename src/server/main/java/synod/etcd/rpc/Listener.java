@@ -10,7 +10,7 @@ import java.util.Set;
  * @param url {@code http} or {@code https}, with host and port
  */
 public record Listener(URI url, Set<Service> services) {
-  /** Everything that a client URL offers unless HTTP has URLs of its own. */
+  /** The services of a client URL, unless HTTP is served at separate URLs. */
   public static final Set<Service> ALL = Set.of(Service.GRPC, Service.JSON, Service.SYNOD_HTTP);
 
   /** A group of requests that a listener may serve. */

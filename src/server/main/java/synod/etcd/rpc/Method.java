@@ -8,12 +8,13 @@ import synod.server.MemoryBudget;
 import synod.server.Requirement;
 
 /**
- * A call that clients can make.
+ * An RPC method that clients can call.
  *
  * @param example an empty request
- * @param needed the requirement for a request; for the empty request, the least that any needs
- * @param isStream whether there may be any number of answers
- * @param service takes the requests of one call
+ * @param needed gives the requirement for a request; for the empty request, it gives the minimum
+ *     requirement of all requests
+ * @param isStream whether the method streams its responses
+ * @param service creates the request handler for one call
  */
 public record Method<Q extends Message, A extends Message>(
     Q example,
@@ -30,32 +31,32 @@ public record Method<Q extends Message, A extends Message>(
   }
 
   /**
-   * An answer.
+   * A response with its reserved memory.
    *
-   * @param message null if it was sent already
-   * @param memory reserved for it; null if it is small
+   * @param message null if the response has already been sent
+   * @param memory null if the response is small
    */
   public record Answer<A>(A message, MemoryBudget.Reservation memory) {
     public Answer(A message) {
       this(message, null);
     }
 
-    /** Stands for an answer that was sent in parts. */
+    /** A placeholder for a response that has already been sent in parts. */
     public static <A> Answer<A> sent() {
       return new Answer<>(null);
     }
   }
 
-  /** Answers one request. */
+  /** The handler of a unary method. */
   public interface Single<Q, A extends Message> {
     /**
-     * @param call for the time limit
-     * @return fails with a {@link EtcdError}
+     * @param call supplies the caller and the timeout
+     * @return fails with an {@link EtcdError}
      */
     CompletionStage<Answer<A>> answer(Q request, Answers<A> call);
   }
 
-  /** A call with one request and one answer. */
+  /** Creates a unary method, which has one request and one response. */
   public static <Q extends Message, A extends Message> Method<Q, A> single(
       Q example, Function<Q, Requirement> needed, Single<Q, A> service) {
     return new Method<>(example, needed, false, answers -> new SingleRequest<>(service, answers));

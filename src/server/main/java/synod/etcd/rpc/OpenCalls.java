@@ -17,28 +17,27 @@ import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
 /**
- * All calls that are being answered, with the limits on the memory that they hold. Belongs to the
- * event loop.
+ * Tracks all calls in progress and limits the memory that they hold. Confined to the event loop.
  */
 public final class OpenCalls {
-  /** Limit on the bytes of small answers that clients don't take. */
+  /** Maximum total size of the small responses that clients have not read. */
   private static final long MAX_UNSENT_BYTES = 8 << 20;
 
-  /** Limit on the bytes of requests without valid credentials. */
+  /** Maximum total size of unauthenticated requests. */
   private static final long STRANGERS_BYTES = 3 << 20;
 
-  /** Time after which an unfinished request loses its memory to requests that have no room. */
+  /** Time after which an incomplete request can be evicted to free memory for other requests. */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
-  /** Time after which a call is given up that its client has left half-done. */
+  /** Time after which a call is aborted if its client stops in mid-request or mid-response. */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-  /** Limit on the wait for a new store: until then, its cluster may still be without a leader. */
+  /** Maximum wait for a new store's first revision. Its cluster may not have a leader yet. */
   private static final Duration NEW_STORE_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** Ticks without a leader after which calls end whose clients would rather ask another node. */
+  /** Number of leaderless ticks before streams that require a leader are closed. */
   private static final int LEADERLESS_TICKS = 2;
 
   private final SharedResources resources;
@@ -64,11 +63,11 @@ public final class OpenCalls {
   }
 
   /**
-   * Tells when a new store has its first revision, which it gets once its nodes know that all of
-   * them run this program. A change before that would have a lower revision than in etcd, and
-   * transactions would be refused.
+   * Waits until a new store has its first revision, which it gets once its nodes know that they all
+   * run this version. An earlier write would get a lower revision than in etcd, and transactions
+   * would be rejected.
    *
-   * @return empty if it has one already
+   * @return empty if the store already has its first revision
    */
   Optional<CompletionStage<Boolean>> storeBegun() {
     NodeStatus status = resources.services().status();
@@ -85,7 +84,7 @@ public final class OpenCalls {
     resources.loop().execute(task);
   }
 
-  /** Does work that would keep the event loop for long. */
+  /** Runs work on another thread, so that it does not block the event loop. */
   <T> CompletionStage<T> elsewhere(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, resources.services().system().executionContext());
   }
@@ -111,12 +110,12 @@ public final class OpenCalls {
     open.remove(call);
   }
 
-  /** The memory for a stream's requests. Strangers cannot use that of authenticated clients. */
+  /** The memory pool for a stream's requests. Unauthenticated streams have a separate pool. */
   RequestMemory memory(Clients.OpenStream stream) {
     return stream.isKnown() ? resources.requests() : ofStrangers;
   }
 
-  /** Holds memory for a call's request, if necessary at the expense of stalled requests. */
+  /** Reserves memory for a call's request, evicting stalled requests if necessary. */
   boolean hold(RpcCall<?, ?> call, long bytes) {
     while (!call.memory().hold(call.client(), bytes)) {
       Optional<RpcCall<?, ?>> stalled =
@@ -132,12 +131,12 @@ public final class OpenCalls {
     return true;
   }
 
-  /** Counts the bytes of small answers that the connections haven't taken yet. */
+  /** Adjusts the total size of the small responses that have not been written yet. */
   void addUnsent(long bytes) {
     unsent += bytes;
   }
 
-  /** Gives up the calls whose clients have read nothing for longest, while there are too many. */
+  /** Aborts the calls that have stalled longest, until the unsent bytes are within the limit. */
   void limitUnsent() {
     while (unsent > MAX_UNSENT_BYTES) {
       open.stream()
@@ -148,7 +147,7 @@ public final class OpenCalls {
     }
   }
 
-  /** Whether the client wants no answers of a node that is cut off from the others. */
+  /** Whether the client asked for the call to fail when this node has no leader. */
   static boolean needsLeader(HttpServerRequest wire) {
     return "true".equals(wire.getHeader("hasleader"));
   }
@@ -171,7 +170,7 @@ public final class OpenCalls {
     }
   }
 
-  /** Takes no new calls, and ends streams; other calls are completed. */
+  /** Rejects new calls and ends streams. Unary calls in progress are allowed to complete. */
   public void stop() {
     isStopping = true;
     List.copyOf(open).forEach(RpcCall::stopStream);

@@ -6,15 +6,15 @@ import synod.etcd.messages.TxnRequest;
 import synod.model.KvLimits;
 
 /**
- * Limits the objects that one request becomes when it is parsed. A nested message or a list element
- * takes two bytes on the wire and about a hundred on the heap, so the length of a request does not
- * bound its memory. An instance counts for one request.
+ * Limits the number of objects allocated when a request is parsed. A nested message or a list
+ * element takes two bytes on the wire and about a hundred on the heap, so the length of a request
+ * does not bound its memory. Each request uses its own instance.
  */
 final class ParseBudget {
   /** Maximum nesting of messages, which is also the protobuf library's limit. */
   static final int MAX_DEPTH = 100;
 
-  /** Twice what the largest valid transaction has, whose operations are two messages each. */
+  /** Twice the count for the largest valid transaction, which has two messages per operation. */
   private static final int MAX_ELEMENTS = 4 * KvLimits.MAX_NESTED_STEPS;
 
   /** Heap size of a transaction's step without keys and values: its messages and its command. */

@@ -6,7 +6,7 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
-/** The bytes of a call that have arrived and are not parsed yet. Belongs to the event loop. */
+/** The received bytes of a call that have not been parsed yet. Confined to the event loop. */
 final class RequestBuffer {
   private static final byte[] EMPTY = {};
 
@@ -16,8 +16,8 @@ final class RequestBuffer {
   private int end;
 
   /**
-   * @param account receives each change of the capacity, in bytes, before it is made; may throw to
-   *     refuse growth
+   * @param account called with each change in capacity, in bytes, before it is made; may throw to
+   *     prevent growth
    */
   RequestBuffer(LongConsumer account) {
     this.account = account;

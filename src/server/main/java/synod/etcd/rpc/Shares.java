@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Counts how much of a limited resource each holder has, so that no holder can keep all of it.
- * Belongs to one thread.
+ * Counts how much of a limited resource each holder has, so that no holder can monopolize it. Not
+ * thread-safe.
  */
 final class Shares<K> {
   private final Map<K, Integer> held = new LinkedHashMap<>();
@@ -29,7 +29,7 @@ final class Shares<K> {
     return largest(any -> true).filter(most -> held.get(most) >= least);
   }
 
-  /** The candidate with the largest share; of several, the earliest. */
+  /** The candidate with the largest share. The earliest candidate wins a tie. */
   Optional<K> largest(Predicate<K> isCandidate) {
     return held.entrySet().stream()
         .filter(share -> isCandidate.test(share.getKey()))

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import synod.model.Query;
 
-/** The changes of this node's replica, as watches need them. Completes all on the event loop. */
+/** Gives watches access to the local replica's changes. All stages complete on the event loop. */
 interface ChangeSource {
   /**
-   * @return fails if the replica can't be read now
+   * @return fails if the replica is currently unreadable
    */
   CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query);
 
-  /** Completes when the replica has this revision. */
+  /** Completes when the replica has reached this revision. */
   CompletionStage<?> reached(long revision);
 
   void after(Duration delay, Runnable task);

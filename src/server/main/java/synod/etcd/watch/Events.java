@@ -12,25 +12,26 @@ import synod.etcd.rpc.CommonFields;
 import synod.model.KeyChange;
 
 /**
- * Changes for watches of one interest, in their order. The changes of a revision are all there, or
- * none.
+ * The events for the watches that share a filter, in order. It contains either all of a revision's
+ * matching events or none of them.
  */
 final class Events {
-  /** The least that an event takes in memory. */
+  /** The minimum heap size of an event. */
   private static final int OVERHEAD_BYTES = 100;
 
   private final List<Event> list = new ArrayList<>();
   private long bytes;
 
-  /** Made for the first call that is sent them; no event is added after that. */
+  /** Computed when the events are first sent. No event is added after that. */
   private List<Events> byRevision;
 
   private CommonFields<WatchResponse> answer;
 
   /**
-   * A change, whose messages are made once for all watches.
+   * A change whose event messages are built once and shared by all watches.
    *
-   * @param previous the version that it has ended; null if there was none, or if nobody asks for it
+   * @param previous the version that the change replaced; null if there was none, or if no watch
+   *     asks for it
    */
   static final class Change {
     private final KeyChange change;
@@ -89,7 +90,7 @@ final class Events {
     bytes += size(event);
   }
 
-  /** The same events, those of each revision by themselves. */
+  /** Splits the events into one group per revision. */
   List<Events> byRevision() {
     if (byRevision == null) {
       byRevision = firstRevision() == lastRevision() ? List.of(this) : split();
@@ -111,9 +112,9 @@ final class Events {
   }
 
   /**
-   * An answer with these events, but for its watch's id. There must be an event.
+   * A response with these events, complete except for the watch ID. Requires at least one event.
    *
-   * @param headers makes the header for a revision, the same for all calls
+   * @param headers builds the header for a revision; must be the same for all calls
    */
   CommonFields<WatchResponse> asAnswer(LongFunction<ResponseHeader> headers) {
     if (answer == null) {
@@ -125,7 +126,7 @@ final class Events {
     return answer;
   }
 
-  /** Those from this revision on. There must be an event. */
+  /** The events at or after this revision. Requires at least one event. */
   Events from(long revision) {
     if (revision <= firstRevision()) {
       return this;
@@ -135,12 +136,12 @@ final class Events {
     return later;
   }
 
-  /** There must be an event. */
+  /** Requires at least one event. */
   long firstRevision() {
     return list.get(0).getKv().getModRevision();
   }
 
-  /** There must be an event. */
+  /** Requires at least one event. */
   long lastRevision() {
     return list.get(list.size() - 1).getKv().getModRevision();
   }

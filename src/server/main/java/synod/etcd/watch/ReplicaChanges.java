@@ -15,7 +15,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
     return resources
         .gateway()
         .submit(
-            // For all watches together: each is checked when it is told something.
+            // The read is shared by all watches. Permissions are checked when events are sent.
             Principal.NODE,
             new Operation.StaleRead(query, 0),
             null,

@@ -21,18 +21,18 @@ import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.server.MemoryBudget;
 
-/** A client's call with any number of watches. Belongs to the event loop. */
+/** A watch stream, which carries any number of one client's watches. Confined to the event loop. */
 public final class WatchCall implements Requests<WatchRequest> {
-  /** Stands for no watch, or for all of the call. */
+  /** The watch ID of a response that concerns no watch, or all watches of the call. */
   static final long ALL = -1;
 
-  /** Limit on the events that are sent without reserved memory and wait for the connection. */
+  /** Maximum total size of the queued events that have no reserved memory. */
   private static final int SMALL = 8 << 10;
 
-  /** Limit on an answer's size for clients that can put several together. */
+  /** Maximum size of a response for clients that can reassemble fragments. */
   private static final int FRAGMENT_BYTES = 3 * 512 * 1024;
 
-  /** A client with more unread large events than this is sent no more until it has read them. */
+  /** When a client's unread large events exceed this size, sending pauses until it reads them. */
   private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
   private final Watches watches;
@@ -43,17 +43,17 @@ public final class WatchCall implements Requests<WatchRequest> {
   private final Map<Long, Watcher> watchers = new HashMap<>();
   private long lastId = -1;
 
-  /** Bytes of such events. */
+  /** Size of the queued events that have no reserved memory. */
   private long waiting;
 
-  /** Bytes of the events with reserved memory that wait for the connection. */
+  /** Size of the queued events that have reserved memory. */
   private long backlog;
 
   private CompletionStage<Void> drained = DONE;
 
   /**
-   * @param headers makes the header for a revision
-   * @param access as of the replica whose changes are watched, or later
+   * @param headers builds the header for a revision
+   * @param access supplies users and roles that are at least as recent as the watched replica
    */
   public WatchCall(
       Watches watches,
@@ -81,7 +81,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return backlog > MAX_BACKLOG_BYTES && !drained.toCompletableFuture().isDone();
   }
 
-  /** Completes when the connection has taken the large events so far, or never will. */
+  /** Completes when the large events queued so far have been written or dropped. */
   CompletionStage<Void> whenDrained() {
     return drained;
   }
@@ -110,13 +110,13 @@ public final class WatchCall implements Requests<WatchRequest> {
         return watches.tellProgress(this);
       }
       case REQUESTUNION_NOT_SET -> {
-        // Of a newer client: etcd ignores it too.
+        // A request type of a newer client. etcd ignores it too.
       }
     }
     return DONE;
   }
 
-  /** Returns when the connection has taken the answer, as for every request that has one. */
+  /** Creates a watch. Like every request that has a response, it completes once that is written. */
   private CompletionStage<Void> create(WatchCreateRequest request, long revision, long compacted) {
     if (answers.isOver()) {
       return DONE;
@@ -131,8 +131,8 @@ public final class WatchCall implements Requests<WatchRequest> {
     if (from > compacted && !watches.reserve(watcher)) {
       return refuse(EtcdError.TOO_MANY_REQUESTS.getMessage(), revision);
     }
-    // A client that is cut off may go on from this revision, so it mustn't lie above what it has.
-    // Revision 1 has no changes.
+    // A disconnected client may resume from this revision, so it must not exceed the last revision
+    // that the client has seen. Revision 1 has no changes.
     CompletionStage<Void> created =
         send(answer(id, Math.min(revision, Math.max(1, from - 1))).setCreated(true));
     if (from <= compacted) {
@@ -169,19 +169,21 @@ public final class WatchCall implements Requests<WatchRequest> {
     return refusal.asCancelReason();
   }
 
-  /** Why the client may not read a range now; null if it may. */
+  /** The error if the client may not currently read the range; null if it may. */
   private EtcdError whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
     return verdict == AccessControl.Verdict.ALLOWED ? null : EtcdError.of(verdict);
   }
 
   /**
-   * Ends a watch whose client may not read its keys any more. Invariant: no event is sent that the
-   * client may not read by the users and roles as of the event's revision, or a later one.
+   * Cancels a watch whose client has lost permission to read its keys. Invariant: an event is sent
+   * only if the users and roles at its revision, or at a later revision, allow the client to read
+   * it.
    */
   private void endForbidden(Watcher watcher, EtcdError reason) {
     if (reason != EtcdError.PERMISSION_DENIED) {
-      // Users were enabled, or the password has changed: the client may have valid credentials.
+      // Authentication was enabled or the password changed, so the client may be able to log in
+      // again.
       answers.fail(EtcdError.RECONNECT);
     } else if (watchers.remove(watcher.id()) != null) {
       answers.refused(reason);
@@ -200,7 +202,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return lastId;
   }
 
-  /** A client may end its requests and still want the answers. */
+  /** Does nothing: a client may close its side of the stream and keep receiving events. */
   @Override
   public void end() {}
 
@@ -210,14 +212,14 @@ public final class WatchCall implements Requests<WatchRequest> {
     watchers.clear();
   }
 
-  // Answers
+  // Responses
 
   /**
-   * Sends events if the client takes them as they come.
+   * Sends events to the watches for which the client is keeping up.
    *
-   * @param alike watches of this call with the same interest
+   * @param alike watches of this call that have the same filter
    * @param revision as for {@link #send}
-   * @return those for which it doesn't; they are sent nothing
+   * @return the watches that were sent nothing because the client is too slow
    */
   List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
     EtcdError reason = whyForbidden(alike.get(0).range());
@@ -260,7 +262,9 @@ public final class WatchCall implements Requests<WatchRequest> {
     return waiting + bytes <= SMALL;
   }
 
-  /** Sends events that count as waiting already, once for each of these watches. */
+  /**
+   * Sends events to each of these watches. The caller has already added them to {@code waiting}.
+   */
   private void sendSmall(List<Watcher> alike, Events events) {
     if (alike.isEmpty()) {
       return;
@@ -270,7 +274,7 @@ public final class WatchCall implements Requests<WatchRequest> {
       watcher.setActive(true);
       ids.add(watcher.idAlone());
     }
-    // Clients that keep up may count on an answer for each revision, as etcd gives it.
+    // Clients that keep up may rely on one response per revision, as etcd sends.
     for (Events one : events.byRevision()) {
       long bytes = one.bytes() * alike.size();
       answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
@@ -278,7 +282,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * Sends events to a client that was behind.
+   * Sends events to a watch that is catching up.
    *
    * @param revision as for {@link #send}
    */
@@ -294,8 +298,8 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * @param revision all that the watch wants up to it was sent with these events
-   * @return completes when the connection has taken them, or never will
+   * @param revision the revision up to which the watch is complete once these events are sent
+   * @return completes when the events have been written to the connection or dropped
    */
   private CompletionStage<Void> send(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
@@ -326,17 +330,17 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * @param id of a watch, or {@link #ALL}
-   * @param revision everything up to it was sent
+   * @param id a watch ID, or {@link #ALL}
+   * @param revision the revision up to which all events have been sent
    */
   CompletionStage<Void> sendProgress(long id, long revision) {
     return send(answer(id, revision));
   }
 
   /**
-   * Ends a watch whose next changes are compacted.
+   * Cancels a watch whose next changes have been compacted.
    *
-   * @param compacted the last revision whose changes are
+   * @param compacted the last revision whose changes have been compacted
    */
   void endCompacted(Watcher watcher, long compacted) {
     watchers.remove(watcher.id());
@@ -345,7 +349,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   private CompletionStage<Void> sendCompacted(long id, long compacted) {
-    // Tells from where a new watch can begin.
+    // The compact revision is the earliest revision at which a new watch can start.
     return send(answer(id, watches.revision()).setCanceled(true).setCompactRevision(compacted + 1));
   }
 

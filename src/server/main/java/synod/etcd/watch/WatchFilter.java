@@ -7,10 +7,10 @@ import synod.etcd.messages.WatchCreateRequest.FilterType;
 import synod.model.KeyRange;
 
 /**
- * A watch's key range and filters. Equal interests get the same events of a revision.
+ * A watch's key range and filters. Watches with equal filters get the same events.
  *
- * @param end as that of a {@link KeyRange}
- * @param previous whether events have the version that their change has ended
+ * @param end the range end, as in {@link KeyRange}
+ * @param previous whether events include the previous version of the key
  */
 record WatchFilter(
     ByteString key, ByteString end, boolean puts, boolean deletes, boolean previous) {
@@ -26,7 +26,7 @@ record WatchFilter(
         request.getPrevKv());
   }
 
-  /** Makes the range anew. */
+  /** Creates a new range object on each call. */
   KeyRange range() {
     return new KeyRange(key.toByteArray(), end.toByteArray());
   }

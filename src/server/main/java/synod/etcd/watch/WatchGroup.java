@@ -10,8 +10,8 @@ import java.util.function.BiConsumer;
 import synod.model.KeyRange;
 
 /**
- * Watches that are up to date and have the same interest. A change is matched and its event made
- * once for all of them. Belongs to the event loop.
+ * Up-to-date watches that have the same filter. A change is matched, and its event is built, once
+ * for the whole group. Confined to the event loop.
  */
 final class WatchGroup {
   private final WatchFilter interest;
@@ -47,7 +47,7 @@ final class WatchGroup {
     return ofCalls.isEmpty();
   }
 
-  /** Goes through the calls with their watches; the action may end any of them. */
+  /** Runs the action for each call and its watches. The action may cancel any of the watches. */
   void forEachCall(BiConsumer<WatchCall, List<Watcher>> action) {
     for (WatchCall call : ofCalls.keySet().toArray(new WatchCall[0])) {
       Set<Watcher> ofCall = ofCalls.get(call);

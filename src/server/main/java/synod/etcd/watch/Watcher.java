@@ -4,7 +4,7 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.model.KeyRange;
 
-/** One watch of a client: which changes it wants, and how far it is. Belongs to the event loop. */
+/** One watch of a client, with its filter and its position. Confined to the event loop. */
 final class Watcher {
   /** Heap size of a watch without its keys. */
   private static final int OVERHEAD_BYTES = 850;
@@ -17,16 +17,16 @@ final class Watcher {
   private final WatchFilter interest;
   private final KeyRange range;
 
-  /** Invariant: every change that it wants below this revision was sent to it. */
+  /** Invariant: every matching change below this revision has been sent. */
   private long next;
 
-  /** Whether it was sent something since the last look. */
+  /** Whether events were sent since the last periodic progress check. */
   private boolean isActive;
 
   private boolean isClosed;
 
   /**
-   * @param next the first revision whose changes it wants
+   * @param next the first revision to watch
    */
   Watcher(long id, WatchCall call, WatchCreateRequest request, long next) {
     this.id = WatchResponse.newBuilder().setWatchId(id).build();
@@ -39,7 +39,9 @@ final class Watcher {
     range = interest.range();
   }
 
-  /** The heap that it retains: its keys are both in its interest and in its range. */
+  /**
+   * The retained heap size. The keys count twice, because the filter and the range each hold them.
+   */
   long bytes() {
     return OVERHEAD_BYTES + 2L * (range.key().length + range.end().length);
   }
@@ -48,7 +50,9 @@ final class Watcher {
     return id.getWatchId();
   }
 
-  /** The part of its answers that those of other watches don't have. */
+  /**
+   * A response with only the watch ID, the one field that differs between the watches of a group.
+   */
   WatchResponse idAlone() {
     return id;
   }
@@ -69,7 +73,7 @@ final class Watcher {
     return next;
   }
 
-  /** Everything below this revision was sent. */
+  /** Records that all changes below this revision have been sent. */
   void advance(long to) {
     next = Math.max(next, to);
   }

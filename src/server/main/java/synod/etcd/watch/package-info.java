@@ -1,2 +1,2 @@
-/** The Watch service of etcd's interface. */
+/** The Watch service of the etcd API. */
 package synod.etcd.watch;
