@@ -14,8 +14,9 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * The client as an actor, in any actor system: it takes operations as messages and answers each
- * with its {@link Outcome}, by the operation's deadline. Needs neither remoting nor a cluster.
+ * The client as an actor. It accepts operations as messages and replies to each with an {@link
+ * Outcome} by the operation's deadline. It runs in any actor system and needs neither remoting nor
+ * a cluster.
  *
  * <p>Operations in flight at the same time are concurrent: the store may apply them in any order.
  */
@@ -24,14 +25,14 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
   public sealed interface Command {}
 
   /**
-   * One operation.
+   * Executes one operation.
    *
-   * @param timeout its timeout; null for the client's setting
+   * @param timeout the operation's timeout, or null for the client's default
    */
   public record Execute(Operation operation, Duration timeout, ActorRef<Outcome> replyTo)
       implements Command {}
 
-  /** Answers what is unfinished, closes the session and stops the actor. */
+  /** Ends unfinished operations, closes the session and stops the actor. */
   public record Close() implements Command {}
 
   private final SynodClient client;
@@ -41,7 +42,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     this.client = client;
   }
 
-  /** A client of its own for the actor, which ends with it. */
+  /** Creates an actor with its own client, which is closed when the actor stops. */
   public static Behavior<Command> create(ClientSettings settings) {
     return Behaviors.setup(context -> new ClientActor(context, SynodClient.connect(settings)));
   }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 
-/** The clients of an actor system's leases: one for each store, whatever the number of leases. */
+/** The clients shared by an actor system's leases: one client per Synod cluster. */
 final class LeaseClients implements Extension {
   static final Id ID = new Id();
 
@@ -45,11 +45,11 @@ final class LeaseClients implements Extension {
   }
 
   /**
-   * The client for a lease.
+   * Returns the client for a lease, connecting on first use.
    *
-   * @param config the lease's
-   * @param key the lease's
-   * @throws IllegalArgumentException if a setting can't be used; names it
+   * @param config the lease's configuration
+   * @param key the lease's key, which is read once to test the connection
+   * @throws IllegalArgumentException if a setting is invalid; the message names the setting
    */
   SynodClient client(Config config, String key) {
     return clients.computeIfAbsent(
@@ -73,7 +73,7 @@ final class LeaseClients implements Extension {
     }
     SynodClient client = SynodClient.connect(settings.build());
     system.registerOnTermination(client::closeAsync);
-    // So a wrong setting shows at the start, and not when the network is cut.
+    // This read exposes a wrong setting at startup rather than during a network partition.
     client
         .get(key)
         .whenComplete(

@@ -20,23 +20,23 @@ import synod.model.request.Operation;
 
 /**
  * Akka's coordination lease on Synod, for Cluster Singleton, Cluster Sharding and the Split Brain
- * Resolver. Its settings are below {@code akka.coordination.lease.synod}.
+ * Resolver. Its settings are under {@code akka.coordination.lease.synod}. Thread-safe.
  *
- * <p>It is a key whose value is the owner's name, and which belongs to a lease of the store. An
- * owner that can't renew that one has lost it after three quarters of {@code heartbeat-timeout} by
- * its own monotonic clock; the store lets others have it after the whole. May be used by any
- * thread.
+ * <p>The Akka lease is a key that holds the owner's name and is attached to a Synod lease. An owner
+ * that cannot renew the Synod lease considers it lost after three quarters of {@code
+ * heartbeat-timeout}, by its own monotonic clock. Other owners can acquire it only after the full
+ * timeout.
  */
 public final class SynodLease extends Lease {
   private final LeaseSettings settings;
   private final SynodClient client;
   private final String key;
-  private final Duration patience;
+  private final Duration operationTimeout;
 
-  /** The latest operation: each waits for the end of the one before. */
+  /** The most recent operation. Each operation starts after the previous one has finished. */
   private CompletionStage<?> last = CompletableFuture.completedStage(null);
 
-  /** Null while this owner doesn't hold it. */
+  /** The Synod lease, or null while this owner does not hold the Akka lease. */
   private volatile synod.client.Lease held;
 
   private volatile Consumer<Optional<Throwable>> whenLost;
@@ -46,7 +46,7 @@ public final class SynodLease extends Lease {
     this.settings = settings;
     this.key = settings.leaseConfig().getString("key-prefix") + settings.leaseName();
     this.client = LeaseClients.ID.get(system).client(settings.leaseConfig(), key);
-    this.patience = settings.timeoutSettings().getOperationTimeout();
+    this.operationTimeout = settings.timeoutSettings().getOperationTimeout();
   }
 
   @Override
@@ -54,7 +54,7 @@ public final class SynodLease extends Lease {
     return settings;
   }
 
-  /** Looks at the clock alone. */
+  /** Checks only the local clock and sends no request. */
   @Override
   public boolean checkLease() {
     synod.client.Lease lease = held;
@@ -67,14 +67,15 @@ public final class SynodLease extends Lease {
   }
 
   /**
-   * False if another owner holds it. If this one does, only the callback is replaced.
+   * Acquires the lease. The result is false if another owner holds it. If this owner already holds
+   * it, only the callback is replaced.
    *
    * @param leaseLost called once with the reason if the lease is lost, but not after {@link
    *     #release}
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLost) {
-    return inTurn(
+    return enqueue(
         outcome -> {
           synod.client.Lease before = held;
           if (before != null && !before.isAlive()) {
@@ -85,10 +86,13 @@ public final class SynodLease extends Lease {
         });
   }
 
-  /** Fails if this owner doesn't hold it. Nobody else has to wait for the end of the ttl then. */
+  /**
+   * Releases the lease, so that other owners need not wait for its TTL. Fails if this owner does
+   * not hold it.
+   */
   @Override
   public CompletionStage<Boolean> release() {
-    return inTurn(
+    return enqueue(
         outcome -> {
           synod.client.Lease lease = held;
           held = null;
@@ -105,14 +109,14 @@ public final class SynodLease extends Lease {
         .get(key)
         .thenCompose(
             answer ->
-                isOthers(answer)
+                hasOtherOwner(answer)
                     ? CompletableFuture.completedStage(false)
                     : client
                         .grantLease(settings.timeoutSettings().getHeartbeatTimeout())
                         .thenCompose(lease -> take(answer, lease, outcome)));
   }
 
-  private boolean isOthers(KeyAnswer answer) {
+  private boolean hasOtherOwner(KeyAnswer answer) {
     return answer.found() != null && !answer.found().text().equals(settings.ownerName());
   }
 
@@ -127,7 +131,7 @@ public final class SynodLease extends Lease {
         .handle(
             (result, failure) -> {
               if (failure == null && result.succeeded() && hold(lease, outcome)) {
-                tellNamesake(seen);
+                revokePreviousLease(seen);
                 return true;
               }
               lease.revoke();
@@ -138,15 +142,18 @@ public final class SynodLease extends Lease {
             });
   }
 
-  /** A process that had the lease under the same name may still run: its next renewal fails. */
-  private void tellNamesake(KeyAnswer seen) {
+  /**
+   * Revokes the lease of an earlier process with the same owner name. If that process is still
+   * running, its next renewal fails.
+   */
+  private void revokePreviousLease(KeyAnswer seen) {
     if (seen.found() != null && seen.found().lease() != 0) {
       Operation revocation = new Operation.Write(new Command.RevokeLease(seen.found().lease()));
       client.execute(revocation, null, done -> {});
     }
   }
 
-  /** False if the caller has been told already that it took too long. */
+  /** Records the lease as held. Returns false if it is lost or the operation has timed out. */
   private boolean hold(synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
     held = lease;
     if (!lease.isAlive() || !outcome.complete(true)) {
@@ -169,16 +176,16 @@ public final class SynodLease extends Lease {
     callback.accept(Optional.of(new LeaseException(this + " is lost: " + reason)));
   }
 
-  /** An operation that may fail at once. */
+  /** An asynchronous operation that may also throw immediately. */
   private interface Step {
     CompletionStage<Boolean> begin(CompletableFuture<Boolean> outcome);
   }
 
   /**
-   * Begins an operation when the one before has ended. The outcome comes within {@code
-   * lease-operation-timeout}; an operation that took longer has no effect here.
+   * Starts an operation after the previous one has finished. The result completes within {@code
+   * lease-operation-timeout}; an operation that takes longer does not make this owner the holder.
    */
-  private synchronized CompletionStage<Boolean> inTurn(Step step) {
+  private synchronized CompletionStage<Boolean> enqueue(Step step) {
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     last =
         last.thenComposeAsync(before -> step.begin(outcome))
@@ -188,11 +195,11 @@ public final class SynodLease extends Lease {
                         ? outcome.complete(result)
                         : outcome.completeExceptionally(failure));
     return outcome
-        .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(asLeases(failure)));
+        .orTimeout(operationTimeout.toNanos(), TimeUnit.NANOSECONDS)
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(toLeaseException(failure)));
   }
 
-  private LeaseException asLeases(Throwable failure) {
+  private LeaseException toLeaseException(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof LeaseException known) {
       return known;
@@ -200,7 +207,7 @@ public final class SynodLease extends Lease {
     LeaseException seen =
         cause instanceof TimeoutException
             ? new LeaseTimeoutException(
-                this + ": the store hasn't answered within " + patience.toMillis() + " ms")
+                this + ": the store hasn't answered within " + operationTimeout.toMillis() + " ms")
             : new LeaseException(this + ": " + cause.getMessage());
     seen.initCause(cause);
     return seen;

@@ -15,17 +15,17 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * A lease that this client keeps alive until it is revoked or the client is closed. Its keys are
- * deleted when it ends: for what is true only as long as this process is there. Any thread may
- * call.
+ * A lease that this client keeps alive until the lease is revoked or the client is closed. Its keys
+ * are then deleted. Use leases for ephemeral data. Thread-safe.
  *
- * <p>If it can't be renewed, it counts as {@link #lost} by this process's own clock, a quarter of
- * the ttl before the store may delete its keys. So there is time to stop what depends on it.
+ * <p>If renewals fail, this process considers the lease {@link #lost} by its own clock, a quarter
+ * of the TTL before the store may delete the keys. That leaves time to stop work that depends on
+ * the lease.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
 
-  /** Pause after an attempt to renew it that failed at once. */
+  /** Delay before a failed renewal is retried. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final int HEXADECIMAL = 16;
@@ -35,15 +35,15 @@ public final class Lease implements AutoCloseable {
   private final long id;
   private final Duration ttl;
 
-  /** Each borrower's own, so that the callbacks of earlier ones aren't kept. */
+  /** Replaced for each borrower, so that the callbacks of earlier borrowers are not retained. */
   private volatile CompletableFuture<String> lost = new Pending<>();
 
-  /** A moment before the last renewal was sent: it lasts for its ttl from here at least. */
+  /** Time just before the last successful renewal was sent. The TTL starts no earlier. */
   private volatile long renewedAt;
 
   private volatile boolean isReleased;
 
-  /** When {@link #giveBack} was called; null while it is in use. */
+  /** When {@link #giveBack} was called; null while the lease is in use. */
   private volatile Long spareSince;
 
   Lease(SynodClient client, long id, Duration ttl, long grantedAt) {
@@ -66,36 +66,36 @@ public final class Lease implements AutoCloseable {
     return Long.toString(id, HEXADECIMAL);
   }
 
-  /** How long it lasts without a renewal. */
+  /** Returns how long the lease lasts without a renewal. */
   public Duration ttl() {
     return ttl;
   }
 
   /**
-   * Whether its keys certainly still exist, unless somebody has deleted them. Looks at the clock,
-   * so that it is right even in a process that was suspended a moment ago.
+   * Returns whether the lease is guaranteed not to have expired. This method reads the clock, so it
+   * is correct even just after the process was suspended.
    */
   public boolean isAlive() {
     return !isReleased && !lost.isDone() && left() > 0;
   }
 
   /**
-   * The time for which its keys certainly still exist if it isn't renewed any more; a quarter of
-   * the ttl longer than it counts as alive.
+   * Returns how long the lease is guaranteed to last without another renewal. This is a quarter of
+   * the TTL longer than {@link #isAlive} remains true.
    */
   public Duration remaining() {
     long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
     return isReleased ? Duration.ZERO : Duration.ofNanos(Math.max(0, nanos));
   }
 
-  /** Nanoseconds until it counts as lost, unless it is renewed. */
+  /** Nanoseconds until the lease is considered lost, unless it is renewed. */
   private long left() {
     return renewedAt + ttl.toNanos() / 4 * 3 - scheduler.nanoTime();
   }
 
   /**
-   * Completes when the lease is lost, with the reason; never after {@link #revoke}. Callbacks run
-   * on threads of their own and may wait.
+   * Completes with the reason when the lease is lost; never completes after {@link #revoke}.
+   * Callbacks run on separate threads and may block.
    */
   public CompletionStage<String> lost() {
     return lost;
@@ -131,14 +131,14 @@ public final class Lease implements AutoCloseable {
               renewLater();
             }
           } else if (client.isClosed()) {
-            lose("the client is closed, so that nobody renews the lease " + name());
+            lose("the client is closed and no longer renews the lease " + name());
           } else {
             scheduler.later(PAUSE, this::renew);
           }
         });
   }
 
-  /** Looks after the end, which comes without an answer from any node. */
+  /** Marks the lease as lost when its time runs out, even if no node responds. */
   private void watchEnd() {
     long left = left();
     if (isReleased || lost.isDone()) {
@@ -162,8 +162,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Ends the lease at once and deletes its keys. The result is the revision that did so; one that
-   * had ended before is no error, and its result the store's revision.
+   * Revokes the lease and deletes its keys. The result is the revision of the deletion. Revoking a
+   * lease that has already ended is not an error; the result is then 0.
    */
   public Pending<Long> revoke() {
     letGo();
@@ -180,22 +180,24 @@ public final class Lease implements AutoCloseable {
         });
   }
 
-  /** Renews it no more: its keys remain for at most the ttl, also if the client is closed. */
+  /**
+   * Stops renewing the lease. Its keys remain for at most the TTL, even if the client is closed.
+   */
   public void letGo() {
     isReleased = true;
     client.leases().remove(this);
   }
 
   /**
-   * Keeps a lease that has no keys any more for the next {@link SynodClient#borrowLease}. It is
-   * revoked if nobody wants it for a minute.
+   * Returns a lease that no longer has keys to the pool of {@link SynodClient#borrowLease}. The
+   * lease is revoked if it stays unused for a minute.
    */
   public void giveBack() {
     spareSince = scheduler.nanoTime();
     client.leases().addSpare(this);
   }
 
-  /** Passes it on to the next borrower; returns false if it is lost already. */
+  /** Hands the lease to the next borrower. Returns false if it is already lost. */
   synchronized boolean borrow() {
     boolean isBorrowed = isAlive();
     if (isBorrowed) {
@@ -205,13 +207,13 @@ public final class Lease implements AutoCloseable {
     return isBorrowed;
   }
 
-  /** {@link #revoke Revokes} it and waits for that; if no node answers, it ends by itself. */
+  /** {@link #revoke Revokes} the lease and waits. If no node responds, the lease expires later. */
   @Override
   public void close() {
     try {
       revoke().await();
     } catch (RefusedException | UnknownOutcomeException e) {
-      LOG.info("A lease was not revoked and ends by itself: {}", e.getMessage());
+      LOG.info("Could not revoke a lease; it will expire: {}", e.getMessage());
     }
   }
 }

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The leases that a client keeps alive, among them some without keys for the next use. */
+/** The leases that a client keeps alive, including a pool of spare leases without keys. */
 final class LeaseKeeper {
-  /** Time after which a lease that nobody uses is revoked. */
+  /** Time after which an unused spare lease is revoked. */
   static final Duration IDLE = Duration.ofMinutes(1);
 
   private final Set<Lease> open = ConcurrentHashMap.newKeySet();
@@ -33,7 +33,7 @@ final class LeaseKeeper {
     return spare.remove(lease);
   }
 
-  /** A lease that is alive and has this ttl. */
+  /** Takes a live lease with this TTL from the pool, if there is one. */
   synchronized Optional<Lease> takeSpare(Duration ttl) {
     for (Iterator<Lease> all = spare.iterator(); all.hasNext(); ) {
       Lease lease = all.next();
@@ -49,7 +49,7 @@ final class LeaseKeeper {
     return Optional.empty();
   }
 
-  /** Completes when all are revoked, or some can't be. */
+  /** Revokes all leases. Completes when every revocation has succeeded or failed. */
   CompletableFuture<Void> revokeAll() {
     return CompletableFuture.allOf(
         open.stream()

@@ -12,11 +12,11 @@ import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
 import synod.model.Transaction.Target;
 
-/** A put that gives its key to a lease, which only transactions can do. */
+/** A put that attaches its key to a lease. Only a transaction can do that. */
 record LeasedPut(byte[] key, byte[] value, WriteOptions options) {
   private static final byte[] NO_VALUE = {};
 
-  /** Gives what a put without a lease gives. */
+  /** Runs the transaction and converts its result to that of a plain put. */
   Pending<WriteResult> submit(SynodClient client) {
     Step put = new Transaction.Put(key, value, options.lease(), options.previous());
     Step look = new Transaction.Read(Range.of(KeyRange.of(key)).keysOnly().selection(), 0);

@@ -15,22 +15,22 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
 /**
- * A result that the store is still to give: {@link #await} waits for it, and the methods of {@link
- * java.util.concurrent.CompletionStage} go on with it later.
+ * The future result of an operation. Block on it with {@link #await}, or chain callbacks with the
+ * methods of {@link java.util.concurrent.CompletionStage}.
  *
- * <p><b>Threads.</b> Callbacks of {@code thenApply}, {@code thenCompose} and the like run on the
- * client's only thread, which also receives all results. So they must not wait for another result;
- * one that tries gets an {@link IllegalStateException} at once, unless it waits in a way that can't
- * be recognized, such as {@code CompletableFuture.allOf(...).join()}. Callbacks of the {@code
- * Async} methods, such as {@code thenApplyAsync}, run on threads of their own and may wait.
+ * <p><b>Threads.</b> Callbacks of {@code thenApply}, {@code thenCompose} and similar methods run on
+ * the client's single thread, which also receives all results, so they must not block on another
+ * result. A callback that tries gets an {@link IllegalStateException}, unless it blocks in a way
+ * that cannot be detected, such as {@code CompletableFuture.allOf(...).join()}. Callbacks of the
+ * {@code Async} methods, such as {@code thenApplyAsync}, run on separate threads and may block.
  */
 public final class Pending<T> extends CompletableFuture<T> {
   private static final ThreadLocal<Boolean> ON_CLIENTS_THREAD = new ThreadLocal<>();
   private static final AtomicInteger THREADS = new AtomicInteger();
 
   /**
-   * Runs the application's code that may wait. It has as many threads as are needed, so that none
-   * of them waits for another's end; they end when idle, and never keep the process from ending.
+   * Runs application callbacks that may block. The pool is unbounded, so callbacks never queue. Its
+   * threads are daemons and exit when idle.
    */
   static final Executor CALLBACKS =
       new ThreadPoolExecutor(
@@ -45,10 +45,10 @@ public final class Pending<T> extends CompletableFuture<T> {
             return thread;
           });
 
-  /** One that its maker completes, as the recipes do. */
+  /** Creates an incomplete result for the caller to complete, as the recipes do. */
   public Pending() {}
 
-  /** Runs callbacks on the client's thread. */
+  /** Runs callbacks with the current thread marked as the client's thread. */
   static void onClientsThread(Runnable callbacks) {
     Boolean before = ON_CLIENTS_THREAD.get();
     ON_CLIENTS_THREAD.set(true);
@@ -62,10 +62,11 @@ public final class Pending<T> extends CompletableFuture<T> {
   /**
    * Waits for the result.
    *
-   * @throws RefusedException if the operation was certainly not applied and won't be
-   * @throws UnknownOutcomeException if it may or may not be applied; also if this thread is
-   *     interrupted, and remains so. Then the result is given up, as by {@link #cancel}
-   * @throws IllegalStateException in a callback on the client's thread
+   * @throws RefusedException if the operation was not applied and never will be
+   * @throws UnknownOutcomeException if the operation may or may not be applied, or if this thread
+   *     is interrupted. An interrupt also {@link #cancel cancels} this result, and the thread's
+   *     interrupt status stays set
+   * @throws IllegalStateException if called from a callback on the client's thread
    */
   public T await() {
     try {
@@ -79,7 +80,7 @@ public final class Pending<T> extends CompletableFuture<T> {
     }
   }
 
-  /** The failure, with the stack trace of the thread that waits for it. */
+  /** Wraps the failure so that it has the stack trace of the waiting thread. */
   private static RuntimeException asSeenHere(Throwable failure) {
     if (failure instanceof CompactedException compacted) {
       return new CompactedException(compacted.getMessage(), compacted.compacted(), compacted);
@@ -121,7 +122,7 @@ public final class Pending<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Stages made from this one know of the client's thread as well. */
+  /** Makes dependent stages detect blocking on the client's thread too. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     return new Pending<>();

@@ -8,21 +8,21 @@ import synod.model.Selection.Content;
 import synod.model.Selection.Order;
 
 /**
- * Keys to read, with the order and the parts in which they are wanted:
+ * A range of keys to read, with sort order, limit and filters:
  *
  * <pre>{@code
  * client.range(Range.prefix("orders/").orderBy(Order.MOD_REVISION).descending().limit(10))
  * }</pre>
  *
- * <p>Immutable: each method returns a changed copy. Text stands for its bytes in UTF-8.
+ * <p>Immutable: each method returns a modified copy. Strings are encoded as UTF-8.
  */
 public record Range(Selection selection) {
-  /** The keys that begin with a prefix; empty for all. */
+  /** Selects the keys that start with a prefix. The empty prefix selects all keys. */
   public static Range prefix(String prefix) {
     return of(KeyRange.withPrefix(utf8(prefix)));
   }
 
-  /** The keys from one on and before another. */
+  /** Selects the keys between {@code from} (inclusive) and {@code to} (exclusive). */
   public static Range between(String from, String to) {
     return of(new KeyRange(utf8(from), utf8(to)));
   }
@@ -31,12 +31,12 @@ public record Range(Selection selection) {
     return new Range(Selection.all(keys));
   }
 
-  /** At most this many keys, the first ones in the order; 0 for no limit. */
+  /** Limits the result to the first {@code keys} keys in sort order; 0 means no limit. */
   public Range limit(int keys) {
     return with(keys, selection.order(), selection.descending(), selection.content());
   }
 
-  /** In this order instead of that of the keys' bytes. */
+  /** Sets the sort order. By default, keys are sorted by their bytes. */
   public Range orderBy(Order order) {
     return with(selection.limit(), order, selection.descending(), selection.content());
   }
@@ -45,12 +45,12 @@ public record Range(Selection selection) {
     return with(selection.limit(), selection.order(), true, selection.content());
   }
 
-  /** Without the values, which are empty. */
+  /** Omits the values: the returned entries have empty values. */
   public Range keysOnly() {
     return with(selection.limit(), selection.order(), selection.descending(), Content.KEYS);
   }
 
-  /** Only keys that were created at this revision or before it. */
+  /** Selects only keys that were created at or before this revision. */
   public Range createdUpTo(long revision) {
     return new Range(
         new Selection(

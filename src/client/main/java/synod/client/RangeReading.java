@@ -15,8 +15,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Reads a range part by part, as nodes limit the size of an answer. All parts are read as of the
- * first one's revision. Belongs to one call at a time.
+ * Reads a range page by page, because nodes limit the size of a response. All pages are read at the
+ * revision of the first page. An instance serves a single call.
  */
 final class RangeReading {
   private final SynodClient client;
@@ -29,7 +29,7 @@ final class RangeReading {
   private long readAt;
 
   /**
-   * @param timeout of each part; null for the client's setting
+   * @param timeout the timeout for each page, or null for the client's default
    */
   RangeReading(SynodClient client, Query.Range query, Duration timeout) {
     this.client = client;
@@ -39,15 +39,15 @@ final class RangeReading {
   }
 
   /**
-   * Reads everything.
+   * Reads the whole range.
    *
-   * @param options for the first part, which decides on the revision
+   * @param options applies to the first page, which determines the revision
    */
   CompletionStage<RangeReading> run(ReadOptions options) {
     return run(options.operation(query));
   }
 
-  /** Reads the rest, beginning with this part. */
+  /** Reads this page and all following pages. */
   private CompletionStage<RangeReading> run(Operation part) {
     return client.answer(part, timeout, this::take).thenCompose(next -> next);
   }
@@ -77,7 +77,10 @@ final class RangeReading {
     return selection.order() == Selection.Order.KEY && !selection.descending();
   }
 
-  /** Every part has the first keys of its own: those of all together are among them. */
+  /**
+   * Sorts and truncates the entries. Each page holds the first entries of its own key range, so the
+   * first entries overall are among them.
+   */
   private void keepFirst(int limit) {
     if (!isInOrderOfKeys()) {
       entries.sort(selection.comparator());

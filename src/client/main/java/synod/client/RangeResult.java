@@ -4,11 +4,11 @@ import java.util.List;
 import synod.model.KeyValue;
 
 /**
- * The keys of a {@link Range}, all as of one revision.
+ * The keys of a {@link Range}, all read at one revision.
  *
- * @param entries in the order that was asked for
- * @param more whether the limit has left keys out
- * @param revision the store's revision that was read: to watch what follows, begin one above it
+ * @param entries the keys and values in the requested order
+ * @param more whether the limit truncated the result
+ * @param revision the revision that was read; watch from {@code revision + 1} for later changes
  */
 public record RangeResult(List<KeyValue> entries, boolean more, long revision) {
   public RangeResult {

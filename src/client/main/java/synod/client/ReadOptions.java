@@ -8,20 +8,20 @@ import synod.model.Query.Range;
 import synod.model.request.Operation;
 
 /**
- * Consistency and timeout of a read; {@link #LINEARIZABLE} sees every write that was acknowledged
- * to anybody before it began.
+ * Consistency and timeout of a read. A {@link #LINEARIZABLE} read sees every write that was
+ * acknowledged to any client before the read began.
  *
- * @param stale read one replica without asking the others; may be outdated
- * @param minRevision only with {@code stale}: wait until the replica has reached this revision; 0
- *     not to wait
- * @param revision read the keys as they were at this revision; {@link Range#PRESENT} for the
- *     present
- * @param timeout the timeout; null for the client's setting
+ * @param stale whether to read from one replica without contacting other nodes; the result may be
+ *     outdated
+ * @param minRevision the revision that the replica must reach before a stale read, or 0 not to
+ *     wait; must be 0 unless {@code stale} is set
+ * @param revision the revision to read at, or {@link Range#PRESENT} for the current revision
+ * @param timeout the timeout, or null for the client's default
  */
 public record ReadOptions(boolean stale, long minRevision, long revision, Duration timeout) {
   public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.PRESENT, null);
 
-  /** Reads any replica's current state; the answer has its revision. */
+  /** Reads the current state of any replica. The response includes that replica's revision. */
   public static final ReadOptions STALE = staleFrom(0);
 
   public ReadOptions {
@@ -39,8 +39,8 @@ public record ReadOptions(boolean stale, long minRevision, long revision, Durati
   }
 
   /**
-   * Reads the past. A revision that was compacted is refused with a {@link CompactedException}, one
-   * that doesn't exist yet with another {@link RefusedException}.
+   * Reads at a past revision. The read fails with a {@link CompactedException} if the revision was
+   * compacted, and with a plain {@link RefusedException} if it does not exist yet.
    */
   public ReadOptions at(long value) {
     return new ReadOptions(stale, minRevision, value, timeout);

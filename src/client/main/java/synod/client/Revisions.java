@@ -10,14 +10,14 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * Waits for the store's next revision, on behalf of all watches of a client: one request waits at a
- * node, however many they are. Any thread may call.
+ * Waits for the store's next revision on behalf of all watches of a client, so that they share one
+ * long-poll request. Thread-safe.
  */
 final class Revisions {
-  /** How long a node is waited for before the leader is asked whether the node is behind. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  /** Timeout of a long poll. After it, a linearizable read checks whether the node is lagging. */
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Time in which further revisions gather, since every watch then reads its changes. */
+  /** Minimum time between polls. Batches revisions, since each poll makes every watch read. */
   private static final Duration GATHER = Duration.ofMillis(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -32,8 +32,8 @@ final class Revisions {
   private long askedAt;
 
   /**
-   * @param scope a query that the waiting watch may ask, for nodes with users and roles
-   * @param end is done when nobody waits any more
+   * @param scope a query that the waiting watch is authorized to run
+   * @param end done when the watch has stopped waiting
    */
   private record Waiter(long revision, Query scope, Future<?> end, Runnable then) {}
 
@@ -43,10 +43,10 @@ final class Revisions {
   }
 
   /**
-   * Runs a task once the store has a revision.
+   * Runs a task once the store has reached a revision.
    *
-   * @param seen a revision that the store has, as far as the caller knows
-   * @param end is done when the caller waits no more
+   * @param seen the highest revision that the caller has seen
+   * @param end done when the caller has stopped waiting
    */
   void await(long revision, long seen, byte[] prefix, Future<?> end, Runnable then) {
     boolean isThere;
@@ -54,7 +54,7 @@ final class Revisions {
       known = Math.max(known, seen);
       isThere = revision <= known;
       if (!isThere) {
-        // Tells the store's revision alone, since no change has this number.
+        // No change has this revision, so the query returns only the store's current revision.
         Query scope = new Query.ListChanges(prefix, Long.MAX_VALUE, 1);
         waiters.add(new Waiter(revision, scope, end, then));
       }
@@ -93,7 +93,7 @@ final class Revisions {
     }
     client.await(
         new Operation.StaleRead(first.scope(), next),
-        PATIENCE,
+        POLL_TIMEOUT,
         outcome -> {
           if (!take(first, outcome)) {
             askLeader(first);
@@ -101,7 +101,7 @@ final class Revisions {
         });
   }
 
-  /** The node has come no further. The leader knows whether the store has. */
+  /** The node has made no progress. Asks the leader whether the store has a newer revision. */
   private void askLeader(Waiter first) {
     client.execute(
         new Operation.LinearizableRead(first.scope()),
@@ -123,7 +123,9 @@ final class Revisions {
     askLater();
   }
 
-  /** Takes an answer; returns false if there is none. */
+  /**
+   * Handles the outcome of a poll. Returns false if the poll timed out or no node could serve it.
+   */
   private boolean take(Waiter first, Outcome outcome) {
     if (outcome instanceof Outcome.Answered answered) {
       synchronized (this) {
@@ -132,7 +134,7 @@ final class Revisions {
       release(false);
     } else if (outcome instanceof Outcome.Refused refused
         && refused.reason() == Outcome.Reason.INVALID) {
-      // The watch learns why when it reads.
+      // Wake the watch, whose own read will fail with the same error.
       synchronized (this) {
         waiters.remove(first);
       }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The clock, timers and callback threads of a client's leases, watches and recipes. They use no
- * others, so that a simulation can run them in virtual time. Any thread may call.
+ * other source of time or threads, so a simulation can run them in virtual time. Thread-safe.
  */
 public interface Scheduler {
   /** The JVM's monotonic clock, and real threads. */
@@ -32,12 +32,12 @@ public interface Scheduler {
         }
       };
 
-  /** A monotonic clock that goes on while the process is paused, in nanoseconds. */
+  /** Returns monotonic time in nanoseconds. The clock keeps running while the process is paused. */
   long nanoTime();
 
   /** Runs a task after a delay, unless the result is cancelled. The task must not block. */
   Future<?> later(Duration delay, Runnable task);
 
-  /** Threads for the application's code, which may block them. */
+  /** Returns the executor for application callbacks, which may block. */
   Executor callbacks();
 }

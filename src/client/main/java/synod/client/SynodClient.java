@@ -34,14 +34,14 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * A client of the store for Java programs: sessions, retries and failover are its business. Make
- * one for the whole process. Any thread may call, and no method waits but {@link #close}: for a
- * result use {@link Pending#await}.
+ * The Java client. It handles sessions, retries and failover. Create one instance per process. It
+ * is thread-safe, and no method except {@link #close} blocks; use {@link Pending#await} to wait for
+ * a result. {@link Pending} describes which threads run callbacks.
  *
- * <p>Each operation ends by its deadline: with the store's answer, with a {@link RefusedException}
- * (certainly not applied) or, writes only, with an {@link UnknownOutcomeException}. That a
- * condition doesn't hold is an answer. {@link Pending} says on which thread callbacks run. Don't
- * modify arrays passed in before the operation has ended. Text stands for its bytes in UTF-8.
+ * <p>Every operation completes by its deadline: with the store's response, with a {@link
+ * RefusedException} (definitely not applied) or, for writes only, with an {@link
+ * UnknownOutcomeException}. A failed condition is a normal result, not an exception. Do not modify
+ * an array argument until the operation has completed. Strings are encoded as UTF-8.
  *
  * <p>Operations in flight at the same time are concurrent; to order two operations, wait for the
  * first one.
@@ -49,7 +49,7 @@ import synod.model.request.Outcome;
 public final class SynodClient implements AutoCloseable {
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
-  /** The part of it in which leases may be revoked; if they aren't, they end by themselves. */
+  /** The part of the close timeout spent revoking leases. Leases that remain expire later. */
   private static final Duration REVOKING = Duration.ofSeconds(1);
 
   private final Worker worker;
@@ -58,12 +58,12 @@ public final class SynodClient implements AutoCloseable {
   private final Revisions revisions;
   private final LeaseKeeper leases = new LeaseKeeper();
 
-  /** A client whose operations another part of the program carries out, as an actor may. */
+  /** Creates a client whose operations are executed by the given worker, such as an actor. */
   public SynodClient(Worker worker) {
     this(worker, Scheduler.SYSTEM);
   }
 
-  /** The same with another clock and other threads, as in a simulation. */
+  /** Creates a client with a custom clock and threads, as in a simulation. */
   public SynodClient(Worker worker, Scheduler scheduler) {
     this.worker = worker;
     this.scheduler = scheduler;
@@ -72,14 +72,14 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * A client that reaches the nodes over HTTP, with a thread that doesn't keep the process from
-   * ending. Doesn't wait for a connection: unreachable nodes show at the first operation.
+   * Creates a client that connects to the nodes over HTTP, using one daemon thread. Does not wait
+   * for a connection: if no node is reachable, the first operation fails.
    */
   public static SynodClient connect(ClientSettings settings) {
     return new SynodClient(new HttpWorker(settings));
   }
 
-  /** Sets a key, whatever it holds. */
+  /** Sets a key unconditionally. */
   public Pending<WriteResult> put(byte[] key, byte[] value) {
     return put(key, value, WriteOptions.DEFAULT);
   }
@@ -97,13 +97,13 @@ public final class SynodClient implements AutoCloseable {
     return put(utf8(key), utf8(value), options);
   }
 
-  /** Sets a key, whatever it holds. */
+  /** Sets a key unconditionally. */
   public Pending<WriteResult> put(String key, String value) {
     return put(utf8(key), utf8(value));
   }
 
   /**
-   * Sets a key if nobody has changed it since it was read.
+   * Sets a key if it has not changed since it was read.
    *
    * @param expectedRevision the mod revision that was read; 0 if the key didn't exist
    */
@@ -115,19 +115,19 @@ public final class SynodClient implements AutoCloseable {
         expectedRevision == 0 ? options.ifAbsent() : options.ifRevision(expectedRevision));
   }
 
-  /** Sets a key if nobody has changed it since it was read. */
+  /** Like {@link #compareAndSet(byte[], long, byte[])}, for strings. */
   public Pending<WriteResult> compareAndSet(String key, long expectedRevision, String value) {
     return compareAndSet(utf8(key), expectedRevision, utf8(value));
   }
 
-  /** Deletes a key, whatever it holds. */
+  /** Deletes a key unconditionally. */
   public Pending<WriteResult> delete(byte[] key) {
     return delete(key, WriteOptions.DEFAULT);
   }
 
   public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
     if (options.lease() != 0) {
-      throw new IllegalArgumentException("a deleted key belongs to no lease");
+      throw new IllegalArgumentException("a delete cannot have a lease");
     }
     return write(
         new Command.Delete(key, options.condition(), options.previous()),
@@ -135,7 +135,7 @@ public final class SynodClient implements AutoCloseable {
         SynodClient::writeResult);
   }
 
-  /** Deletes a key, whatever it holds. */
+  /** Deletes a key unconditionally. */
   public Pending<WriteResult> delete(String key) {
     return delete(utf8(key));
   }
@@ -167,19 +167,20 @@ public final class SynodClient implements AutoCloseable {
     return get(utf8(key), options);
   }
 
-  /** Reads all keys of a range as of one revision, linearizably. They have to fit into memory. */
+  /** Reads all keys of a range at one revision, linearizably. The result must fit in memory. */
   public Pending<RangeResult> range(Range range) {
     return range(range, ReadOptions.LINEARIZABLE);
   }
 
   /**
-   * @param options the timeout is that of each part, of which a large range has several
+   * Reads all keys of a range at one revision. A large range is read in several pages, and the
+   * timeout in {@code options} applies to each page.
    */
   public Pending<RangeResult> range(Range range, ReadOptions options) {
     return pending(reading(range.selection(), options).thenApply(RangeReading::result));
   }
 
-  /** The number of keys in a range, whatever its limit. */
+  /** Counts the keys in a range, ignoring its limit. */
   public Pending<Long> count(Range range, ReadOptions options) {
     return pending(reading(range.countOnly().selection(), options).thenApply(RangeReading::count));
   }
@@ -190,17 +191,17 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Reads a page of the keys that begin with a prefix, in the order of their bytes. For all of
-   * them, of the past too, there is {@link #range}.
+   * Reads a page of the keys that start with a prefix, in byte order. Use {@link #range} to read
+   * all keys or a past revision.
    *
    * @param prefix empty for all keys
-   * @param after only keys after this one, the last key of the previous page; empty for the first
-   *     page
-   * @param limit at most this many, 1 to {@link synod.model.KvLimits#MAX_LIST_LIMIT}
+   * @param after the last key of the previous page; empty for the first page
+   * @param limit the maximum number of keys, 1 to {@link synod.model.KvLimits#MAX_LIST_LIMIT}
+   * @throws IllegalArgumentException if {@code options} selects a past revision
    */
   public Pending<PageAnswer> list(byte[] prefix, byte[] after, int limit, ReadOptions options) {
     if (options.isOfPast()) {
-      throw new IllegalArgumentException("a page is of the present; range reads the past");
+      throw new IllegalArgumentException("list reads only the current revision; use range");
     }
     return answer(
         options.operation(new Query.ListKeys(prefix, after, limit)),
@@ -208,15 +209,15 @@ public final class SynodClient implements AutoCloseable {
         PageAnswer.class::cast);
   }
 
-  /** Begins a transaction; {@link Txn#commit} carries it out. */
+  /** Starts building a transaction, which {@link Txn#commit} executes. */
   public Txn transaction() {
     return new Txn(this);
   }
 
   /**
-   * Carries out a transaction in the store's own terms.
+   * Executes a low-level transaction. {@link #transaction} offers a builder.
    *
-   * @param timeout null for the client's setting
+   * @param timeout the timeout, or null for the client's default
    */
   public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
     return pending(
@@ -238,11 +239,11 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Watches the keys that begin with a prefix.
+   * Watches the keys that start with a prefix.
    *
    * @param prefix empty for all keys
-   * @param from tells the changes from this revision on, which may lie in the past or the future; 0
-   *     for those that are written from now on
+   * @param from the first revision to report, which may be in the past or the future; 0 to report
+   *     only new changes
    */
   public Watch watch(byte[] prefix, long from, Watch.Listener listener) {
     Watch watch = new Watch(this, prefix, listener);
@@ -250,16 +251,16 @@ public final class SynodClient implements AutoCloseable {
     return watch;
   }
 
-  /** Watches the keys that begin with a prefix; see the other method. */
+  /** Like {@link #watch(byte[], long, Watch.Listener)}, for a string prefix. */
   public Watch watch(String prefix, long from, Watch.Listener listener) {
     return watch(utf8(prefix), from, listener);
   }
 
   /**
-   * Grants a lease and keeps it alive from then on.
+   * Grants a lease and keeps it alive.
    *
-   * @param ttl at least a second. Others wait so long if this process dies; too short a one is lost
-   *     when this process or the network pauses
+   * @param ttl at least one second. If this process dies, the lease's keys remain for up to this
+   *     long. If the TTL is too short, a process pause or network outage loses the lease
    */
   public Pending<Lease> grantLease(Duration ttl) {
     long now = scheduler.nanoTime();
@@ -275,8 +276,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Keeps a lease alive that was granted before, perhaps by another process. The result is a {@link
-   * LeaseEndedException} if it has ended.
+   * Keeps an existing lease alive, which another process may have granted. The result fails with a
+   * {@link LeaseEndedException} if the lease has expired or was revoked.
    */
   public Pending<Lease> keepLease(long id) {
     long now = scheduler.nanoTime();
@@ -292,8 +293,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * A lease that has no keys and that nobody else uses: one that was {@link Lease#giveBack given
-   * back}, without asking the store, or else a new one.
+   * Returns an unused lease without keys. Reuses a lease that was {@link Lease#giveBack given
+   * back}, which needs no request, or else grants a new lease.
    */
   public Pending<Lease> borrowLease(Duration ttl) {
     return leases
@@ -303,8 +304,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Deletes the changes up to a revision from the store's history, for everybody: they can't be
-   * watched or read any more. The result is the last compacted revision.
+   * Compacts the store's history up to and including a revision. No client can watch or read the
+   * discarded changes afterwards. The result is the last compacted revision.
    */
   public Pending<Long> compact(long revision) {
     return write(
@@ -319,16 +320,16 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Carries out an operation in the store's own terms, as actors and other layers pass them on.
+   * Executes a low-level operation, for actors and other layers that forward operations.
    *
-   * @param timeout null for the client's setting
+   * @param timeout the timeout, or null for the client's default
    * @param whenDone called once, on the client's thread
    */
   public void execute(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
     submit(whenDone, caller -> worker.submit(operation, timeout, caller));
   }
 
-  /** Lets a read wait for its revision: see {@link Worker#await}. */
+  /** Long-polls for the read's revision; see {@link Worker#await}. */
   void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
     submit(whenDone, caller -> worker.await(read, timeout, caller));
   }
@@ -342,12 +343,12 @@ public final class SynodClient implements AutoCloseable {
     }
   }
 
-  /** The clock and the timers for recipes that build on this client. */
+  /** Returns the clock and timers for recipes that are built on this client. */
   public Scheduler scheduler() {
     return scheduler;
   }
 
-  /** Whether this client is closed, so that it refuses everything. */
+  /** Returns whether this client is closed. A closed client refuses all operations. */
   public boolean isClosed() {
     return worker.stopped().toCompletableFuture().isDone();
   }
@@ -360,7 +361,7 @@ public final class SynodClient implements AutoCloseable {
     return leases;
   }
 
-  /** Passes on the first outcome that is reported for an operation, and ignores others. */
+  /** Forwards the first outcome reported for an operation and ignores later outcomes. */
   private final class Waiting implements Consumer<Outcome> {
     private final Consumer<Outcome> whenDone;
 
@@ -386,9 +387,9 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Closes the client. Its leases are revoked with their keys, as those of locks. Unfinished
-   * operations are refused; writes that may have been sent have an unknown outcome. Waits at most a
-   * few seconds for the store.
+   * Closes the client and revokes its leases, which deletes their keys and releases its locks.
+   * Unfinished operations are refused, except that writes that may have been sent have an unknown
+   * outcome. Blocks for at most five seconds.
    */
   @Override
   public void close() {
@@ -402,13 +403,13 @@ public final class SynodClient implements AutoCloseable {
     }
   }
 
-  /** Converts a write's result and its slot, or throws if that is no answer to the caller. */
+  /** Converts a write's result and slot, or throws if the result is an error. */
   interface ResultReader<T> {
     T read(Result result, long slot);
   }
 
   /**
-   * @param timeout null for the client's setting
+   * @param timeout the timeout, or null for the client's default
    */
   <T> Pending<T> write(Command command, Duration timeout, ResultReader<T> reader) {
     return submit(
@@ -421,8 +422,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * @param timeout null for the client's setting
-   * @param reader converts the answer, or throws if that is none to the caller
+   * @param timeout the timeout, or null for the client's default
+   * @param reader converts the answer, or throws if it is an error
    */
   <T> Pending<T> answer(Operation read, Duration timeout, Function<Query.Answer, T> reader) {
     return submit(read, timeout, outcome -> reader.apply(((Outcome.Answered) outcome).answer()));
@@ -455,7 +456,7 @@ public final class SynodClient implements AutoCloseable {
     }
   }
 
-  /** The result of a stage, with its own failure instead of one that wraps it. */
+  /** Adapts a stage to a {@link Pending}, unwrapping a {@link CompletionException}. */
   static <T> Pending<T> pending(CompletionStage<T> stage) {
     Pending<T> pending = new Pending<>();
     stage.whenComplete(
@@ -484,7 +485,7 @@ public final class SynodClient implements AutoCloseable {
     throw Refusals.of(result);
   }
 
-  /** Operations that never reached the stopped worker were never sent. */
+  /** Refuses the operations that the worker did not receive before it stopped. None was sent. */
   private void refuseWaiting() {
     Outcome refused = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the client is closed");
     waiting.forEach(caller -> caller.accept(refused));

@@ -14,8 +14,8 @@ import synod.model.Transaction.Step;
 import synod.model.Transaction.Target;
 
 /**
- * Several steps that take place in one revision: those before {@link #orElse} if all conditions
- * hold, else those after it.
+ * Builds a transaction, whose steps execute atomically in one revision. The steps before {@link
+ * #orElse} run if all conditions hold; otherwise the steps after it run.
  *
  * <pre>{@code
  * client.transaction()
@@ -25,8 +25,8 @@ import synod.model.Transaction.Target;
  *     .commit()
  * }</pre>
  *
- * <p>Text stands for its bytes in UTF-8; {@link #when} and {@link #step} take whatever else the
- * store knows, bytes among it. Belongs to one thread until it is committed.
+ * <p>Strings are encoded as UTF-8. Use {@link #when} and {@link #step} for binary keys and for
+ * other comparisons and steps. Not thread-safe.
  */
 public final class Txn {
   private static final byte[] NO_VALUE = {};
@@ -42,17 +42,17 @@ public final class Txn {
     this.client = client;
   }
 
-  /** Only if the key exists. */
+  /** Requires that the key exists. */
   public Txn ifExists(String key) {
     return when(number(key, Target.MOD_REVISION, Relation.NOT_EQUAL, 0));
   }
 
-  /** Only if the key doesn't exist. */
+  /** Requires that the key does not exist. */
   public Txn ifAbsent(String key) {
     return ifRevision(key, 0);
   }
 
-  /** Only if the key exists and has this value. */
+  /** Requires that the key exists and has this value. */
   public Txn ifValue(String key, String value) {
     return when(
         new Comparison(
@@ -63,12 +63,12 @@ public final class Txn {
             value.getBytes(UTF_8)));
   }
 
-  /** Only if nobody has changed the key since it was read with this mod revision. */
+  /** Requires that the key has this mod revision, so it has not changed since it was read. */
   public Txn ifRevision(String key, long modRevision) {
     return when(number(key, Target.MOD_REVISION, Relation.EQUAL, modRevision));
   }
 
-  /** Only if the key was created at this revision, whatever has changed it since. */
+  /** Requires that the key was created at this revision, regardless of later updates. */
   public Txn ifCreatedAt(String key, long createRevision) {
     return when(number(key, Target.CREATE_REVISION, Relation.EQUAL, createRevision));
   }
@@ -77,7 +77,7 @@ public final class Txn {
     return new Comparison(KeyRange.of(key.getBytes(UTF_8)), target, relation, number, NO_VALUE);
   }
 
-  /** Only if a comparison holds. */
+  /** Requires that a comparison holds. */
   public Txn when(Comparison comparison) {
     conditions.add(Objects.requireNonNull(comparison, "comparison"));
     return this;
@@ -101,12 +101,12 @@ public final class Txn {
     return step(new Transaction.Delete(KeyRange.withPrefix(prefix.getBytes(UTF_8)), false));
   }
 
-  /** Reads a key as it is at this step. */
+  /** Reads a key, including the effects of earlier steps. */
   public Txn get(String key) {
     return get(Range.of(KeyRange.of(key.getBytes(UTF_8))));
   }
 
-  /** Reads keys as they are at this step. */
+  /** Reads a range, including the effects of earlier steps. */
   public Txn get(Range range) {
     return step(new Transaction.Read(range.selection(), 0));
   }
@@ -116,21 +116,20 @@ public final class Txn {
     return this;
   }
 
-  /** The steps from here on take place if a condition doesn't hold. */
+  /** Starts the steps that run if a condition does not hold. */
   public Txn orElse() {
     steps = failure;
     return this;
   }
 
-  /** Sets the timeout; without it, the client's setting counts. */
+  /** Overrides the client's default timeout. */
   public Txn timeout(Duration value) {
     timeout = value;
     return this;
   }
 
   /**
-   * Carries it out. That a condition doesn't hold is an answer: {@link TxnResult#succeeded} says
-   * so.
+   * Executes the transaction. A failed condition is not an error; see {@link TxnResult#succeeded}.
    */
   public Pending<TxnResult> commit() {
     return client.transact(new Transaction(conditions, success, failure), timeout);

@@ -13,8 +13,8 @@ import synod.model.Transaction;
 import synod.model.Transaction.Step;
 
 /**
- * Reads what the steps of a transaction have seen. It isn't part of the transaction's own result,
- * so that the store needn't keep it for retries.
+ * Fetches the entries that a transaction's steps read. They are not part of the transaction's
+ * result, so that the store need not keep them for retries.
  */
 final class TxnReading {
   private static final StepResult NOTHING = new StepResult(List.of(), 0, true);
@@ -38,7 +38,7 @@ final class TxnReading {
     add(transaction);
   }
 
-  /** Goes the way that the transaction has taken. */
+  /** Adds the steps of the branch that the transaction took. */
   private void add(Transaction transaction) {
     for (Step step : succeeded.next() ? transaction.success() : transaction.failure()) {
       if (step instanceof Transaction.Nested nested) {

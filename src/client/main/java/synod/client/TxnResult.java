@@ -8,8 +8,9 @@ import synod.model.KeyValue;
  * The result of a {@link Txn}.
  *
  * @param succeeded whether all conditions held
- * @param revision the one that the transaction made; the store's if it changed nothing
- * @param steps the result of each step that took place, in their order
+ * @param revision the revision that the transaction created, or the store's revision if it changed
+ *     nothing
+ * @param steps the results of the executed steps, in order
  * @param slot the log slot of the transaction, or of the retry that was answered
  */
 public record TxnResult(boolean succeeded, long revision, List<StepResult> steps, long slot) {
@@ -18,11 +19,13 @@ public record TxnResult(boolean succeeded, long revision, List<StepResult> steps
   }
 
   /**
-   * @param entries the keys that the step read, or found before it changed them if that was asked
-   *     for
-   * @param deleted the number of keys that it deleted
-   * @param isComplete false if the entries can't be read any more; the transaction is applied all
-   *     the same
+   * The result of one step.
+   *
+   * @param entries the entries that the step read or, if requested, the previous values of the keys
+   *     that it changed
+   * @param deleted the number of keys that the step deleted
+   * @param isComplete false if the entries could no longer be read; the transaction was still
+   *     applied
    */
   public record StepResult(List<KeyValue> entries, int deleted, boolean isComplete) {
     public StepResult {

@@ -17,24 +17,26 @@ import synod.model.request.Outcome;
 import synod.model.request.Outcome.Reason;
 
 /**
- * A watch of all keys with a prefix: its listener gets every change once, in the order of
- * revisions, whichever nodes fail meanwhile. It ends only when it is closed, when its next changes
- * were compacted, or when the store refuses it. Any thread may call.
+ * A watch on all keys with a prefix. Its listener receives every change exactly once, in revision
+ * order, even when nodes fail. The watch ends when it is closed, when its next changes have been
+ * compacted, when the store refuses it, or when the listener throws. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /**
-   * Gets the changes. Called on threads of its own, one call after the other, so it may wait for
-   * results; the next changes are read when it returns.
+   * Receives the changes. Calls are sequential and run on callback threads, so the listener may
+   * block. The next changes are read after it returns.
    */
   @FunctionalInterface
   public interface Listener {
     /**
-     * @param changes the next ones, all of a revision together. Empty when only other keys have
-     *     changed, and once at the beginning of a watch that has no first revision
-     * @param revision no change up to this revision is missing
+     * Handles the next changes.
+     *
+     * @param changes the changes; a revision is never split across calls. Empty if only other keys
+     *     have changed, and in the first call of a watch that has no start revision
+     * @param revision all changes up to this revision have now been delivered
      */
     void changed(List<KeyChange> changes, long revision);
   }
@@ -45,7 +47,7 @@ public final class Watch implements AutoCloseable {
   private final Listener listener;
   private final CompletableFuture<Void> ended = new Pending<>();
 
-  /** The first revision that wasn't read yet. Changed by one call at a time. */
+  /** The first unread revision. Updates never run concurrently. */
   private volatile long next;
 
   Watch(SynodClient client, byte[] prefix, Listener listener) {
@@ -56,7 +58,7 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * @param from the first revision; 0 for what is written from now on
+   * @param from the first revision; 0 to report only new changes
    */
   void begin(long from) {
     if (from > 0) {
@@ -71,7 +73,7 @@ public final class Watch implements AutoCloseable {
           if (outcome instanceof Outcome.Answered answered) {
             long revision = answered.answer().revision();
             next = revision + 1;
-            tell(List.of(), next, revision);
+            deliver(List.of(), next, revision);
           } else {
             retry(outcome, () -> begin(0));
           }
@@ -95,16 +97,16 @@ public final class Watch implements AutoCloseable {
           if (from <= page.compacted()) {
             end(new CompactedException(from, page.compacted()));
           } else {
-            tell(page.changes(), page.next(), page.revision());
+            deliver(page.changes(), page.next(), page.revision());
           }
         });
   }
 
   /**
-   * @param then the first revision that isn't among the changes
+   * @param then the first revision after these changes
    * @param seen the node's revision
    */
-  private void tell(List<KeyChange> changes, long then, long seen) {
+  private void deliver(List<KeyChange> changes, long then, long seen) {
     callbacks.execute(
         () -> {
           if (ended.isDone()) {
@@ -113,7 +115,7 @@ public final class Watch implements AutoCloseable {
           try {
             listener.changed(changes, then - 1);
           } catch (RuntimeException e) {
-            LOG.error("A watch ends, because its listener failed", e);
+            LOG.error("Closing a watch because its listener failed", e);
             end(e);
             return;
           }
@@ -122,7 +124,7 @@ public final class Watch implements AutoCloseable {
         });
   }
 
-  /** Tries again later, unless that is of no use. */
+  /** Retries later, unless the client is closed or the error is permanent. */
   private void retry(Outcome outcome, Runnable again) {
     if (client.isClosed()) {
       ended.complete(null);
@@ -138,15 +140,16 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Completes when the watch has ended: normally after {@link #close} or when the client is closed,
-   * else with the reason. That is a {@link CompactedException} if changes are missing, a {@link
-   * RefusedException} if the store refuses the watch, or what the listener has thrown.
+   * Completes when the watch has ended. It completes normally after {@link #close} or when the
+   * client is closed. Otherwise it fails with a {@link CompactedException} if changes were
+   * compacted, with a {@link RefusedException} if the store refused the watch, or with the
+   * listener's exception.
    */
   public CompletionStage<Void> ended() {
     return ended;
   }
 
-  /** Ends the watch. A call of the listener that has begun goes on. */
+  /** Ends the watch. A listener call in progress is not interrupted. */
   @Override
   public void close() {
     ended.complete(null);

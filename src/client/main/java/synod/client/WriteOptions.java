@@ -5,12 +5,12 @@ import java.util.Objects;
 import synod.model.Command.Condition;
 
 /**
- * Options of a put or delete; {@link #DEFAULT} has no condition.
+ * Options of a put or delete; {@link #DEFAULT} is unconditional.
  *
- * @param condition under which the write is applied
+ * @param condition the condition under which the write is applied
  * @param previous whether to return the previous value
- * @param lease the id of the lease that the key belongs to after a put; 0 for none
- * @param timeout the timeout; null for the client's setting
+ * @param lease the id of the lease to attach the key to in a put; 0 for none
+ * @param timeout the timeout, or null for the client's default
  */
 public record WriteOptions(Condition condition, boolean previous, long lease, Duration timeout) {
   public static final WriteOptions DEFAULT = new WriteOptions(Condition.NONE, false, 0, null);
@@ -19,17 +19,17 @@ public record WriteOptions(Condition condition, boolean previous, long lease, Du
     Objects.requireNonNull(condition, "condition");
   }
 
-  /** Only if the key doesn't exist. */
+  /** Requires that the key does not exist. */
   public WriteOptions ifAbsent() {
     return new WriteOptions(Condition.ABSENT, previous, lease, timeout);
   }
 
-  /** Only if the key exists. */
+  /** Requires that the key exists. */
   public WriteOptions ifPresent() {
     return new WriteOptions(Condition.PRESENT, previous, lease, timeout);
   }
 
-  /** Only if the key's mod revision is this one. */
+  /** Requires that the key has this mod revision. */
   public WriteOptions ifRevision(long modRevision) {
     return new WriteOptions(new Condition.ModRevision(modRevision), previous, lease, timeout);
   }
@@ -38,7 +38,7 @@ public record WriteOptions(Condition condition, boolean previous, long lease, Du
     return new WriteOptions(condition, true, lease, timeout);
   }
 
-  /** The key is deleted when the lease ends. A later put without a lease takes it out again. */
+  /** Attaches the key to a lease, whose end deletes it. A later put without a lease detaches it. */
   public WriteOptions withLease(Lease owner) {
     return new WriteOptions(condition, previous, owner.id(), timeout);
   }

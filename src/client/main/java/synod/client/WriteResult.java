@@ -3,7 +3,7 @@ package synod.client;
 import java.util.Optional;
 import synod.model.KeyValue;
 
-/** The result of a write that the store has decided. */
+/** The result of a put or delete that the store has executed. */
 public sealed interface WriteResult {
   /** The log slot of the write, or of the retry that was answered. */
   long slot();
@@ -11,8 +11,9 @@ public sealed interface WriteResult {
   /**
    * The write was applied.
    *
-   * @param revision the store's revision that it made; the key's mod revision after a put
-   * @param version the number of changes to the key since it came to be; 0 after a delete
+   * @param revision the revision that the write created, which after a put is the key's mod
+   *     revision
+   * @param version the number of writes to the key since its creation; 0 after a delete
    * @param previous the previous value, if requested and the key existed
    */
   record Applied(long revision, long version, Optional<KeyValue> previous, long slot)

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import synod.client.SynodClient;
 
 /**
- * A cluster in the JVM of the tests, for clients of etcd and of Synod:
+ * A JUnit extension that runs a cluster in the test JVM, for etcd and Synod clients:
  *
  * <pre>{@code
- * @RegisterExtension static final SynodExtension synod = SynodExtension.nodes(3);
+ * @RegisterExtension
+ * static final SynodExtension synod = SynodExtension.nodes(3);
  *
  * @Test
  * void storesOrders() {
@@ -22,9 +23,9 @@ import synod.client.SynodClient;
  * }
  * }</pre>
  *
- * <p>In a static field the cluster starts once for the class, and before each test all nodes are
- * started and connected again, and all keys, leases and users are deleted; revisions go on. In any
- * other field each test has a cluster of its own, so that tests may run at the same time.
+ * <p>In a static field, the cluster starts once for the class. Before each test, stopped nodes are
+ * restarted, all nodes are reconnected, and all keys, leases and users are deleted; revisions keep
+ * increasing. In an instance field, each test gets its own cluster, so tests can run in parallel.
  */
 public final class SynodExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -32,7 +33,7 @@ public final class SynodExtension
 
   private final int count;
 
-  /** Classes, nested ones too, and tests that have begun to use the cluster and not ended. */
+  /** Number of test classes, including nested classes, and tests that are using the cluster. */
   private int users;
 
   private volatile TestCluster cluster;
@@ -42,9 +43,10 @@ public final class SynodExtension
   }
 
   /**
-   * A cluster of this many nodes, named {@code n1} and so on.
+   * Creates a cluster whose nodes are named {@code n1}, {@code n2} and so on.
    *
-   * @param count 1 to 9. With three, one of them may fail; one alone starts faster
+   * @param count 1 to 9. Three nodes tolerate one failure; a single node starts faster
+   * @throws IllegalArgumentException if {@code count} is out of range
    */
   public static SynodExtension nodes(int count) {
     if (count < 1 || count > MAX_NODES) {
@@ -54,7 +56,7 @@ public final class SynodExtension
     return new SynodExtension(count);
   }
 
-  /** The nodes' addresses for clients of etcd, and for those of Synod's HTTP interface. */
+  /** Returns the nodes' addresses, which serve both etcd's API and Synod's HTTP API. */
   public List<URI> clientEndpoints() {
     return nodes().stream().map(SynodNode::endpoint).toList();
   }
@@ -64,12 +66,16 @@ public final class SynodExtension
     return running().client();
   }
 
-  /** All nodes, those that are stopped too. */
+  /** Returns all nodes, including stopped nodes. */
   public List<SynodNode> nodes() {
     return running().nodes();
   }
 
-  /** The node that leads. Waits up to a minute for one that the majority of the nodes follows. */
+  /**
+   * Returns the leader. Waits up to a minute for a leader that a majority of the nodes follows.
+   *
+   * @throws IllegalStateException if there is no leader after a minute
+   */
   public SynodNode leader() {
     return running().leader();
   }

@@ -13,8 +13,8 @@ import synod.node.Synod;
 import synod.node.status.NodeStatus;
 
 /**
- * A node of the cluster of a {@link SynodExtension}, and its connections to the other nodes.
- * Clients reach a node that is cut off. May be used by any thread.
+ * A node in the cluster of a {@link SynodExtension}, with fault injection for its peer connections.
+ * Clients can still reach a node that is cut off from its peers. Thread-safe.
  */
 public final class SynodNode {
   private final String name;
@@ -41,24 +41,24 @@ public final class SynodNode {
     return name;
   }
 
-  /** The node's address for clients of etcd and of Synod's HTTP interface. */
+  /** Returns the node's address, which serves both etcd's API and Synod's HTTP API. */
   public URI endpoint() {
     return endpoint;
   }
 
   /**
-   * Starts the node again, with the data and the address that it had; does nothing if it runs.
-   * Doesn't wait until it serves: see {@link #awaitReady}.
+   * Restarts the node with its previous data and address; does nothing if it is running. Does not
+   * wait until the node is ready; see {@link #awaitReady}.
    */
   public synchronized void start() {
     if (replica == null) {
       replica = Synod.start(name, config, new HttpEndpoint(EtcdServer::start));
-      // A test may have added members of its own, which aren't among these.
+      // A test may have added members that are not in this map.
       replica.disturb((to, transmission) -> carry(all.getOrDefault(to, this), transmission));
     }
   }
 
-  /** Stops the node and waits until it has ended; does nothing if it is stopped. */
+  /** Stops the node and waits for it to terminate; does nothing if it is already stopped. */
   public synchronized void stop() {
     if (replica != null) {
       replica.close();
@@ -72,15 +72,15 @@ public final class SynodNode {
     }
   }
 
-  /** Loses all messages between this node and the others, until {@link #reconnect}. */
+  /** Drops all messages between this node and its peers until {@link #reconnect}. */
   public void cutOff() {
     isCutOff = true;
   }
 
   /**
-   * Delays all messages between this node and the others, until {@link #reconnect}.
+   * Delays all messages between this node and its peers until {@link #reconnect}.
    *
-   * @param each delay of one message. From about 100 ms on, others take a leader for dead
+   * @param each the delay per message. At about 100 ms or more, peers consider a leader dead
    */
   public void slowDown(Duration each) {
     delay = each;
@@ -93,10 +93,10 @@ public final class SynodNode {
   }
 
   /**
-   * Waits until the node serves clients, for which a majority of the nodes must run and be
-   * connected.
+   * Waits until the node is ready to serve clients, which requires a majority of the nodes to be
+   * running and connected.
    *
-   * @throws IllegalStateException if it doesn't after a minute
+   * @throws IllegalStateException if the node is not ready after a minute
    */
   public void awaitReady() {
     TestCluster.await(

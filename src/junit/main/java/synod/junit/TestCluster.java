@@ -34,7 +34,7 @@ import synod.node.status.NodeStatus;
 /** The nodes of a {@link SynodExtension}, with their files and their client. */
 final class TestCluster implements AutoCloseable {
   private static final int PAGE = 1000;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Map<String, SynodNode> nodes = new LinkedHashMap<>();
   private final Path directory;
@@ -58,7 +58,7 @@ final class TestCluster implements AutoCloseable {
     client = SynodClient.connect(settings.build());
   }
 
-  /** Returns when all nodes serve. */
+  /** Starts a cluster and waits until all nodes are ready. */
   static TestCluster start(int count) {
     TestCluster cluster = new TestCluster(count);
     try {
@@ -88,7 +88,7 @@ final class TestCluster implements AutoCloseable {
             directory.toString(),
             "synod.limits.low-space-bytes",
             0,
-            // No client has to be given time to go elsewhere.
+            // Tests need no time for clients to move to another node.
             "synod.timing.drain-time",
             "1 ms"));
   }
@@ -121,25 +121,28 @@ final class TestCluster implements AutoCloseable {
             nodes.values().stream()
                 .flatMap(node -> node.view().stream())
                 .filter(NodeStatus.View::leading)
-                // One that is cut off takes a moment to notice that it has a successor.
+                // A partitioned leader takes a moment to notice its successor.
                 .max(Comparator.comparing(NodeStatus.View::leader))
                 .map(view -> nodes.get(view.node())),
         "no node leads: a majority of them must run and be connected");
   }
 
-  /** Brings all nodes back, and deletes what tests have stored. */
+  /** Reconnects and restarts all nodes, and deletes the data that tests have stored. */
   void reset() {
     nodes.values().forEach(SynodNode::reconnect);
     startAll();
-    if (!isWiped(leader().replica())) {
+    if (!tryWipe(leader().replica())) {
       stopAll();
       deleteFiles();
       startAll();
     }
   }
 
-  /** Whether all is deleted. What only a fresh cluster can undo isn't. */
-  private static boolean isWiped(Synod leader) {
+  /**
+   * Deletes all leases and keys. Returns false if that fails, or if users, roles or members have
+   * changed, which only a fresh cluster can undo.
+   */
+  private static boolean tryWipe(Synod leader) {
     AccessControl access = leader.services().status().access();
     if (leader.services().members().get().epoch() > 0
         || !access.users().isEmpty()
@@ -172,12 +175,12 @@ final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Waits for at most a minute.
+   * Polls for a result for up to a minute.
    *
-   * @param failure why there is nothing, for whoever reads the test's result
+   * @param failure the exception's message if there is still no result
    */
   static <T> T await(Supplier<Optional<T>> result, String failure) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       Optional<T> found = result.get();
       if (found.isPresent()) {
@@ -196,7 +199,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   private void stopAll() {
-    // All at the same time, so that none waits for others to take over.
+    // Stop all nodes at once, so that no node waits for another to take over.
     nodes.values().forEach(SynodNode::beginStop);
     nodes.values().forEach(SynodNode::stop);
   }

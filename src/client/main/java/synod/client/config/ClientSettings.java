@@ -14,30 +14,32 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Settings of a client; use {@link #builder}, which has good defaults. An invalid setting is
- * refused with an {@link IllegalArgumentException} that names it.
+ * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting
+ * causes an {@link IllegalArgumentException} that names it. Durations must be at least one
+ * millisecond, and limits must be positive.
  *
- * @param nodes the nodes to use; the client picks one, moves to the leader if it is among them, and
- *     stays while that node answers
- * @param findsNodes whether the client asks them for the other nodes of the cluster, and follows
- *     when members change. It needs to reach each at its {@code host} and {@code http-port} of
+ * @param nodes the nodes to use. The client picks one, switches to the leader if it is listed, and
+ *     keeps using that node while it responds
+ * @param findsNodes whether the client discovers the cluster's other nodes and follows membership
+ *     changes. It must be able to reach each node at its {@code host} and {@code http-port} from
  *     {@code cluster.conf}
- * @param tls trusts the authority that issued the nodes' certificates; empty for no TLS
- * @param token gives the token to show to the nodes, if they ask for tokens. Called for each
- *     message, on the client's thread, so it must not wait
- * @param user gets a token for his password instead, which the client renews when it ends
+ * @param tls a context that trusts the CA of the nodes' certificates; empty for no TLS
+ * @param token supplies the bearer token, if the nodes require one. Called for each message on the
+ *     client's thread, so it must not block
+ * @param user the user to log in as, instead of {@code token}. The client logs in again when the
+ *     user's token expires
  * @param requestTimeout the default timeout of an operation
- * @param attemptTimeout the timeout of one attempt, after which another node is tried; doubles each
- *     time that the node was only slow
- * @param sessionTtl the store closes the client's session after this time without a request
- * @param outstandingMax unfinished operations in the client; further ones are refused as {@link
- *     synod.model.request.Outcome.Reason#OVERLOADED}
- * @param inFlightMax operations in flight at nodes, further ones wait in the client. The default is
- *     a node's default of {@code synod.limits.max-requests-in-flight}; a node refuses more than
- *     that, and the client tries the next one
- * @param batchesInFlightMax messages in flight that no node has started to answer; operations that
- *     arrive meanwhile share the next message
- * @param failoverListener called after each failover, on the client's thread, so it must not block
+ * @param attemptTimeout the timeout of one attempt, after which another node is tried. It doubles,
+ *     up to eightfold, each time a node was slow but alive
+ * @param sessionTtl the time without a request after which the store closes the client's session
+ * @param outstandingMax the maximum number of unfinished operations; further operations are refused
+ *     as {@link synod.model.request.Outcome.Reason#OVERLOADED}
+ * @param inFlightMax the maximum number of operations in flight; further operations queue in the
+ *     client. The default matches the default of {@code synod.limits.max-requests-in-flight}. A
+ *     node refuses operations above its limit, and the client then tries the next node
+ * @param batchesInFlightMax the maximum number of messages in flight that no node has started to
+ *     answer; operations submitted meanwhile are batched into the next message
+ * @param failoverListener called after each failover on the client's thread, so it must not block
  */
 public record ClientSettings(
     List<Node> nodes,
@@ -56,8 +58,8 @@ public record ClientSettings(
   /**
    * A node's name in {@code cluster.conf}, and its address.
    *
-   * @param host without brackets, if it is an IPv6 address
-   * @param port of HTTP
+   * @param host a host name or IP address; brackets around an IPv6 address are removed
+   * @param port the HTTP port, 1 to 65535
    */
   public record Node(String name, String host, int port) {
     public Node {
@@ -73,7 +75,9 @@ public record ClientSettings(
     }
 
     /**
-     * @param address {@code HOST:PORT}; an IPv6 address is in brackets
+     * Parses a node's address.
+     *
+     * @param address {@code HOST:PORT}, with an IPv6 address in brackets
      */
     public static Node at(String name, String address) {
       int colon = address.lastIndexOf(':');
@@ -109,14 +113,14 @@ public record ClientSettings(
     }
   }
 
-  /** A user of the store, as {@code etcdctl user add} makes them. */
+  /** The credentials of a user created with {@code etcdctl user add}. */
   public record User(String name, String password) {
     public User {
       require(!name.isEmpty() && name.indexOf(':') < 0, "no user is named \"" + name + "\"");
       Objects.requireNonNull(password, "password");
     }
 
-    /** Leaves out the password, for logs. */
+    /** Omits the password, so that the result is safe to log. */
     @Override
     public String toString() {
       return name;
@@ -124,9 +128,9 @@ public record ClientSettings(
   }
 
   /**
-   * A failover: the client left a node for another one, which has answered.
+   * A failover: the client switched to another node, and that node has responded.
    *
-   * @param reason why, for a person
+   * @param reason a human-readable explanation
    */
   public record Failover(String from, String to, String reason) {}
 
@@ -148,9 +152,10 @@ public record ClientSettings(
   }
 
   /**
-   * The settings of a client that finds all nodes by these, of which one must answer at first.
+   * Returns default settings with node discovery. At least one of the given nodes must be reachable
+   * initially.
    *
-   * @param addresses {@code HOST:PORT}, with the port of HTTP
+   * @param addresses {@code HOST:PORT}, using the HTTP port
    */
   public static ClientSettings of(String... addresses) {
     Builder builder = builder();
@@ -172,7 +177,7 @@ public record ClientSettings(
     }
   }
 
-  /** Collects the settings; those not set keep their defaults. */
+  /** Builds the settings, starting from the defaults. Not thread-safe. */
   public static final class Builder {
     private final List<Node> nodes = new ArrayList<>();
     private boolean findsNodes;
@@ -190,9 +195,9 @@ public record ClientSettings(
     private Builder() {}
 
     /**
-     * Adds a node by which the client finds the others.
+     * Adds a seed node and enables discovery of the other nodes.
      *
-     * @param value {@code HOST:PORT}, with the port of HTTP
+     * @param value {@code HOST:PORT}, using the HTTP port
      */
     public Builder address(String value) {
       nodes.add(Node.at(value));
@@ -200,7 +205,7 @@ public record ClientSettings(
       return this;
     }
 
-    /** Adds a node. If all are added in this way, the client uses no others. */
+    /** Adds a node without enabling discovery. */
     public Builder node(String name, String host, int port) {
       nodes.add(new Node(name, host, port));
       return this;
@@ -217,13 +222,13 @@ public record ClientSettings(
       return token(() -> value);
     }
 
-    /** See {@link #token()}; for tokens that change. */
+    /** Sets a supplier for tokens that change; see {@link #token()}. */
     public Builder token(Supplier<String> value) {
       token = Optional.of(value);
       return this;
     }
 
-    /** Logs in as a user, with his password. Without TLS others may read it on its way. */
+    /** Logs in with a user name and password. Without TLS, the password is sent in plain text. */
     public Builder user(String name, String password) {
       user = Optional.of(new User(name, password));
       return this;

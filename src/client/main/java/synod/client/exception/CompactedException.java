@@ -3,8 +3,8 @@ package synod.client.exception;
 import synod.model.request.Outcome;
 
 /**
- * The revision can't be read or watched any more, because it was compacted. Read the keys as they
- * are now, and watch from the revision after the answer's.
+ * The revision was compacted and can no longer be read or watched. To recover, read the current
+ * keys and watch from the revision after that read.
  */
 public final class CompactedException extends RefusedException {
   private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package synod.client.exception;
 
 import synod.model.request.Outcome;
 
-/** The lease has ended, and its keys are deleted: grant another one. */
+/** The lease has expired or was revoked, and its keys are deleted. Grant a new lease. */
 public final class LeaseEndedException extends RefusedException {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.request.Outcome.Reason;
 
-/** The exceptions for results of writes that changed nothing and aren't an answer. */
+/** Converts the error results of writes, which changed nothing, to exceptions. */
 public final class Refusals {
   private Refusals() {}
 
@@ -16,13 +16,13 @@ public final class Refusals {
       return invalid("there is a lease with this id already");
     }
     if (result instanceof Result.LeaseFull) {
-      return invalid("the lease has as many keys as can be deleted together: use another one");
+      return invalid("the lease has the maximum number of keys: use another lease");
     }
     if (result instanceof Result.TooManyLeases) {
       return new RefusedException(
           Reason.OVERLOADED,
-          "as many leases are open as one client, or all together, may have: revoke some, or wait"
-              + " until they have ended");
+          "too many leases are open for this client or the cluster: revoke some, or wait until"
+              + " they expire");
     }
     if (result instanceof Result.NotFound) {
       return invalid("a key whose value or lease was to be kept doesn't exist");

@@ -2,7 +2,7 @@ package synod.client.exception;
 
 import synod.model.request.Outcome;
 
-/** The operation was certainly not applied and won't be; {@link #reason()} says why. */
+/** The operation was not applied and never will be; {@link #reason()} says why. */
 public class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

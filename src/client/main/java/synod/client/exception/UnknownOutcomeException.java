@@ -1,8 +1,8 @@
 package synod.client.exception;
 
 /**
- * The write may or may not be applied, now or later. Retrying it as it is may apply it twice; a
- * conditional write on a freshly read revision is safe.
+ * The write may or may not be applied, now or later. A blind retry may apply it twice; a write that
+ * is conditional on a freshly read revision is safe.
  */
 public final class UnknownOutcomeException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,2 +1,2 @@
-/** The failures that callers of the Java client handle. */
+/** The exceptions thrown by the Java client. */
 package synod.client.exception;

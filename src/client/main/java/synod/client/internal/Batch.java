@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Calls that were sent to a node in one message, in flight until the node starts to answer it.
- * Belongs to its {@link ClientCore}.
+ * Calls that were sent to a node in one message. The batch is in flight until the node starts to
+ * respond. Confined to the client's thread.
  */
 public final class Batch {
   private final List<Call.Attempt> attempts = new ArrayList<>();
@@ -19,7 +19,7 @@ public final class Batch {
     return attempts;
   }
 
-  /** Ends the wait for the first answer; returns true only the first time. */
+  /** Marks the batch as no longer in flight. Returns true only on the first call. */
   boolean end() {
     boolean ended = inFlight;
     inFlight = false;

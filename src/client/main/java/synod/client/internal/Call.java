@@ -11,16 +11,16 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 
 /**
- * One operation in flight with its attempts, which decide the outcome to report at its deadline. A
- * write with an unresolved attempt may be applied, now or later; only a write refused in every
- * attempt certainly isn't. Belongs to its {@link ClientCore}; all times are nano times.
+ * One unfinished operation and its attempts, which determine the outcome to report at the deadline.
+ * A write with an unresolved attempt may be applied, now or later; it is definitely not applied
+ * only if every attempt was refused. Confined to the client's thread. Times are in nanoseconds.
  */
 final class Call {
   /**
    * One attempt: the call as sent to one node.
    *
-   * @param id the request's id, for this attempt alone: a late refusal of an earlier attempt says
-   *     nothing about this one
+   * @param id the request id, unique to this attempt so that a late refusal of an earlier attempt
+   *     is not mistaken for its reply
    * @param limit timeout in nanoseconds, after which the call goes to another node
    */
   record Attempt(long id, Call call, Node node, Batch batch, long sentAt, long limit) {
@@ -67,7 +67,7 @@ final class Call {
         && !(write.command() instanceof Command.OpenSession);
   }
 
-  /** Assigns the next sequence number of a session, once: every attempt carries the same one. */
+  /** Assigns the session's next sequence number. Called once, so all attempts share the number. */
   void enter(ClientSession entered) {
     session = entered;
     sequence = entered.begin();
@@ -118,7 +118,8 @@ final class Call {
   }
 
   /**
-   * The current attempt has timed out. It stays unresolved, since a late answer still counts.
+   * Records that the current attempt timed out. It stays unresolved, since a late reply is still
+   * accepted.
    *
    * @param alive whether the node has answered other requests meanwhile
    */
@@ -128,9 +129,9 @@ final class Call {
   }
 
   /**
-   * The node refused this attempt and did nothing.
+   * Records that the node refused this attempt without executing it.
    *
-   * @return whether the call waited on this attempt and now needs another
+   * @return whether this was the current attempt, so that the call needs a retry
    */
   boolean refused(Attempt attempt) {
     unresolved.remove(attempt);
@@ -138,9 +139,9 @@ final class Call {
   }
 
   /**
-   * The node doesn't know this attempt's outcome.
+   * Records that the node does not know this attempt's outcome.
    *
-   * @return whether the call waited on this attempt and now needs another
+   * @return whether this was the current attempt, so that the call needs a retry
    */
   boolean lost(Attempt attempt) {
     unresolved.remove(attempt);
@@ -171,7 +172,7 @@ final class Call {
     return false;
   }
 
-  /** The outcome of a call that isn't retried any more. */
+  /** Returns the outcome to report when the client stops retrying this call. */
   Outcome givenUp(Outcome.Reason reason, String detail) {
     boolean mayBeApplied =
         operation instanceof Operation.Write && (unknown || !unresolved.isEmpty());

@@ -28,27 +28,27 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 
 /**
- * The logic of a client: it sends operations in batches to the gateway of one node, if possible the
- * leader's, and fails over to another when that node is silent or can't serve. A retried write
- * keeps its sequence number in the session, so that it is applied at most once. Every operation is
- * answered by its deadline.
+ * The client's protocol logic. It sends operations in batches to the gateway of one node,
+ * preferably the leader, and fails over when that node is unresponsive or unavailable. A retried
+ * write keeps its sequence number in the session, so that it is applied at most once. Every
+ * operation completes by its deadline.
  *
- * <p>Has no thread, clock or connection of its own: it uses those of a {@link Shell}, which calls
- * it from one thread at a time.
+ * <p>This class has no thread, clock or connection of its own. A {@link Shell} provides them and
+ * calls this class from one thread at a time.
  */
 public final class ClientCore {
   /** The client's thread and its connections. */
   public interface Shell {
     /**
      * Sends requests to a node's gateway, passes its replies to {@link ClientCore#replies}, and
-     * ends with {@link ClientCore#finished}.
+     * finally calls {@link ClientCore#finished}.
      *
      * @param requests encoded by {@link ClientCodec}
-     * @param useful the answer is of no use after this time
+     * @param useful how long to wait for the response
      */
     void send(Node node, Batch batch, byte[] requests, Duration useful);
 
-    /** Calls {@link ClientCore#flush} after the tasks that the client's thread has queued now. */
+    /** Calls {@link ClientCore#flush} after the tasks already queued on the client's thread. */
     void flushSoon();
 
     /** Calls {@link ClientCore#tick} after {@link ClientCore#TICK}. */
@@ -61,10 +61,10 @@ public final class ClientCore {
   /** First backoff after all nodes have refused a call; doubles each time. */
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
-  /** Timeouts and backoffs double at most this often, to eight times the first one. */
+  /** Maximum number of times that a timeout or backoff doubles. */
   private static final int DOUBLINGS = 3;
 
-  /** Time beyond a read's timeout in which its node may still refuse it. */
+  /** Extra time after a long poll's timeout in which the node's refusal may still arrive. */
   static final Duration GRACE = Duration.ofSeconds(1);
 
   /** Time that {@link #close} waits for the store to close the session. */
@@ -91,8 +91,8 @@ public final class ClientCore {
   /**
    * @param first index of the first node to use
    * @param clock monotonic, in nanoseconds
-   * @param lastAttempt outlives this core, so that no late reply is taken for one of its
-   *     successor's
+   * @param lastAttempt the counter for attempt ids. It outlives this core, so that a replacement
+   *     core never mistakes a late reply for its own
    */
   public ClientCore(
       ClientSettings settings,
@@ -119,10 +119,10 @@ public final class ClientCore {
   // Calls from the application
 
   /**
-   * Takes an operation.
+   * Submits an operation.
    *
-   * @param timeout null for the client's setting
-   * @param whenDone called once, on the client's thread, maybe at once
+   * @param timeout the timeout, or null for the client's default
+   * @param whenDone called once on the client's thread, possibly before this method returns
    */
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
     Optional<String> wrong = check(operation);
@@ -131,7 +131,7 @@ public final class ClientCore {
     } else if (closing) {
       whenDone.accept(new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed"));
     } else if (outstanding >= settings.outstandingMax()) {
-      String detail = outstanding + " operations are outstanding, as many as the client takes";
+      String detail = outstanding + " operations are outstanding, which is the client's limit";
       whenDone.accept(new Outcome.Refused(Reason.OVERLOADED, detail));
     } else {
       outstanding++;
@@ -146,10 +146,10 @@ public final class ClientCore {
   }
 
   /**
-   * Lets a read wait for its revision at the present node. Other operations don't wait for it, and
-   * its end says nothing about the node.
+   * Long-polls the current node for the read's revision. The poll does not delay other operations,
+   * and its timeout does not count as a node failure.
    *
-   * @param timeout after which it is refused
+   * @param timeout the time after which the read is refused
    * @param whenDone called once, on the client's thread
    */
   public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
@@ -186,9 +186,9 @@ public final class ClientCore {
   }
 
   /**
-   * Ends all unfinished operations, takes no more, and closes the session.
+   * Ends all unfinished operations, refuses new operations, and closes the session.
    *
-   * @param whenDone called when the session is closed, or that has taken too long
+   * @param whenDone called when the session is closed or closing it has timed out
    */
   public void close(Runnable whenDone) {
     if (closing) {
@@ -212,10 +212,10 @@ public final class ClientCore {
   // Replies from nodes
 
   /**
-   * Takes replies to some of a batch's requests.
+   * Handles replies to some of a batch's requests.
    *
-   * @param leader the name of the leader that the node knows; empty if it knows none
-   * @param encoded by {@link ClientCodec}
+   * @param leader the leader's name according to the node; empty if unknown
+   * @param encoded the replies, encoded by {@link ClientCodec}
    */
   public void replies(String leader, byte[] encoded) {
     List<Reply> replies;
@@ -237,15 +237,15 @@ public final class ClientCore {
     flushSoon();
   }
 
-  /** Takes the nodes that serve clients, as one of them has named them. */
+  /** Updates the list of nodes that serve clients, as reported by a node. */
   void nodes(List<Node> members) {
     targets.learn(members);
   }
 
   /**
-   * Ends a batch, once: no more replies will arrive.
+   * Finishes a batch when no more replies will arrive. Called once per batch.
    *
-   * @param isRefused whether the node certainly did nothing for the requests without a reply
+   * @param isRefused whether the unanswered requests were definitely not executed
    * @param why the reason for the missing replies
    */
   public void finished(Batch batch, boolean isRefused, String why) {
@@ -274,7 +274,7 @@ public final class ClientCore {
   private void onOutcome(Call.Attempt attempt, Outcome outcome) {
     Call call = attempt.call();
     if (!calls.contains(call)) {
-      // It only waited at this node.
+      // This is a long poll, which is never retried.
       call.finish(
           outcome instanceof Outcome.Unknown lost
               ? new Outcome.Refused(Reason.UNAVAILABLE, lost.detail())
@@ -298,7 +298,7 @@ public final class ClientCore {
     }
   }
 
-  /** Translates a result for the caller, who doesn't know of the session. */
+  /** Hides session-related results from the caller by converting them to outcomes. */
   private Outcome onResult(Call call, Outcome.Written written) {
     Result result = written.result();
     if (result instanceof Result.SessionExpired) {
@@ -373,7 +373,7 @@ public final class ClientCore {
     }
   }
 
-  /** Sends what is queued, as far as may be in flight. */
+  /** Sends queued calls, up to the in-flight limits. */
   public void flush() {
     flushing = false;
     long now = clock.getAsLong();
@@ -395,7 +395,7 @@ public final class ClientCore {
   private int room() {
     int max = settings.inFlightMax();
     if (calls.size() <= max) {
-      return max; // so that few needn't be counted
+      return max; // fast path: no need to count
     }
     int inFlight = 0;
     for (Call call : calls) {
@@ -434,7 +434,7 @@ public final class ClientCore {
 
   // Timers
 
-  /** Handles timeouts, and backoffs that are over. */
+  /** Handles timeouts and expired backoffs. */
   public void tick() {
     ticking = false;
     long now = clock.getAsLong();

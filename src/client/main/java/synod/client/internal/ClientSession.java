@@ -6,9 +6,9 @@ import synod.model.SessionId;
 import synod.model.request.Request;
 
 /**
- * Sequence numbers of one open session: the next one, and the one up to which the client has all
- * results. Keeps the range in use within the window that the store remembers. Belongs to its {@link
- * ClientCore}.
+ * The sequence numbers of one open session: the next number, and the number up to which the client
+ * has all results. Keeps the numbers in use within the store's deduplication window. Confined to
+ * the client's thread.
  */
 final class ClientSession {
   private final SessionId id;
@@ -25,12 +25,12 @@ final class ClientSession {
     return id;
   }
 
-  /** Whether another write fits into the window that the store remembers. */
+  /** Whether another write fits into the store's deduplication window. */
   boolean hasRoom() {
     return next - acknowledged() <= KvLimits.SESSION_WINDOW;
   }
 
-  /** Assigns the next sequence number to a write; only if {@link #hasRoom}. */
+  /** Assigns the next sequence number to a write. Requires {@link #hasRoom}. */
   long begin() {
     outstanding.add(next);
     return next++;

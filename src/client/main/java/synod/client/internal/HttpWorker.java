@@ -41,7 +41,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private final AtomicLong lastAttempt = new AtomicLong();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  // Only on the thread
+  // Confined to the client's thread
 
   private final Map<Node, List<NodeConnection>> connections = new HashMap<>();
   private final Optional<Login> login;
@@ -61,15 +61,12 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     return new ClientCore(settings, first, System::nanoTime, lastAttempt, this, LOG);
   }
 
-  /**
-   * Runs a task of the client. If it fails, the unfinished operations end, and the client
-   * continues.
-   */
+  /** Runs a client task. If it throws, ends all unfinished operations and replaces the core. */
   void run(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
-      LOG.error("the client failed and begins anew", e);
+      LOG.error("The client failed and is restarting", e);
       ClientCore broken = core;
       core = newCore();
       broken.giveUp("the client failed");
@@ -95,7 +92,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     execute(
         () -> {
           core.await(read, timeout, whenDone);
-          // A node that is gone may leave its connection open, and no tick looks after this one.
+          // A dead node may leave its connection open, and ticks do not cover long polls.
           long late = timeout.plus(ClientCore.GRACE).plus(ClientCore.TICK).toNanos();
           thread.schedule(this::endLate, late, TimeUnit.NANOSECONDS);
         });

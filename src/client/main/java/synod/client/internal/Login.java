@@ -5,17 +5,17 @@ import java.util.Base64;
 import synod.client.config.ClientSettings.User;
 
 /**
- * The token that a client's user gets for his password, for all of its connections: it is good at
- * every node. It ends some minutes after its last use at a node, so another node may not take it
- * any more. Belongs to the client's thread.
+ * The token obtained with the user's password, shared by all connections because it is valid on
+ * every node. Each node expires it a few minutes after its last use there, so a node may reject it
+ * after a failover. Confined to the client's thread.
  */
 final class Login {
-  /** The resource that gives tokens: see docs/http.md. */
+  /** The endpoint that issues tokens; see docs/http.md. */
   static final String PATH = "/v1/token";
 
   private final User user;
 
-  /** Null if there is none yet; empty if the nodes have no users, and so need none. */
+  /** Null before login; empty if the cluster has no users and needs no token. */
   private String token;
 
   Login(User user) {
@@ -26,7 +26,7 @@ final class Login {
     return user;
   }
 
-  /** Null if the client has to get one first. */
+  /** Returns the token, or null if the client must log in first. */
   String token() {
     return token;
   }
@@ -35,14 +35,14 @@ final class Login {
     token = given;
   }
 
-  /** A node doesn't take a token: forgets it, unless there is another one already. */
+  /** Discards a token that a node rejected, unless it has already been replaced. */
   void refused(String shown) {
     if (shown.equals(token)) {
       token = null;
     }
   }
 
-  /** The user's name and password, as an HTTP header shows them. */
+  /** Returns the value of the Authorization header for HTTP Basic authentication. */
   String credentials() {
     byte[] both = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
     return "Basic " + Base64.getEncoder().encodeToString(both);

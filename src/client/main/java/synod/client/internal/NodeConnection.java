@@ -36,14 +36,14 @@ import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 
 /**
- * A connection to a node's HTTP server, which carries one batch at a time. Belongs to the client's
+ * A connection to a node's HTTP server, which carries one batch at a time. Confined to the client's
  * thread.
  */
 final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The resource for batches: see docs/http.md. */
   private static final String PATH = "/v1/batch";
 
-  /** In a request it asks for the nodes that serve clients, in the response it names them. */
+  /** Header that requests, and in the response lists, the nodes that serve clients. */
   private static final String NODES = "Synod-Nodes";
 
   private static final Duration NODES_INTERVAL = Duration.ofMinutes(1);
@@ -55,10 +55,10 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int CONFLICT = 409;
   private static final int SERVER_ERROR = 500;
 
-  /** Limit on the text kept of a response: a token, or a problem. */
+  /** Maximum number of characters kept from a token or error response. */
   private static final int TEXT_CHARACTERS = 4_000;
 
-  /** The sentence for people in a problem: see docs/http.md. */
+  /** Extracts the human-readable message from an error response; see docs/http.md. */
   private static final Pattern DETAIL = Pattern.compile("\"detail\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
   private final HttpWorker worker;
@@ -67,7 +67,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final Node node;
   private final Consumer<NodeConnection> whenEnded;
 
-  /** Null while connecting; the request waits for that. */
+  /** Null while connecting. The request is written once the channel is active. */
   private Channel channel;
 
   private boolean ended;
@@ -80,16 +80,16 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private byte[] requests;
   private long deadline;
 
-  /** Whether the last request was for a user's token, which the batch needs. */
+  /** Whether the request in flight is a login that must precede the batch. */
   private boolean isLoggingIn;
 
-  /** Whether there was such a request for this batch: one is enough to see that it doesn't help. */
+  /** Whether this batch has already caused a login. A second login would not help. */
   private boolean hasLoggedIn;
 
-  /** The user's token that went with the batch; empty if none did. */
+  /** The user token that was sent with the batch; empty if none was sent. */
   private String shown;
 
-  // The response to it
+  // The response being received
 
   private int status;
   private boolean isLast;
@@ -101,7 +101,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private Throwable failure;
 
   /**
-   * @param login of the client's user, if it has one
+   * @param login empty unless the client logs in as a user
    */
   NodeConnection(
       HttpWorker worker,
@@ -183,7 +183,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     return shown.isEmpty() ? Optional.empty() : Optional.of("Bearer " + shown);
   }
 
-  /** Closes the connection if the response is overdue, and so of no use to the client. */
+  /** Closes the connection if the response is overdue. */
   void endIfLate() {
     if (batch != null && System.nanoTime() - deadline > 0) {
       end(new IOException("no answer in time"));
@@ -199,7 +199,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
     if (part.decoderResult().isFailure()) {
-      throw new IOException("this is no HTTP", part.decoderResult().cause());
+      throw new IOException("the response is not valid HTTP", part.decoderResult().cause());
     }
     if (part instanceof HttpResponse head) {
       status = head.status().code();
@@ -234,7 +234,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Whether a login has ended well, or isn't needed since the nodes have no users. */
+  /** Stores the login's token. Returns true if the login succeeded or the cluster has no users. */
   private boolean hasToken() {
     if (status == OK || status == CONFLICT) {
       login.get().succeeded(status == OK ? text.toString().strip() : "");
@@ -243,7 +243,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     return false;
   }
 
-  /** Whether the node refused the batch for want of a good token, and there may be one. */
+  /** Whether the node rejected the batch's token and a new login may fix that. */
   private boolean isTokenRefused() {
     if (status != UNAUTHORIZED || login.isEmpty() || hasLoggedIn) {
       return false;

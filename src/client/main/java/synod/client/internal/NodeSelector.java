@@ -12,17 +12,19 @@ import synod.client.config.ClientSettings.Failover;
 import synod.client.config.ClientSettings.Node;
 
 /**
- * Chooses the client's node: the leader while it answers, otherwise any node that does. Reports
- * each failover once, when the new node has answered. Belongs to its {@link ClientCore}.
+ * Selects the node to use: the leader while it responds, otherwise any responsive node. Reports
+ * each failover once, when the new node has responded. Confined to the client's thread.
  */
 final class NodeSelector {
-  /** Time for which a failed node isn't used again, even if others report it as the leader. */
+  /** How long a failed node is avoided, even if other nodes report it as the leader. */
   private static final long DISTRUST_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The same for one that has never answered: perhaps it can't be reached from here at all. */
+  /**
+   * How long a failed node is avoided if it has never responded and may be unreachable from here.
+   */
   private static final long LONG_DISTRUST_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** The client's own ones, and those that they have named. */
+  /** The configured nodes and the discovered nodes. */
   private List<Node> nodes;
 
   private final List<Node> given;
@@ -35,10 +37,10 @@ final class NodeSelector {
   /** The last node that answered; null before the first. */
   private Node served;
 
-  /** Why {@link #served} was left; null while it is the current one. */
+  /** Why the client left {@link #served}; null while that is the current node. */
   private String reason;
 
-  /** Reason for leaving the last node that was left. */
+  /** Description of the most recent node failure. */
   private String trouble = "no node has answered yet";
 
   NodeSelector(ClientSettings settings, int first, Logger log) {
@@ -58,8 +60,8 @@ final class NodeSelector {
   }
 
   /**
-   * Takes the present members of the cluster. Those that the client was given remain, since it may
-   * reach a node only at the address that it was told; an address isn't used twice.
+   * Updates the cluster's members. Configured nodes are kept, because a node may be reachable only
+   * at its configured address. Duplicate addresses are dropped.
    */
   void learn(List<Node> members) {
     List<Node> all = new ArrayList<>(members);
@@ -79,12 +81,12 @@ final class NodeSelector {
     served = served == before && current().hasAddressOf(before) ? current() : served;
   }
 
-  /** The most recent problem with a node, for people. */
+  /** Returns a human-readable description of the most recent node failure. */
   String trouble() {
     return trouble;
   }
 
-  /** A node has answered, even if only to refuse. */
+  /** Records any response from a node, including a refusal. */
   void heard(Node node, long now) {
     heardAt.put(node, now);
   }
@@ -95,7 +97,7 @@ final class NodeSelector {
     return last != null && last - time > 0;
   }
 
-  /** A node served a request. */
+  /** Records that a node served a request, and reports a failover if the node has changed. */
   void answered(Node node) {
     if (node == served || node != current()) {
       return;
@@ -109,9 +111,9 @@ final class NodeSelector {
   }
 
   /**
-   * The current node reports the leader: requests to the leader itself save a hop.
+   * Switches to the leader that the current node reports, which saves a network hop.
    *
-   * @param leader its name; ignored if it isn't one of the client's nodes
+   * @param leader the leader's name; ignored if the client does not know that node
    */
   void leads(String leader, long now) {
     if (current() != served || served.name().equals(leader)) {
@@ -131,7 +133,9 @@ final class NodeSelector {
     return heardAt.containsKey(node) ? DISTRUST_NANOS : LONG_DISTRUST_NANOS;
   }
 
-  /** A node was silent or couldn't serve: switch to the next, unless that has happened already. */
+  /**
+   * Records that a node was unresponsive or unavailable, and leaves it if it is the current node.
+   */
   void failed(Node node, String why, long now) {
     failedAt.put(node, now);
     trouble = "node " + node.name() + ": " + why;

@@ -6,22 +6,22 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Queue of calls to send, with a limit on messages in flight: at the limit, calls collect for the
- * next message. Writes wait in a separate queue for a sequence number in the session. Belongs to
- * its {@link ClientCore}.
+ * Queue of calls to send. When the limit on messages in flight is reached, calls accumulate for the
+ * next message. Writes wait in a separate queue until they have a sequence number in the session.
+ * Confined to the client's thread.
  */
 final class Outbox {
   /**
-   * Target size of a message; a larger request is sent alone. If it were smaller, few values of
-   * some kilobytes would reach the leader at a time, which means smaller batches and more flushes.
-   * Each request and each of its parts adds to the size, so that a message of this size stays below
-   * the limits of {@link synod.model.request.ClientCodec#decodeRequests}.
+   * Target size of a message; a larger request is sent alone. With a smaller target, only a few
+   * multi-kilobyte values would reach the leader at a time, causing smaller batches and more
+   * flushes. Every request and each of its parts counts toward the size, so that a message stays
+   * below the limits of {@link synod.model.request.ClientCodec#decodeRequests}.
    */
   static final int BATCH_BYTES = 256 * 1024;
 
   /**
-   * Limit on batches that aren't answered in full: each needs a connection, and a read may wait
-   * long for its revision.
+   * Maximum number of batches that are not fully answered. Each occupies a connection, and a read
+   * may wait a long time for its revision.
    */
   private static final int UNFINISHED_MAX = 64;
 
@@ -55,7 +55,7 @@ final class Outbox {
     return List.copyOf(writes);
   }
 
-  /** Assigns sequence numbers to waiting writes, as far as the session has room. */
+  /** Assigns sequence numbers to waiting writes while the session's window has room. */
   void enter(ClientSession session) {
     while (!writes.isEmpty() && session.hasRoom()) {
       Call call = writes.remove();
@@ -101,7 +101,7 @@ final class Outbox {
     }
   }
 
-  /** Ends a batch, once: no more replies will arrive. */
+  /** Finishes a batch when no more replies will arrive. Called once per batch. */
   void finish(Batch batch) {
     end(batch);
     unfinished--;

@@ -9,12 +9,12 @@ import java.util.Arrays;
  * bytes.
  */
 public final class RepliesReader {
-  /** Limit on the length of a list, above that of any that nodes send. */
+  /** Maximum length of a list, larger than any list that a node sends. */
   private static final int MAX_BYTES = 64 << 20;
 
   private static final byte[] NOTHING = {};
 
-  /** The part of the length, or of the list, that has arrived. It grows as bytes arrive. */
+  /** The bytes received so far of the length prefix or the list. Grows as bytes arrive. */
   private byte[] buffer = NOTHING;
 
   private int filled;
@@ -22,10 +22,10 @@ public final class RepliesReader {
   private boolean isInList;
 
   /**
-   * Reads further bytes.
+   * Consumes received bytes.
    *
-   * @return the next list; null if it isn't complete
-   * @throws IOException if this isn't a node's response
+   * @return the next list, or null if it is still incomplete
+   * @throws IOException if the length prefix is invalid
    */
   public byte[] next(ByteBuffer from) throws IOException {
     int bytes = Math.min(from.remaining(), expected - filled);

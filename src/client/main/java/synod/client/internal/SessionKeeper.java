@@ -10,12 +10,12 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * The client's session with the store: opened for the first write, kept alive while there are
- * writes, closed when idle for long, and replaced after it expired. Belongs to its {@link
- * ClientCore}.
+ * Manages the client's session: opens it for the first write, keeps it alive while there are
+ * writes, closes it after a long idle period, and replaces it if it expires. Confined to the
+ * client's thread.
  */
 final class SessionKeeper {
-  /** Number of calls of {@link #keepAlive} needed within the session's time to live. */
+  /** How many times {@link #keepAlive} must be called per session TTL. */
   static final int KEEP_ALIVES_PER_TTL = 10;
 
   private static final int IDLE_TTLS = 5;
@@ -45,7 +45,8 @@ final class SessionKeeper {
   /** The session for new writes; empty while it is being opened. */
   Optional<ClientSession> forNewWrites(long now) {
     usedAt = now;
-    // A write into an expired session has an unknown outcome: a new session costs less than that.
+    // Replace a session that may be about to expire: a write in an expired session has an unknown
+    // outcome, and a new session is cheap.
     if (session != null && unheard(now) > ttl.toNanos() / 3 * 2) {
       session = null;
     }
@@ -73,7 +74,7 @@ final class SessionKeeper {
     // Otherwise no node answered in time; the next flush retries if writes are still waiting.
   }
 
-  /** The store has closed this session. */
+  /** Forgets a session that the store has expired. */
   void expired(ClientSession gone) {
     if (session == gone) {
       session = null;
@@ -97,7 +98,7 @@ final class SessionKeeper {
    * Closes the session, if there is one.
    *
    * @param whenDone called with the store's answer, or at the deadline
-   * @return whether there is anything to wait for
+   * @return whether a request was sent, so that {@code whenDone} will be called
    */
   boolean close(long deadline, Consumer<Outcome> whenDone) {
     ClientSession last = session;

@@ -6,19 +6,19 @@ import java.util.function.Consumer;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** Carries out a client's operations. */
+/** Executes a client's operations. */
 public interface Worker {
   /**
-   * @param timeout null for the client's setting
+   * @param timeout the timeout, or null for the client's default
    * @param whenDone called once, unless the worker has stopped
    */
   void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone);
 
   /**
-   * Lets a read wait for its revision at one node, without trying others. Watches do so again and
-   * again, so a worker that may take the wait for a failure of its node has to override this.
+   * Long-polls one node for the read's revision, without failover. Watches poll continuously, so a
+   * worker that treats a slow response as a node failure must override this method.
    *
-   * @param timeout after which it is refused
+   * @param timeout the time after which the read is refused
    * @param whenDone called once, unless the worker has stopped
    */
   default void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {

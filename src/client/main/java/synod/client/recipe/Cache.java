@@ -24,30 +24,30 @@ import synod.model.KeyChange;
 import synod.model.KeyValue;
 
 /**
- * All keys with a prefix in memory, as of one revision of the store that is always known and soon
- * the newest. Reads ask no node, and go on while none can be reached.
+ * An in-memory copy of all keys with a prefix, kept up to date by a watch. It always reflects one
+ * known revision of the store. Reads are local and keep working while the cluster is unreachable.
  *
  * <pre>{@code
  * Cache config = Cache.of(client, "config/").await();
  * config.get("config/colour")
  * }</pre>
  *
- * <p>To read one's own write, {@link #await} its revision first. For keys that are text in UTF-8;
- * others are left out. Any thread may call.
+ * <p>To read your own write, first {@link #await} its revision. Keys that are not valid UTF-8 are
+ * ignored. Thread-safe.
  */
 public final class Cache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cache.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Hears of changes. */
+  /** Receives the changes to a cache. */
   @FunctionalInterface
   public interface Listener {
     /**
-     * Called one call after the other, on threads of its own, so it may wait; the cache doesn't
-     * change before it returns.
+     * Handles changes. Calls are sequential and run on callback threads, so this method may block.
+     * The cache does not change until it returns.
      *
-     * @param cache as it is after the changes
-     * @param changes in the order of their revisions; at first a put of every key that there is
+     * @param cache the cache, with the changes applied
+     * @param changes the changes in revision order; the first call has a put for every existing key
      */
     void changed(Cache cache, List<KeyChange> changes);
   }
@@ -73,7 +73,7 @@ public final class Cache implements AutoCloseable {
     this.listener = listener;
   }
 
-  /** A cache of all keys with a prefix, when it has read them. */
+  /** Creates a cache of all keys with a prefix. Completes when the keys are loaded. */
   public static Pending<Cache> of(SynodClient client, String prefix) {
     return of(client, prefix, (cache, changes) -> {});
   }
@@ -89,17 +89,17 @@ public final class Cache implements AutoCloseable {
     return Optional.ofNullable(entries.get(key));
   }
 
-  /** A copy of all entries in the order of their keys, as of one revision. */
+  /** Returns a snapshot of all entries at one revision, sorted by key. */
   public synchronized NavigableMap<String, KeyValue> entries() {
     return new TreeMap<>(entries);
   }
 
-  /** The revision of the store that it shows. */
+  /** Returns the store revision that the cache reflects. */
   public synchronized long revision() {
     return revision;
   }
 
-  /** Completes when the cache shows this revision or a later one. */
+  /** Completes when the cache has reached this revision. */
   public Pending<Void> await(long value) {
     Pending<Void> reached = new Pending<>();
     synchronized (this) {
@@ -113,14 +113,14 @@ public final class Cache implements AutoCloseable {
   }
 
   /**
-   * Completes when the cache isn't brought up to date any more: normally after {@link #close} or
-   * when the client is closed, else with the reason.
+   * Completes when the cache stops updating: normally after {@link #close} or when the client is
+   * closed, otherwise exceptionally with the cause.
    */
   public CompletionStage<Void> ended() {
     return ended;
   }
 
-  /** Reads all keys: at first, and when changes were compacted before this client had them. */
+  /** Loads all keys, initially and whenever the watch misses changes because of compaction. */
   private void load() {
     client
         .range(Range.prefix(prefix))
@@ -145,7 +145,7 @@ public final class Cache implements AutoCloseable {
     try {
       listener.changed(this, changes);
     } catch (RuntimeException e) {
-      LOG.error("A cache of {} ends, because its listener failed", prefix, e);
+      LOG.error("Closing the cache of {} because its listener failed", prefix, e);
       ready.completeExceptionally(e);
       ended.completeExceptionally(e);
       return;
@@ -178,7 +178,7 @@ public final class Cache implements AutoCloseable {
         .whenComplete(
             (end, failure) -> {
               if (failure instanceof CompactedException) {
-                LOG.info("Reads {} again: {}", prefix, failure.getMessage());
+                LOG.info("Reloading {}: {}", prefix, failure.getMessage());
                 load();
               } else if (failure != null) {
                 ended.completeExceptionally(failure);
@@ -214,7 +214,7 @@ public final class Cache implements AutoCloseable {
     reached.forEach(each -> each.reached().complete(null));
   }
 
-  /** The changes that lead from the present entries to those that were read. */
+  /** Computes the changes that turn the cached entries into the entries that were read. */
   private synchronized List<KeyChange> difference(RangeResult read) {
     List<KeyChange> changes = new ArrayList<>();
     NavigableMap<String, KeyValue> gone = new TreeMap<>(entries);
@@ -241,7 +241,7 @@ public final class Cache implements AutoCloseable {
     return Arrays.equals(new String(key, UTF_8).getBytes(UTF_8), key);
   }
 
-  /** Stops bringing it up to date; it goes on to show what it has. */
+  /** Stops updating the cache. Its current contents remain readable. */
   @Override
   public void close() {
     ended.complete(null);

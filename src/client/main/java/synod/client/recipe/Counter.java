@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import synod.client.Pending;
 import synod.client.SynodClient;
 
-/** A number that many processes count on, kept as decimal text in one key. Any thread may call. */
+/** A counter shared between processes, stored as decimal text in one key. Thread-safe. */
 public final class Counter {
   private final SynodClient client;
   private final String key;
@@ -16,10 +16,10 @@ public final class Counter {
   }
 
   /**
-   * Adds to the number, which begins at 0.
+   * Atomically adds to the counter, which starts at 0.
    *
-   * @return the sum; fails with an {@link synod.client.exception.UnknownOutcomeException} if it may
-   *     or may not have been added
+   * @return the new value; fails with an {@link synod.client.exception.UnknownOutcomeException} if
+   *     the addition may or may not have been applied
    */
   public Pending<Long> add(long number) {
     Pending<Long> sum = new Pending<>();

@@ -11,56 +11,60 @@ import synod.client.SynodClient;
 import synod.model.KeyValue;
 
 /**
- * An office that one of several processes has at a time, with a value by which others find it.
+ * Elects one leader among several processes. The leader publishes a value, such as its address.
  *
  * <pre>{@code
  * LeaderElection election = new LeaderElection(client, "primary");
- * Ownership office = election.campaign("10.0.0.1:5432").await();
- * office.lost().thenAccept(why -> stepDown());
+ * Ownership leadership = election.campaign("10.0.0.1:5432").await();
+ * leadership.lost().thenAccept(why -> stepDown());
  * }</pre>
  *
- * <p>Whoever campaigns first is elected first. Any thread may call.
+ * <p>Candidates are elected in the order in which they campaign. Thread-safe.
  */
 public final class LeaderElection {
   private final SynodClient client;
   private final String name;
-  private final LockQueue line;
+  private final LockQueue queue;
 
-  /** With the ttl of {@link Lock#TTL}. */
+  /** Creates an election with the default TTL, {@link Lock#TTL}. */
   public LeaderElection(SynodClient client, String name) {
     this(client, name, Lock.TTL);
   }
 
   /**
-   * @param ttl how long there is no leader if he dies, at least a second
+   * Creates an election.
+   *
+   * @param ttl how long the election may be without a leader after the leader dies; at least one
+   *     second
    */
   public LeaderElection(SynodClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
-    line = new LockQueue(client, name, ttl);
+    queue = new LockQueue(client, name, ttl);
   }
 
   /**
-   * Waits until this process is elected: see {@link Lock#acquire}.
+   * Completes when this process is elected. Cancellation and errors are as for {@link
+   * Lock#acquire}.
    *
-   * @param value what others are told of this leader, such as its address
+   * @param value the value to publish as leader, such as this process's address
    */
   public Pending<Ownership> campaign(String value) {
-    return line.enter(value.getBytes(StandardCharsets.UTF_8));
+    return queue.enter(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The present leader's value, and the token that it has as {@link KeyValue#createRevision}. */
+  /** Reads the current leader's entry. Its {@link KeyValue#createRevision} is the fencing token. */
   public Pending<Optional<KeyValue>> leader() {
-    return line.owner();
+    return queue.owner();
   }
 
   /**
-   * Tells who leads, now and whenever that changes. Who led only for a moment may be left out: what
-   * has come by the time the listener returns is told as one change.
+   * Reports the current leader and later leader changes. A short-lived leader may be skipped,
+   * because changes that occur while the listener runs are merged into one call.
    *
-   * @param listener called one call after the other, on threads of its own, so it may wait; empty
-   *     if nobody leads
-   * @return close it to hear no more
+   * @param listener receives the leader's entry, or empty if there is no leader. Calls are
+   *     sequential and run on callback threads, so the listener may block
+   * @return the underlying cache; close it to stop observing
    */
   public Pending<Cache> observe(Consumer<Optional<KeyValue>> listener) {
     AtomicReference<Optional<KeyValue>> last = new AtomicReference<>();

@@ -6,8 +6,8 @@ import synod.client.Pending;
 import synod.client.SynodClient;
 
 /**
- * A lock that one holder has at a time, in any thread of any process. Whoever asks first gets it
- * first.
+ * A fair distributed lock: it has one holder at a time across all threads and processes, and is
+ * granted in request order.
  *
  * <pre>{@code
  * Lock lock = new Lock(client, "backup");
@@ -17,49 +17,51 @@ import synod.client.SynodClient;
  * }
  * }</pre>
  *
- * <p>It isn't reentrant: who has it and asks again waits for himself. Without others that want it,
- * to acquire and to release it takes one round trip each, but for the first time in a while. Any
- * thread may call.
+ * <p>The lock is not reentrant: a holder that acquires it again deadlocks. Without contention,
+ * acquiring and releasing take one round trip each, plus one to grant a lease if the client has no
+ * spare lease. Thread-safe.
  */
 public final class Lock {
-  /** For how long others wait at most if a holder dies, unless another time is given. */
+  /** The default TTL: the longest time that waiters are blocked after a holder dies. */
   public static final Duration TTL = Duration.ofSeconds(10);
 
   private static final byte[] NO_VALUE = {};
 
-  private final LockQueue line;
+  private final LockQueue queue;
 
   public Lock(SynodClient client, String name) {
     this(client, name, TTL);
   }
 
   /**
-   * @param ttl how long others wait if a holder dies, at least a second. A holder that can't reach
-   *     the store for three quarters of it has lost the lock
+   * Creates a lock.
+   *
+   * @param ttl how long waiters may be blocked after a holder dies; at least one second. A holder
+   *     that cannot reach the store for three quarters of the TTL loses the lock
    */
   public Lock(SynodClient client, String name, Duration ttl) {
-    line = new LockQueue(client, name, ttl);
+    queue = new LockQueue(client, name, ttl);
   }
 
   /**
-   * Waits for the lock, however long that takes. To give up, cancel the result, or interrupt the
-   * thread that awaits it.
+   * Acquires the lock, waiting indefinitely. To give up, cancel the result or interrupt the thread
+   * that awaits it.
    *
-   * @return fails with a {@link synod.client.exception.RefusedException} or an {@link
-   *     synod.client.exception.UnknownOutcomeException} if the store doesn't answer; then this
-   *     process doesn't have the lock
+   * @return the ownership; fails with a {@link synod.client.exception.RefusedException} or an
+   *     {@link synod.client.exception.UnknownOutcomeException} if the store does not respond, in
+   *     which case this process does not hold the lock
    */
   public Pending<Ownership> acquire() {
-    return line.enter(NO_VALUE);
+    return queue.enter(NO_VALUE);
   }
 
   /**
-   * Waits for the lock for a limited time.
+   * Acquires the lock, waiting for a limited time.
    *
-   * @param patience zero to take it only if nobody has it
-   * @return empty if somebody else still has it then
+   * @param timeout how long to wait; zero to acquire the lock only if it is free
+   * @return the ownership, or empty if the lock is still held when the timeout expires
    */
-  public Pending<Optional<Ownership>> tryAcquire(Duration patience) {
-    return line.enter(NO_VALUE, patience);
+  public Pending<Optional<Ownership>> tryAcquire(Duration timeout) {
+    return queue.enter(NO_VALUE, timeout);
   }
 }

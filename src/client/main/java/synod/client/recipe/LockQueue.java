@@ -24,9 +24,8 @@ import synod.model.Transaction.Target;
 import synod.model.request.Outcome.Reason;
 
 /**
- * The line of those who want a name: the keys {@code NAME/LEASE}, in the order in which they were
- * created. The first one owns the name, and every other one waits for that before it. Clients of
- * etcd do the same.
+ * The queue for a lock or election: the keys {@code NAME/LEASE} in creation order. The first key
+ * owns the name, and every other key waits for its predecessor. etcd's clients use the same scheme.
  */
 final class LockQueue {
   private static final byte[] NO_VALUE = {};
@@ -41,7 +40,7 @@ final class LockQueue {
     this.ttl = ttl;
   }
 
-  /** The keys of the line in the order of their age. */
+  /** The queue's keys, oldest first. */
   Range keys() {
     return Range.prefix(name + "/").orderBy(Order.CREATE_REVISION);
   }
@@ -56,7 +55,7 @@ final class LockQueue {
     return owner;
   }
 
-  /** Takes the last place, and completes when it has become the first. */
+  /** Joins the queue. Completes when the request reaches the front. */
   Pending<Ownership> enter(byte[] value) {
     Pending<Ownership> turn = new Pending<>();
     enter(value, true, turn);
@@ -64,11 +63,11 @@ final class LockQueue {
   }
 
   /**
-   * The same, but leaves the line after some time; then the result is empty.
+   * Joins the queue, but leaves it with an empty result after the timeout.
    *
-   * @param patience if zero, the line is only entered if there is none
+   * @param timeout if zero, joins only an empty queue
    */
-  Pending<Optional<Ownership>> enter(byte[] value, Duration patience) {
+  Pending<Optional<Ownership>> enter(byte[] value, Duration timeout) {
     Pending<Ownership> turn = new Pending<>();
     Pending<Optional<Ownership>> result = new Pending<>();
     turn.whenComplete(
@@ -82,16 +81,16 @@ final class LockQueue {
           }
         });
     result.whenComplete((owned, failure) -> turn.cancel(false));
-    enter(value, !patience.isZero(), turn);
-    if (!patience.isZero()) {
-      Future<?> timer = client.scheduler().later(patience, () -> result.complete(Optional.empty()));
+    enter(value, !timeout.isZero(), turn);
+    if (!timeout.isZero()) {
+      Future<?> timer = client.scheduler().later(timeout, () -> result.complete(Optional.empty()));
       result.whenComplete((owned, failure) -> timer.cancel(false));
     }
     return result;
   }
 
   /**
-   * @param waits whether to enter although there are others; if not, the turn is cancelled then
+   * @param waits whether to join a non-empty queue; if false, {@code turn} is cancelled instead
    */
   private void enter(byte[] value, boolean waits, Pending<Ownership> turn) {
     if (turn.isDone()) {
@@ -134,7 +133,7 @@ final class LockQueue {
               }
               lease.revoke();
               if (cause(failure) instanceof LeaseEndedException) {
-                // It was kept for this use, and has ended meanwhile.
+                // The pooled lease has expired meanwhile. Retry with another lease.
                 enter(value, waits, turn);
               } else {
                 complete(turn, null, failure);
@@ -154,7 +153,7 @@ final class LockQueue {
     }
   }
 
-  /** The key right before a place, without its value. */
+  /** The range that selects a request's predecessor in the queue, without its value. */
   private Range before(Ownership place) {
     return keys().createdUpTo(place.token() - 1).descending().limit(1).keysOnly();
   }

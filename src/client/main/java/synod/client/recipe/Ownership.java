@@ -14,13 +14,13 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
 /**
- * A {@link Lock} that this process has, or an office that it was elected for. Any thread may call.
+ * This process's hold on a {@link Lock}, or its leadership in an election. Thread-safe.
  *
- * <p>It ends with {@link #release}, or is {@link #lost}. The latter is known here before anybody
- * else can have it, even if no node can be reached: the holder's own clock decides. Only a process
- * that stands still, as during a long garbage collection, can't notice in time. So let what it
- * writes elsewhere carry the {@link #token}, and refuse there whatever comes with a lower one than
- * before.
+ * <p>Ownership ends when it is {@link #release released} or {@link #lost}. The holder detects the
+ * loss by its own clock before another process can take over, even if no node is reachable. A
+ * paused process, for example in a long garbage collection, cannot notice in time. Therefore
+ * include the fencing {@link #token} in writes to other systems, and have those systems reject any
+ * token lower than the highest they have seen.
  */
 public final class Ownership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
@@ -41,10 +41,10 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Tells the owner, unless he doesn't want it any more.
+   * Completes {@code turn} with this ownership, or releases it if the caller has given up.
    *
-   * @return false, without telling him, if it is lost already: the store's answer was late or this
-   *     process was paused, so the next one may have it by now
+   * @return false, without completing {@code turn}, if the ownership is already lost because the
+   *     store's response was late or this process was paused
    */
   boolean begin(Pending<Ownership> turn) {
     if (!isHeld()) {
@@ -59,12 +59,12 @@ public final class Ownership implements AutoCloseable {
 
   private void lose(String why) {
     if (!isReleased.get()) {
-      // On a thread on which callbacks may wait.
+      // Complete on a callback thread, where callbacks may block.
       lost.completeAsync(() -> why, client.scheduler().callbacks());
     }
   }
 
-  /** The key with which this process stands in the line. */
+  /** Returns the key that represents this process in the queue. */
   public byte[] key() {
     return key.clone();
   }
@@ -73,34 +73,34 @@ public final class Ownership implements AutoCloseable {
     return new String(key, StandardCharsets.UTF_8);
   }
 
-  /** The fencing token: it grows from owner to owner of a name. */
+  /** Returns the fencing token, which increases with each new owner of the name. */
   public long token() {
     return token;
   }
 
-  /** Whether nobody else can have it now, by this process's clock. */
+  /** Returns whether this process is still the exclusive owner, according to its own clock. */
   public boolean isHeld() {
     return !isReleased.get() && !lost.isDone() && lease.isAlive();
   }
 
   /**
-   * The time for which nobody else can have it, even if no node is reached any more; only an
-   * operator who deletes the key can give it to somebody earlier.
+   * Returns how long ownership is guaranteed to stay exclusive, even if no node is reachable from
+   * now on. Only deleting the key lets another process take over sooner.
    */
   public Duration remaining() {
     return isReleased.get() ? Duration.ZERO : lease.remaining();
   }
 
   /**
-   * Completes when it is lost, with the reason; never after {@link #release}. That is a quarter of
-   * the ttl before somebody else can have it, unless an operator has deleted the key. Callbacks run
-   * on threads of their own and may wait.
+   * Completes with the reason when ownership is lost; never completes after {@link #release}. This
+   * happens a quarter of the TTL before another process can take over, unless an operator has
+   * deleted the key. Callbacks run on separate threads and may block.
    */
   public CompletionStage<String> lost() {
     return lost;
   }
 
-  /** Somebody may delete the key though the lease lives. */
+  /** Schedules a check of the key, which can be deleted while its lease is still alive. */
   private void checkKeyLater() {
     client.scheduler().later(lease.ttl().dividedBy(3), this::checkKey);
   }
@@ -122,8 +122,8 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Gives it up, so that the next one can have it when the result is there. If that fails because
-   * no node answers, the next one waits until the ttl is over.
+   * Releases ownership. Once the result completes, the next waiter can take over. If no node
+   * responds, the next waiter takes over when the TTL expires.
    */
   public Pending<Void> release() {
     Pending<Void> released = new Pending<>();
@@ -138,7 +138,7 @@ public final class Ownership implements AutoCloseable {
               if (failure == null) {
                 lease.giveBack();
               } else {
-                // Not renewed any more, it ends with the key in any case.
+                // Even if the revocation fails, renewals stop and the key expires with the lease.
                 lease.revoke();
               }
               LockQueue.complete(released, null, failure);
@@ -146,14 +146,14 @@ public final class Ownership implements AutoCloseable {
     return released;
   }
 
-  /** {@link #release Releases} it and waits for that. */
+  /** {@link #release Releases} ownership and waits for the result. */
   @Override
   public void close() {
     try {
       release().await();
     } catch (RefusedException | UnknownOutcomeException e) {
       LOG.warn(
-          "{} is not released, but ends by itself within {} s: {}",
+          "Could not release {}; it will expire within {} s: {}",
           name(),
           lease.ttl().toSeconds(),
           e.getMessage());

@@ -12,9 +12,9 @@ import synod.client.exception.RefusedException;
 import synod.model.KeyChange;
 import synod.model.request.Outcome.Reason;
 
-/** A place in a line that isn't the first one yet. */
+/** A queued lock request that waits for its predecessor. */
 final class QueuedRequest {
-  /** Between two looks at the line if no node answers. */
+  /** Delay before the queue is read again if no node responds. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final SynodClient client;
@@ -23,8 +23,9 @@ final class QueuedRequest {
   private final Pending<Ownership> turn;
 
   /**
-   * @param before the key right before the place
-   * @param turn completes when there is none; if it is cancelled, the place is given up
+   * @param before selects the request's predecessor
+   * @param turn completed when no predecessor remains; cancelling it removes the request from the
+   *     queue
    */
   QueuedRequest(SynodClient client, Range before, Ownership place, Pending<Ownership> turn) {
     this.client = client;
@@ -46,14 +47,15 @@ final class QueuedRequest {
 
   private void fail(String why) {
     turn.completeExceptionally(
-        new RefusedException(Reason.UNAVAILABLE, "lost the place in the line: " + why));
+        new RefusedException(Reason.UNAVAILABLE, "lost the position in the queue: " + why));
   }
 
   private void look() {
     if (turn.isDone()) {
       return;
     }
-    // Read first: a key before this place can only go away until the own one is read.
+    // Read the predecessor first: predecessors can only disappear, so an empty result still holds
+    // when this request's key is read.
     CompletableFuture<RangeResult> previous = client.range(before);
     client
         .get(place.key())

@@ -1,7 +1,7 @@
 /**
- * Ready-made tools on top of the store: {@link synod.client.recipe.Lock}, {@link
+ * Coordination recipes built on the store: {@link synod.client.recipe.Lock}, {@link
  * synod.client.recipe.LeaderElection}, {@link synod.client.recipe.Cache} and {@link
- * synod.client.recipe.Counter}. Locks and elections are those of {@code scripts/client lock} and
- * {@code elect}, and of {@code etcdctl lock} and {@code elect}: all exclude each other.
+ * synod.client.recipe.Counter}. Locks and elections interoperate with the {@code lock} and {@code
+ * elect} commands of {@code scripts/client} and {@code etcdctl}.
  */
 package synod.client.recipe;
