@@ -66,7 +66,7 @@ final class FailoverCommand implements Callable<Integer> {
   private static final int KEYS = 1_000;
   private static final int KEY_BYTES = 16;
   private static final int VALUE_BYTES = 100;
-  private static final int UNDER_WAY_MAX = 4_096;
+  private static final int IN_FLIGHT_MAX = 4_096;
 
   private final Apart apart;
 
@@ -271,6 +271,6 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   private static Driver driver(SynodServers servers, NodeConfig.Node node) {
-    return new SynodDriver(List.of(node), UNDER_WAY_MAX, false);
+    return new SynodDriver(List.of(node), IN_FLIGHT_MAX, false);
   }
 }

@@ -48,8 +48,8 @@ public final class ClosedLoop implements Generator {
   }
 
   @Override
-  public boolean awaitIdle(Duration patience) throws InterruptedException {
-    return running.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+  public boolean awaitIdle(Duration timeout) throws InterruptedException {
+    return running.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Sends one operation after the other. */

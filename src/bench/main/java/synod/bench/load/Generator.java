@@ -18,7 +18,7 @@ public interface Generator {
    *
    * @return false if something still is when the time is up
    */
-  boolean awaitIdle(Duration patience) throws InterruptedException;
+  boolean awaitIdle(Duration timeout) throws InterruptedException;
 
   /**
    * Adds an open loop's overdue operations at the end of a window: those due by now but not

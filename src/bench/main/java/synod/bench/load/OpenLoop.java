@@ -84,9 +84,9 @@ public final class OpenLoop implements Generator {
   }
 
   @Override
-  public boolean awaitIdle(Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    pacer.join(Math.max(1, patience.toMillis()));
+  public boolean awaitIdle(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    pacer.join(Math.max(1, timeout.toMillis()));
     while (idle.remainingCapacity() > 0) {
       if (System.nanoTime() - deadline > 0) {
         return false;

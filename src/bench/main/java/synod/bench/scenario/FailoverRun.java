@@ -16,7 +16,7 @@ import synod.bench.target.ServerFault;
  */
 public final class FailoverRun {
   /** Time limit for the election of a new leader. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Time that clients write undisturbed, before and after each fault. */
   private static final Duration CALM = Duration.ofSeconds(1);
@@ -77,10 +77,10 @@ public final class FailoverRun {
   }
 
   private void await(Gaps gaps, String otherwise) throws LostException, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (gaps.fewest() < RECOVERED) {
       if (System.nanoTime() - deadline > 0) {
-        throw new LostException(otherwise + " (for " + PATIENCE.toSeconds() + " s)");
+        throw new LostException(otherwise + " (for " + TIMEOUT.toSeconds() + " s)");
       }
       progress.show();
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);

@@ -27,7 +27,7 @@ import synod.bench.target.Target;
 /** Runs one load on one target for a while, and measures it. Used by one thread. */
 final class Meter implements AutoCloseable {
   /** Time limit for a stopped load to finish. */
-  private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(15);
 
   /** Length of the run-up before each window, as a fraction of the window, and its maximum. */
   private static final int SETTLING = 4;
@@ -75,7 +75,7 @@ final class Meter implements AutoCloseable {
       if (done != before) {
         before = done;
         changedAt = System.nanoTime();
-      } else if (System.nanoTime() - changedAt > DRAIN_PATIENCE.toNanos()) {
+      } else if (System.nanoTime() - changedAt > DRAIN_TIMEOUT.toNanos()) {
         throw lost(target, outcomes, "accepts no writes");
       }
     }
@@ -118,7 +118,7 @@ final class Meter implements AutoCloseable {
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     addMemory(figures, target.servers().pids());
     generator.stop();
-    boolean idle = generator.awaitIdle(DRAIN_PATIENCE);
+    boolean idle = generator.awaitIdle(DRAIN_TIMEOUT);
     if (done == 0) {
       throw lost(target, outcomes, "did nothing for " + window.toMillis() + " ms");
     }

@@ -27,14 +27,14 @@ import synod.node.config.NodeConfig;
  * that has lost its disk. Used by one thread.
  */
 public final class Recovery {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   /** The maximum request timeout of a node. */
-  private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration SETTLING = Duration.ofSeconds(2);
-  private static final int UNDER_WAY_MAX = 4_096;
+  private static final int IN_FLIGHT_MAX = 4_096;
   private static final double MEGA = 1e6;
 
   private final SynodServers servers;
@@ -99,7 +99,7 @@ public final class Recovery {
 
   private void checkpoints() throws InterruptedException {
     try (RecoveryLoad load =
-        RecoveryLoad.atRate(driver(servers.nodes()), small, UNDER_WAY_MAX, plan.rate)) {
+        RecoveryLoad.atRate(driver(servers.nodes()), small, IN_FLIGHT_MAX, plan.rate)) {
       let(SETTLING);
       load.take();
       for (int round = 1; round <= plan.rounds; round++) {
@@ -140,9 +140,9 @@ public final class Recovery {
 
   private long takeSnapshot(NodeConfig.Node node) {
     // Stale, so that only the snapshot is measured, without a linearizable read before it.
-    String path = "/v1/snapshot?consistency=stale&timeout=" + SNAPSHOT_PATIENCE.toSeconds() + "s";
+    String path = "/v1/snapshot?consistency=stale&timeout=" + SNAPSHOT_TIMEOUT.toSeconds() + "s";
     try {
-      return web.begin(SynodServers.url(node) + path, SNAPSHOT_PATIENCE);
+      return web.begin(SynodServers.url(node) + path, SNAPSHOT_TIMEOUT);
     } catch (IOException e) {
       throw new CommandFailedException(node.name() + " takes no snapshot: " + e.getMessage(), e);
     }
@@ -273,12 +273,12 @@ public final class Recovery {
   // All of it
 
   private Driver driver(List<NodeConfig.Node> nodes) {
-    return new SynodDriver(nodes, UNDER_WAY_MAX, false);
+    return new SynodDriver(nodes, IN_FLIGHT_MAX, false);
   }
 
   private void pause(long start, String why) throws InterruptedException {
-    if (System.nanoTime() - start > PATIENCE.toNanos()) {
-      throw new CommandFailedException(why + " (after " + PATIENCE.toSeconds() + " s)");
+    if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+      throw new CommandFailedException(why + " (after " + TIMEOUT.toSeconds() + " s)");
     }
     Optional<String> problem = servers.problem();
     if (problem.isPresent()) {

@@ -21,7 +21,7 @@ import synod.bench.load.Workload;
  * and the longest pause. Used by one thread.
  */
 final class RecoveryLoad implements AutoCloseable {
-  private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(15);
 
   private final ScheduledExecutorService timer = Timers.create("bench-retries");
   private final OutcomeCounts outcomes = new OutcomeCounts();
@@ -97,7 +97,7 @@ final class RecoveryLoad implements AutoCloseable {
   public void close() {
     generator.stop();
     try {
-      generator.awaitIdle(DRAIN_PATIENCE);
+      generator.awaitIdle(DRAIN_TIMEOUT);
     } catch (InterruptedException e) {
       // Stop without waiting any longer.
       Thread.currentThread().interrupt();

@@ -19,7 +19,7 @@ import synod.bench.target.Target;
 /** Runs one load on a store for a long time and samples its resource use. Used by one thread. */
 public final class Soak {
   /** Time without a success after which the store counts as failed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private final Target target;
   private final Supplier<Map<String, Map<Figure, Double>>> gauges;
@@ -84,7 +84,7 @@ public final class Soak {
           sample(meter);
         }
         generator.stop();
-        if (!generator.awaitIdle(PATIENCE)) {
+        if (!generator.awaitIdle(TIMEOUT)) {
           throw lost(plan.duration().toSeconds(), "left operations without an answer");
         }
       } finally {
@@ -117,8 +117,8 @@ public final class Soak {
     report.add(new SoakSample(seconds, store, gauges.get()));
     if (done > 0) {
       doneNanos = now.nanos();
-    } else if (now.nanos() - doneNanos > PATIENCE.toNanos()) {
-      throw lost(seconds, "did nothing for " + PATIENCE.toSeconds() + " s");
+    } else if (now.nanos() - doneNanos > TIMEOUT.toNanos()) {
+      throw lost(seconds, "did nothing for " + TIMEOUT.toSeconds() + " s");
     }
     if (target.servers().problem().isPresent()) {
       throw lost(seconds, "is not healthy any more");

@@ -31,7 +31,7 @@ import synod.bench.load.Schedule;
  * and on it one call for all its watches, as etcd's own client library does. Used by one thread.
  */
 public final class Watchers implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final long LOOK_MILLIS = 1;
   private static final int KEYS = 100;
   private static final int VALUE_BYTES = 100;
@@ -158,7 +158,7 @@ public final class Watchers implements AutoCloseable {
 
   private void await(OutcomeCounts outcomes, long expected, String what)
       throws LostException, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (outcomes.successes() < expected) {
       for (OutcomeCounts each : List.of(outcomes, begun)) {
         if (each.failures() > 0) {
@@ -168,7 +168,7 @@ public final class Watchers implements AutoCloseable {
       if (System.nanoTime() - deadline > 0) {
         throw new LostException(
             "only %,d of %,d %s within %d s"
-                .formatted(outcomes.successes(), expected, what, PATIENCE.toSeconds()));
+                .formatted(outcomes.successes(), expected, what, TIMEOUT.toSeconds()));
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }

@@ -22,14 +22,14 @@ final class Writers {
 
   private final List<Writer> writers = new ArrayList<>();
   private final Gaps gaps;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final ScheduledExecutorService timer = Timers.create("bench-writers");
   private volatile boolean stopped;
 
   /** Starts one writer for each list element; drivers may occur several times. */
-  Writers(List<Driver> drivers, Workload workload, Gaps gaps, Duration patience) {
+  Writers(List<Driver> drivers, Workload workload, Gaps gaps, Duration timeout) {
     this.gaps = gaps;
-    this.patienceNanos = patience.toNanos();
+    this.timeoutNanos = timeout.toNanos();
     for (int i = 0; i < drivers.size(); i++) {
       writers.add(new Writer(i, drivers.get(i), workload.draw(Mix.of(OperationKind.PUT))));
     }
@@ -76,7 +76,7 @@ final class Writers {
     private void look() {
       boolean late;
       synchronized (this) {
-        late = System.nanoTime() - current.startNanos > patienceNanos;
+        late = System.nanoTime() - current.startNanos > timeoutNanos;
       }
       if (late) {
         next();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class GeneratorTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Workload workload =
       new Workload(new KeyGenerator(100, 16), 10, Distribution.uniform(100), 1);
@@ -39,10 +39,10 @@ class GeneratorTest {
   void aClosedLoopKeepsItsNumberUnderWayUntilItIsStopped() throws Exception {
     ClosedLoop loop = closed(puts(), puts(), puts());
     loop.start();
-    assertThat(driver.underWay()).isEqualTo(3);
+    assertThat(driver.inFlight()).isEqualTo(3);
     for (int i = 0; i < 10; i++) {
       driver.succeedOne();
-      assertThat(driver.underWay()).isEqualTo(3);
+      assertThat(driver.inFlight()).isEqualTo(3);
     }
 
     loop.stop();
@@ -51,8 +51,8 @@ class GeneratorTest {
     driver.failOne("too late");
     driver.succeedOne();
 
-    assertThat(loop.awaitIdle(PATIENCE)).isTrue();
-    assertThat(driver.underWay()).isZero();
+    assertThat(loop.awaitIdle(TIMEOUT)).isTrue();
+    assertThat(driver.inFlight()).isZero();
     assertThat(outcomes.successes()).isEqualTo(12);
     assertThat(outcomes.take().getTotalCount()).isEqualTo(12);
   }
@@ -62,7 +62,7 @@ class GeneratorTest {
     ClosedLoop loop = closed(workload.fill());
     loop.start();
     driver.failOne("no leader");
-    await(() -> driver.underWay() == 1);
+    await(() -> driver.inFlight() == 1);
 
     assertThat(driver.sent().get(1)).isEqualTo(driver.sent().get(0));
     assertThat(outcomes.failures()).isEqualTo(1);
@@ -74,11 +74,11 @@ class GeneratorTest {
     Workload.Source fill = workload.fill();
     ClosedLoop loop = closed(fill, fill);
     loop.start();
-    while (driver.underWay() > 0) {
+    while (driver.inFlight() > 0) {
       driver.succeedOne();
     }
 
-    assertThat(loop.awaitIdle(PATIENCE)).isTrue();
+    assertThat(loop.awaitIdle(TIMEOUT)).isTrue();
     assertThat(driver.sent().stream().map(put -> new String(put.key())).distinct()).hasSize(100);
     assertThat(driver.sent()).hasSize(100).allMatch(put -> put.value().length == 10);
   }
@@ -91,7 +91,7 @@ class GeneratorTest {
     await(() -> overdue(loop).getTotalCount() >= 100);
     for (int i = 0; i < 50; i++) {
       driver.succeedOne();
-      await(() -> driver.underWay() == 1);
+      await(() -> driver.inFlight() == 1);
     }
 
     Histogram times = outcomes.take();
@@ -99,25 +99,25 @@ class GeneratorTest {
     assertThat(times.getMinValue()).isGreaterThan(40_000_000);
     loop.stop();
     driver.succeedOne();
-    assertThat(loop.awaitIdle(PATIENCE)).isTrue();
+    assertThat(loop.awaitIdle(TIMEOUT)).isTrue();
   }
 
   @Test
   void whatAnOpenLoopOwesIsCountedWithTheTimeItIsLate() throws Exception {
     OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 2, 1_000);
     loop.start();
-    await(() -> driver.underWay() == 2);
+    await(() -> driver.inFlight() == 2);
     await(() -> overdue(loop).getTotalCount() >= 100);
 
     Histogram overdue = overdue(loop);
-    assertThat(driver.underWay()).isEqualTo(2);
+    assertThat(driver.inFlight()).isEqualTo(2);
     assertThat(overdue.getMaxValue()).isGreaterThanOrEqualTo(98_000_000);
     assertThat(overdue.getValueAtPercentile(50))
         .isBetween(overdue.getMaxValue() / 3, 2 * overdue.getMaxValue() / 3);
     loop.stop();
     driver.succeedOne();
     driver.succeedOne();
-    assertThat(loop.awaitIdle(PATIENCE)).isTrue();
+    assertThat(loop.awaitIdle(TIMEOUT)).isTrue();
   }
 
   private static Histogram overdue(OpenLoop loop) {

@@ -21,7 +21,7 @@ public final class HeldDriver implements Driver {
     return List.copyOf(sent);
   }
 
-  public synchronized int underWay() {
+  public synchronized int inFlight() {
     return held.size();
   }
 

@@ -31,7 +31,7 @@ import synod.page.Browser;
  * the page is itself. Usage: see scripts/page-cost.
  */
 public final class PageCost {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int VIEWERS = 5;
   private static final int PAINTS = 11;
   private static final int WINDOW_SECONDS = 4;
@@ -59,7 +59,7 @@ public final class PageCost {
     LocalCluster cluster =
         LocalCluster.create(work.resolve("cluster"), Ports.free(3), "", NodeLauncher.REAL);
     try {
-      cluster.start(PATIENCE, System.err::println);
+      cluster.start(TIMEOUT, System.err::println);
       PageCost cost = new PageCost(work, cluster, Integer.parseInt(arguments[2]));
       switch (arguments[1]) {
         case "streams" -> cost.throughput("readers of /v1/events", cost.readers());
@@ -172,7 +172,7 @@ public final class PageCost {
 
   private Window window(String... load) throws IOException {
     // A leader that the machine held up for too long may have been replaced just now.
-    cluster.awaitServing(cluster.nodes(), PATIENCE, System.err::println);
+    cluster.awaitServing(cluster.nodes(), TIMEOUT, System.err::println);
     long began = System.nanoTime();
     long before = nodesNanos();
     long browserBefore = browserNanos();
@@ -279,8 +279,8 @@ public final class PageCost {
           browser.driver().switchTo().window(windows.get(i));
           browser.size(1280, 900);
           browser.driver().get(url(i) + "/");
-          browser.await("connection", "live", PATIENCE);
-          browser.await("!document.hidden", PATIENCE);
+          browser.await("connection", "live", TIMEOUT);
+          browser.await("!document.hidden", TIMEOUT);
         }
       }
 
@@ -305,9 +305,9 @@ public final class PageCost {
     for (int i = 0; i < PAINTS; i++) {
       try (Browser browser = new Browser(Files.createTempDirectory(work, "profile"), 1280, 900)) {
         browser.driver().get(url(i) + "/");
-        browser.await("summary", "leads", PATIENCE);
+        browser.await("summary", "leads", TIMEOUT);
         live.add(number(browser, "performance.now()"));
-        browser.await("performance.getEntriesByName('first-contentful-paint').length", PATIENCE);
+        browser.await("performance.getEntriesByName('first-contentful-paint').length", TIMEOUT);
         paints.add(
             number(browser, "performance.getEntriesByName('first-contentful-paint')[0].startTime"));
       }
@@ -321,7 +321,7 @@ public final class PageCost {
       browser.driver().get("about:blank");
       say("an empty page: %s", memory(browser));
       browser.driver().get(url(0) + "/");
-      browser.await("summary", "leads", PATIENCE);
+      browser.await("summary", "leads", TIMEOUT);
       say("at the start: %s", memory(browser));
       long end = System.nanoTime() + time.toNanos();
       for (int minute = 1; System.nanoTime() < end; minute++) {

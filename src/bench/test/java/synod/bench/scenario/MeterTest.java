@@ -28,7 +28,7 @@ class MeterTest {
   /** What a slow disk can't take within a write's time isn't put under way. */
   @ParameterizedTest
   @CsvSource({"100, 128", "65536, 64", "1048576, 4"})
-  void fillingKeepsFourMebibytesUnderWayAtMost(int valueBytes, int underWay) throws Exception {
+  void fillingKeepsFourMebibytesUnderWayAtMost(int valueBytes, int inFlight) throws Exception {
     HeldDriver driver = new HeldDriver();
     List<Integer> seen = new ArrayList<>();
     Workload workload =
@@ -38,14 +38,14 @@ class MeterTest {
       meter.fill(
           target,
           () -> {
-            seen.add(driver.underWay());
-            while (driver.underWay() > 0) {
+            seen.add(driver.inFlight());
+            while (driver.inFlight() > 0) {
               driver.succeedOne();
             }
           });
     }
 
-    assertThat(seen).startsWith(underWay);
+    assertThat(seen).startsWith(inFlight);
     assertThat(driver.sent()).hasSize(KEYS);
   }
 
@@ -69,7 +69,7 @@ class MeterTest {
 
       generator.stop();
       for (HeldDriver client : clients) {
-        while (client.underWay() > 0) {
+        while (client.inFlight() > 0) {
           client.succeedOne();
         }
       }
@@ -78,7 +78,7 @@ class MeterTest {
   }
 
   private static void awaitInFlight(List<HeldDriver> clients, Integer... counts) {
-    while (!clients.stream().map(HeldDriver::underWay).toList().equals(List.of(counts))) {
+    while (!clients.stream().map(HeldDriver::inFlight).toList().equals(List.of(counts))) {
       Thread.onSpinWait();
     }
   }

@@ -18,15 +18,15 @@ class WritersTest {
   private final HeldDriver driver = new HeldDriver();
   private final Gaps gaps = new Gaps(1, System.nanoTime());
 
-  private Writers start(Duration patience) {
-    return new Writers(List.of(driver), workload, gaps, patience);
+  private Writers start(Duration timeout) {
+    return new Writers(List.of(driver), workload, gaps, timeout);
   }
 
   @Test
   void aClientHasOneWriteUnderWayAndBeginsTheNextWhenItSucceeded() {
     Writers writers = start(Duration.ofHours(1));
     for (int i = 0; i < 5; i++) {
-      assertThat(driver.underWay()).isEqualTo(1);
+      assertThat(driver.inFlight()).isEqualTo(1);
       driver.succeedOne();
     }
     assertThat(gaps.fewest()).isEqualTo(5);
@@ -53,7 +53,7 @@ class WritersTest {
     awaitSent(2);
 
     assertThat(gaps.fewest()).isZero();
-    assertThat(driver.underWay()).isEqualTo(1);
+    assertThat(driver.inFlight()).isEqualTo(1);
     writers.stop();
   }
 

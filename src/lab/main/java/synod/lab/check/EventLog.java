@@ -11,8 +11,8 @@ import synod.lab.search.Model;
 import synod.lab.search.Subject;
 
 /**
- * Base for the logs of other checkers: one event per line in real-time order, by processes with one
- * operation at a time. Times are line numbers.
+ * Base class for parsers of other checkers' logs. Each line is one event, in real-time order, and
+ * each process has one operation in flight at a time. Times are line numbers.
  */
 abstract class EventLog<S, O> implements Lines.Parser {
   private final Model<S, O> model;
@@ -39,7 +39,7 @@ abstract class EventLog<S, O> implements Lines.Parser {
   }
 
   /**
-   * @param operation with its outcome, null if it constrains nothing
+   * @param operation the operation with its outcome, null if it constrains nothing
    */
   final void end(String process, String part, String what, O operation, long line) {
     Started<O> started = started(process, part, what);
@@ -84,7 +84,10 @@ abstract class EventLog<S, O> implements Lines.Parser {
         .add(new Interval<>(operation, (int) started.line(), end, source));
   }
 
-  /** All operations read; one without an end in the log may take effect at any time. */
+  /**
+   * Returns all operations read. An operation that never ends in the log may take effect at any
+   * time.
+   */
   final Subject<S, O> subject() {
     running.forEach(
         (process, started) -> {

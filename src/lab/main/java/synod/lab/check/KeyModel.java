@@ -12,9 +12,9 @@ import synod.lab.search.Interval;
 import synod.lab.search.Model;
 
 /**
- * One key of a store with etcd's revisions: conditional puts and deletes, whose answers carry the
- * revision that they made, and reads, whose answers carry the value's mod revision. Revisions of a
- * key strictly rise; a deletion of nothing and a failed condition make none.
+ * Model of one key in a store with etcd's revisions. Conditional puts and deletes report the
+ * revision that they created, and reads report the value's mod revision. A key's revisions strictly
+ * increase. Deleting an absent key or failing a condition creates no revision.
  */
 final class KeyModel implements Model<KeyState, KeyModel.Op> {
   /**
@@ -27,7 +27,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
       return new Op(entry.operation(), entry.open() ? null : entry.outcome());
     }
 
-    /** The value that the operation observed, for a write the previous one; null if none. */
+    /** The value that the operation observed (for a write, the previous value); null if none. */
     Seen seen() {
       if (outcome instanceof Response.Read read) {
         return read.seen();
@@ -109,7 +109,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
    * Narrows the state to the cases in which the condition fails and the key is at the reported
    * revision.
    */
-  private static KeyState failed(KeyState state, Condition condition, long told) {
+  private static KeyState failed(KeyState state, Condition condition, long reported) {
     KeyState failing = null;
     if (condition instanceof Condition.ModRevision expected) {
       failing = state.notAt(expected.revision());
@@ -118,10 +118,10 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     } else if (condition instanceof Condition.Present) {
       failing = state.absent() ? state : null;
     }
-    if (failing == null || told == Response.UNREPORTED) {
+    if (failing == null || reported == Response.UNREPORTED) {
       return failing;
     }
-    return told == 0 ? (failing.absent() ? failing : null) : failing.at(told);
+    return reported == 0 ? (failing.absent() ? failing : null) : failing.at(reported);
   }
 
   private static KeyState narrow(KeyState state, Seen seen) {
@@ -185,8 +185,8 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   /**
    * Operations that must follow an acknowledged write: those called after its return, changes with
-   * a higher revision, and reads that saw its revision or a higher one. The others come before it
-   * or change nothing, so they may be left out. Open operations may follow it too.
+   * a higher revision, and reads that saw its revision or a higher one. All other operations come
+   * before it or change nothing, so they may be left out. Open operations may follow it too.
    */
   @Override
   public Optional<Continuation<KeyState, Op>> after(

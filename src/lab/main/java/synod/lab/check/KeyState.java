@@ -6,10 +6,10 @@ import java.util.Objects;
 import synod.lab.history.Bytes;
 
 /**
- * Possible states of a key: absent, or a value at one of a set of mod revisions. The set has one
- * revision if a client was told it. After a write of unknown outcome it has every revision from a
- * lower bound on, except those ruled out by failed conditions since. Methods that narrow the state
- * return null if no state is left.
+ * The possible states of a key: absent, or a value at one of a set of mod revisions. If a client
+ * saw the revision, the set contains only that revision. After a write of unknown outcome it
+ * contains every revision from a lower bound on, except revisions that later failed conditions
+ * ruled out. Methods that narrow the state return null if no state is left.
  */
 final class KeyState {
   static final KeyState INITIAL = new KeyState(null, 0, false, List.of());
@@ -22,8 +22,8 @@ final class KeyState {
   /**
    * @param value null if absent
    * @param lowest the lower bound of the latest change's revision
-   * @param exact whether that is the only possible one; false if absent, where it makes no
-   *     difference
+   * @param exact whether the lower bound is the only possible revision; false if absent, where it
+   *     makes no difference
    * @param ruledOut excluded revisions above the lower bound, ascending; empty if exact or absent
    */
   private KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {

@@ -15,15 +15,16 @@ import synod.lab.search.Interval;
 import synod.lab.search.Subject;
 
 /**
- * Checks a history of a key-value store with revisions: each key's operations must be linearizable,
- * an operation of unknown outcome taking effect at any time after its call or never; revisions must
- * be unique and rise with time across keys ({@link RevisionCheck}); stale reads must have seen an
- * earlier state that existed ({@link PrefixCheck}). A history is linearizable exactly if each key's
- * part is. A transaction is judged as one operation for each of its keys: all took effect at the
- * revision that the client was told, and each read that tells the store's revision must have seen
- * either all of them or none. The other two checks only use revisions that were reported; they
- * don't test whether the revisions implied by writes of unknown outcome on several keys are
- * consistent. Any thread may call.
+ * Checks a history of a key-value store with revisions. Each key's operations must be linearizable,
+ * where an operation of unknown outcome may take effect at any time after its call, or never.
+ * Revisions must be unique and increase over time across keys ({@link RevisionCheck}). Stale reads
+ * must have seen a state that existed earlier ({@link PrefixCheck}).
+ *
+ * <p>A history is linearizable if and only if each key's part is. A transaction is checked as one
+ * operation per key: all of them take effect at the revision reported to the client, and a read
+ * that reports the store's revision must have seen all of them or none. The revision and prefix
+ * checks use only reported revisions; they don't test whether the revisions implied by writes of
+ * unknown outcome on several keys are consistent. Thread-safe.
  */
 public final class LinearizabilityChecker {
   private LinearizabilityChecker() {}

@@ -8,7 +8,7 @@ import synod.lab.check.AppendModel.Op;
 import synod.lab.check.AppendModel.Put;
 
 /**
- * porcupine's log of a map of texts: {@code {:process P, :type :invoke|:ok, :f :get|:put|:append,
+ * porcupine's log of a map of strings: {@code {:process P, :type :invoke|:ok, :f :get|:put|:append,
  * :key "K", :value "V"}}. A key that was never written reads as the empty string.
  */
 final class MapLog extends EventLog<String, Op> {

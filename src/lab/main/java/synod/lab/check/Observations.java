@@ -47,13 +47,13 @@ final class Observations {
       if (each.operation().operation() instanceof Invocation.Put put) {
         writers.merge(put.value(), 1, Integer::sum);
       }
-      Seen told = each.operation().seen();
-      if (told != null && !told.absent()) {
-        seen.add(told.value());
-        if (told.modRevision() != Response.UNREPORTED) {
+      Seen reported = each.operation().seen();
+      if (reported != null && !reported.absent()) {
+        seen.add(reported.value());
+        if (reported.modRevision() != Response.UNREPORTED) {
           sightings.merge(
-              told.value(),
-              new Sighting(told.modRevision(), each.end()),
+              reported.value(),
+              new Sighting(reported.modRevision(), each.end()),
               (a, b) -> a.before() <= b.before() ? a : b);
         }
       }

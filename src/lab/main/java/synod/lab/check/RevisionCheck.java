@@ -15,10 +15,10 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 
 /**
- * Checks the store's revisions across keys in one pass in real-time order: every write makes its
- * own revision, a revision belongs to one key, except for those of one transaction, and an
- * operation called after a revision was made or seen gets a later one (a write) or sees a store
- * that has reached it (a linearizable read).
+ * Checks the store's revisions across keys, in one pass in real-time order. Every write creates its
+ * own revision, and a revision belongs to a single key unless a transaction created it. Once a
+ * revision has been created or seen, a write called later gets a higher revision, and a
+ * linearizable read called later sees at least that revision.
  */
 final class RevisionCheck {
   private final Map<Long, OperationHistory.Entry> witnesses = new HashMap<>();

@@ -14,9 +14,9 @@ import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
 /**
- * Infers outcomes of transactions whose client wasn't told any: if somebody saw a value that only
- * one of them wrote, then it took effect at that revision, and so did all of its puts. Its deletes
- * stay unknown, as they change nothing if their keys didn't exist.
+ * Infers the outcomes of transactions that received no response. If an operation saw a value that
+ * only one such transaction wrote, then all of that transaction's puts took effect at that
+ * revision. Its deletes stay unknown, because they change nothing if their keys didn't exist.
  */
 final class SeenTransactions {
   private record Value(Bytes key, Bytes value) {}
@@ -26,7 +26,7 @@ final class SeenTransactions {
 
   private SeenTransactions() {}
 
-  /** The same operations in the same order, with what can be inferred. */
+  /** Returns the same operations in the same order, with the inferred outcomes filled in. */
   static List<OperationHistory.Entry> applyTo(List<OperationHistory.Entry> entries) {
     if (entries.stream().noneMatch(SeenTransactions::isOpenPut)) {
       return entries;
@@ -46,7 +46,7 @@ final class SeenTransactions {
     return known;
   }
 
-  /** By transaction. */
+  /** The first sighting of each transaction, by transaction id. */
   private static Map<Long, Sighting> sightings(List<OperationHistory.Entry> entries) {
     Map<Value, OperationHistory.Entry> writers = new HashMap<>();
     Set<Value> ambiguous = new HashSet<>();

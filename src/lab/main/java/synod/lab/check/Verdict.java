@@ -6,10 +6,10 @@ import java.util.Locale;
 /**
  * The checker's verdict on a history.
  *
- * @param explanation for people: the violation with the operations that prove it, or the reason for
- *     no decision; empty if the history is correct
+ * @param explanation a human-readable text: the violation with the operations that prove it, or why
+ *     the check is undecided; empty if the history is correct
  * @param operations the number of operations checked
- * @param open the number of them with an unknown outcome
+ * @param open the number of operations with an unknown outcome
  * @param keys the number of keys
  * @param steps the number of model steps needed
  * @param notes remarks, such as a truncated last line
@@ -26,9 +26,9 @@ public record Verdict(
   public enum Status {
     /** The history is linearizable, and its revisions and stale reads are correct. */
     OK,
-    /** The history violates one of these. */
+    /** The history is not linearizable, or a revision or stale read is wrong. */
     VIOLATION,
-    /** The budget was used up before a decision. */
+    /** The budget was exhausted before a decision. */
     UNDECIDED
   }
 

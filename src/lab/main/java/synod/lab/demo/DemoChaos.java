@@ -16,10 +16,11 @@ import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
 /**
- * Stops roles according to a plan: in its duration every role of every node once, as many acceptors
- * at the same time as the cluster bears, and the leader's proposer. In a cluster that belongs to
- * the demo alone every node's own scheduler stops random roles besides; in one that others use a
- * quorum of acceptors stays up, and nothing is left to be switched off if this program dies.
+ * Stops roles according to a plan. During a run it stops every role of every node once, as many
+ * acceptors at once as the cluster tolerates, and the leader's proposer. If the demo owns the
+ * cluster, each node's chaos scheduler also stops random roles. In a shared cluster a quorum of
+ * acceptors always stays up, and the schedulers stay off so that no chaos continues if this program
+ * dies.
  */
 final class DemoChaos {
   /** Roles to stop. */
@@ -35,8 +36,8 @@ final class DemoChaos {
   static final int LONGEST_MILLIS = 1_500;
 
   /**
-   * Planned stops happen in this part of the duration, so that the last roles are back before the
-   * end.
+   * Fraction of the duration in which planned stops happen, so that the last roles have restarted
+   * before the end.
    */
   private static final double LAST_SHOT = 0.85;
 
@@ -57,13 +58,13 @@ final class DemoChaos {
   private boolean togetherHit;
 
   /**
-   * A planned stop of one role of one node; null if the node depends on the current leader or on
-   * which nodes are up.
+   * A planned stop of one role. The node is null if it depends on the current leader or on which
+   * nodes are up.
    */
   private record Shot(HttpNode node, String role) {}
 
   /**
-   * @param isShared whether others use the cluster
+   * @param isShared whether other clients also use the cluster
    */
   DemoChaos(
       Mode mode,
@@ -80,8 +81,8 @@ final class DemoChaos {
     this.random = new Random(seed);
   }
 
-  /** How many acceptors may be down while the store serves. */
-  static int bearable(Quorums quorums) {
+  /** The number of acceptors that can be down while the cluster remains available. */
+  static int tolerable(Quorums quorums) {
     return quorums.size() - Math.max(quorums.phase1(), quorums.phase2());
   }
 
@@ -106,7 +107,7 @@ final class DemoChaos {
       }
     }
     Collections.shuffle(shots, random);
-    // Stops that need a certain situation come first, to have the whole duration for it.
+    // Stops with a precondition come first, so that they have the whole run to meet it.
     plan.add(new Shot(null, "acceptor"));
     if (mode == Mode.ALL) {
       plan.add(new Shot(null, "proposer"));
@@ -153,7 +154,7 @@ final class DemoChaos {
   }
 
   /**
-   * Makes the next planned stop if it is due. If that isn't possible now it is tried again soon,
+   * Performs the next planned stop if it is due. A stop that isn't possible yet is retried soon,
    * and later stops make up for the delay.
    */
   void proceed(long now, NodeStatuses statuses) {
@@ -169,21 +170,21 @@ final class DemoChaos {
     }
   }
 
-  /** Whether all planned stops were made. Any thread may ask. */
+  /** Whether all planned stops have been performed. Thread-safe. */
   boolean isDone() {
     return plan.isEmpty();
   }
 
   private boolean fire(Shot shot, NodeStatuses statuses) {
     if (shot.node() != null) {
-      return (!isShared || canBear(1, statuses)) && kill(shot.node(), shot.role(), downtime());
+      return (!isShared || canTolerate(1, statuses)) && kill(shot.node(), shot.role(), downtime());
     }
     return shot.role().equals("proposer") ? killLeader(statuses) : killTogether(statuses);
   }
 
-  /** Whether a quorum of acceptors is left if so many more stop. */
-  private boolean canBear(int more, NodeStatuses statuses) {
-    return quorums.size() - statuses.upAcceptors().size() + more <= bearable(quorums);
+  /** Whether a quorum remains if this many more acceptors stop. */
+  private boolean canTolerate(int more, NodeStatuses statuses) {
+    return quorums.size() - statuses.upAcceptors().size() + more <= tolerable(quorums);
   }
 
   private boolean killLeader(NodeStatuses statuses) {
@@ -196,10 +197,10 @@ final class DemoChaos {
     return hit;
   }
 
-  /** Stops as many acceptors at once as the store bears. */
+  /** Stops as many acceptors at once as the cluster tolerates. */
   private boolean killTogether(NodeStatuses statuses) {
-    int count = bearable(quorums);
-    if (!canBear(count, statuses)) {
+    int count = tolerable(quorums);
+    if (!canTolerate(count, statuses)) {
       return false;
     }
     List<HttpNode> victims = new ArrayList<>(nodes);
@@ -217,7 +218,7 @@ final class DemoChaos {
     try {
       return http.post(node, "/v1/chaos/kill", Map.of("role", role, "downtime", downtime));
     } catch (IOException e) {
-      return false; // the node doesn't answer now
+      return false; // the node is unreachable
     }
   }
 
@@ -228,7 +229,7 @@ final class DemoChaos {
   /**
    * The planned stops that never happened; empty if all did.
    *
-   * @param stops how often each role was stopped, as {@code n3 acceptor}
+   * @param stops how often each role was stopped, by names such as {@code n3 acceptor}
    */
   List<String> missed(Map<String, Long> stops) {
     List<String> missed = new ArrayList<>();
@@ -243,7 +244,7 @@ final class DemoChaos {
       missed.add("the leader's proposer was never stopped");
     }
     if (mode != Mode.OFF && !togetherHit) {
-      missed.add(bearable(quorums) + " acceptors were never down at once");
+      missed.add(tolerable(quorums) + " acceptors were never down at once");
     }
     return missed;
   }

@@ -15,8 +15,8 @@ import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 
 /**
- * One client of the demo: puts, gets and deletes capitals, also two at once, and counts the
- * outcomes.
+ * One client of the demo. It puts, gets and deletes capitals, updates pairs of them in
+ * transactions, and counts the outcomes.
  */
 final class DemoClient implements Runnable {
   /** Minimum number of operations of each kind, however short the demo. */
@@ -33,7 +33,7 @@ final class DemoClient implements Runnable {
   private long visits;
 
   /**
-   * @param prefix of all keys
+   * @param prefix the prefix of all keys
    * @param random used only by this client
    * @param pauseNanos the pause between two operations
    */
@@ -112,7 +112,7 @@ final class DemoClient implements Runnable {
     return new Invocation.Put(key(item), Bytes.utf8(value), Invocation.Condition.NONE);
   }
 
-  /** Puts for a visit to this capital and another one. */
+  /** Returns the puts that record a visit to this capital and to another random one. */
   private List<Invocation> together(DataSet.Item item) {
     DataSet.Item other = DataSet.ITEMS.get(random.nextInt(DataSet.ITEMS.size()));
     return Stream.of(item, other)

@@ -34,18 +34,18 @@ import synod.node.config.Ports;
     mixinStandardHelpOptions = true,
     description = {
       "Run clients against a cluster while chaos stops roles, and check that nothing is lost.",
-      "Exit code 0 only if every acknowledged write is there, the history is linearizable, the replicas agree and chaos stopped what it should."
+      "Exit code 0 only if every acknowledged write is present, the history is linearizable, the replicas agree and chaos performed all planned stops."
     })
 public final class DemoCommand implements AddedCommand {
   /**
-   * Launches short-lived nodes: in a minute an optimizing compiler would take most of the processor
-   * without paying off.
+   * Launches short-lived nodes without the optimizing JIT compiler, which would use most of the CPU
+   * and not pay off in a one-minute run.
    */
   private static final NodeLauncher LAUNCHER =
       new NodeLauncher(NodeLauncher.REAL.mainClass(), List.of("-XX:TieredStopAtLevel=1"));
 
-  private static final Duration START_PATIENCE = Duration.ofSeconds(60);
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   @Spec private CommandSpec spec;
@@ -92,8 +92,8 @@ public final class DemoCommand implements AddedCommand {
     Thread cleanUp = new Thread(() -> cleanUp(cluster, directory));
     Runtime.getRuntime().addShutdownHook(cleanUp);
     try {
-      cluster.start(START_PATIENCE, line -> out.println("  " + line));
-      return options.tell(play(cluster, mode));
+      cluster.start(START_TIMEOUT, line -> out.println("  " + line));
+      return options.publish(play(cluster, mode));
     } finally {
       Runtime.getRuntime().removeShutdownHook(cleanUp);
       cleanUp(cluster, directory);
@@ -110,7 +110,7 @@ public final class DemoCommand implements AddedCommand {
     Map<String, Long> stops = run.stops(run.await(statuses -> statuses.atRest(nodes)));
     run.readEverywhere();
     run.await(statuses -> statuses.atRest(nodes));
-    List<String> killed = cluster.stop(STOP_PATIENCE);
+    List<String> killed = cluster.stop(STOP_TIMEOUT);
     DemoReport report = run.report(stops);
     int acknowledged = run.acknowledged().size();
     List<DiskAudit> audits = DiskAudit.of(cluster.nodes(), run.acknowledged());
@@ -143,7 +143,7 @@ public final class DemoCommand implements AddedCommand {
         Files.delete(file);
       }
     } catch (IOException e) {
-      out.println("not all of " + directory + " could be deleted: " + e);
+      out.println("could not completely delete " + directory + ": " + e);
     }
   }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.Durations;
 
-/** Options of the clients' work. */
+/** Workload options shared by the demo and exercise commands. */
 final class DemoOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -22,10 +22,10 @@ final class DemoOptions {
       names = "--duration",
       defaultValue = "20s",
       converter = Durations.class,
-      description = "least duration of the clients' work, as in 90s or 2m (${DEFAULT-VALUE})")
+      description = "minimum duration of the workload, such as 90s or 2m (${DEFAULT-VALUE})")
   private Duration duration;
 
-  @Option(names = "--seed", description = "seed of clients and chaos (a random one)")
+  @Option(names = "--seed", description = "seed for the clients and chaos (random by default)")
   private long seed = new Random().nextLong() >>> 1;
 
   @Option(names = "--clients", description = "number of concurrent clients (${DEFAULT-VALUE})")
@@ -34,7 +34,7 @@ final class DemoOptions {
   @Option(
       names = "--rate",
       description =
-          "target rate of all clients together, in operations a second (${DEFAULT-VALUE})")
+          "target rate of all clients together, in operations per second (${DEFAULT-VALUE})")
   private int rate;
 
   @Option(
@@ -50,7 +50,7 @@ final class DemoOptions {
   }
 
   /**
-   * @throws ParameterException if a number is wrong
+   * @throws ParameterException if a number is out of range
    */
   void check() {
     if (clients < 1 || rate < 1) {
@@ -75,8 +75,8 @@ final class DemoOptions {
     return Duration.ofSeconds(clients).toNanos() / rate;
   }
 
-  /** Prints the result, writes it to the file if one is wanted, and gives the exit code. */
-  int tell(DemoReport report) throws IOException {
+  /** Prints the report, writes it to the JSON file if requested, and returns the exit code. */
+  int publish(DemoReport report) throws IOException {
     report.print(System.out);
     if (jsonFile != null) {
       Files.write(

@@ -30,7 +30,7 @@ final class DemoReport {
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param perSecond operations, over the whole time
+   * @param perSecond the average number of operations per second
    * @param recorded the number of operations in the history
    */
   DemoReport(
@@ -55,11 +55,11 @@ final class DemoReport {
   }
 
   /**
-   * Adds what every replica was found to hold.
+   * Adds the results of the replica audits.
    *
    * @param acknowledged the number of acknowledged writes
-   * @param found one record a replica, for the JSON file
-   * @param lines the same for people
+   * @param found one record per replica, for the JSON file
+   * @param lines the same results in human-readable form
    */
   void replicas(int acknowledged, List<?> found, List<String> lines) {
     this.acknowledged = acknowledged;
@@ -79,7 +79,7 @@ final class DemoReport {
   /** Checks the results and records problems. */
   void judge() {
     if (!verdict.ok()) {
-      problem("the history is not shown to be linearizable");
+      problem("the history could not be verified as linearizable");
     }
     long count = lines.stream().mapToLong(Tally.Line::count).sum();
     long succeeded = lines.stream().mapToLong(Tally.Line::succeeded).sum();
@@ -114,7 +114,7 @@ final class DemoReport {
     }
     out.printf(
         Locale.ROOT,
-        "%.0f operations a second; longest time without a success: %d ms; with a quorum of acceptors up: %d ms%n",
+        "%.0f operations per second; longest time without a success: %d ms; with a quorum of acceptors up: %d ms%n",
         perSecond,
         longestGapMillis,
         longestGapWithQuorumMillis);

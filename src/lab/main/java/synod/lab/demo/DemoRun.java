@@ -30,16 +30,16 @@ import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
 
 /**
- * Concurrent clients that use a running cluster while chaos stops roles of its nodes: what the demo
- * and the exercise have in common. Tells what happens, and records every operation for the
- * judgement.
+ * Runs concurrent clients against a cluster while chaos stops roles. Prints events as they happen
+ * and records every operation for the linearizability check. Used by both the demo and the
+ * exercise.
  */
 final class DemoRun {
-  private static final Duration REST_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration REST_TIMEOUT = Duration.ofSeconds(30);
 
   /** Chaos stops roles, not nodes, so a node may answer again right after a timeout. */
-  static final Failover.Patience CLIENT_PATIENCE =
-      new Failover.Patience(Duration.ofMillis(1_500), Duration.ofSeconds(8), Duration.ZERO);
+  static final Failover.Timeouts CLIENT_TIMEOUTS =
+      new Failover.Timeouts(Duration.ofMillis(1_500), Duration.ofSeconds(8), Duration.ZERO);
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -60,9 +60,9 @@ final class DemoRun {
   private double perSecond;
 
   /**
-   * @param prefix of all keys that are used
-   * @param nodes all of the cluster, which serves
-   * @throws CommandFailedException if none of them answers
+   * @param prefix the prefix of all keys used
+   * @param nodes all nodes of the cluster, which must be available
+   * @throws CommandFailedException if no node responds
    */
   DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, NodeHttp http) {
     this.options = options;
@@ -90,7 +90,7 @@ final class DemoRun {
     return acknowledged;
   }
 
-  /** Fills the store, and lets clients and chaos work for the wanted time. */
+  /** Populates the store, then runs the clients and chaos for the configured duration. */
   void play(DemoChaos chaos) throws IOException, InterruptedException {
     DemoClient populating = client("setup", new Tally(), 0, () -> false);
     DataSet.ITEMS.forEach(populating::populate);
@@ -101,7 +101,7 @@ final class DemoRun {
     long end = start + options.duration().toNanos();
     // A stop may have to wait until other roles are back, so the plan can outlast a short duration.
     BooleanSupplier goesOn =
-        () -> System.nanoTime() - end < (chaos.isDone() ? 0 : REST_PATIENCE.toNanos());
+        () -> System.nanoTime() - end < (chaos.isDone() ? 0 : REST_TIMEOUT.toNanos());
     tally.start(start);
     chaos.start(start, options.duration().toNanos());
     Narrator narrator =
@@ -149,11 +149,11 @@ final class DemoRun {
     }
   }
 
-  /** Ends the clients' work, finished or not, and waits for their last requests. */
+  /** Interrupts the clients and waits for their last requests. */
   void end() {
     threads.shutdownNow();
     try {
-      threads.awaitTermination(CLIENT_PATIENCE.attempt().toMillis(), TimeUnit.MILLISECONDS);
+      threads.awaitTermination(CLIENT_TIMEOUTS.attempt().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -162,7 +162,7 @@ final class DemoRun {
   private DemoClient client(String name, Tally counting, int number, BooleanSupplier goesOn) {
     Random random = new Random(options.seed() + number);
     StoreClient client =
-        new StoreClient(name, http, Recorder.of(history), acknowledged, CLIENT_PATIENCE, random);
+        new StoreClient(name, http, Recorder.of(history), acknowledged, CLIENT_TIMEOUTS, random);
     return new DemoClient(
         name,
         prefix,
@@ -186,7 +186,7 @@ final class DemoRun {
    * @throws CommandFailedException if that takes too long
    */
   NodeStatuses await(Predicate<NodeStatuses> wanted) {
-    long deadline = System.nanoTime() + REST_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + REST_TIMEOUT.toNanos();
     while (true) {
       NodeStatuses statuses = NodeStatuses.read(nodes, http);
       if (wanted.test(statuses)) {
@@ -195,7 +195,7 @@ final class DemoRun {
       if (System.nanoTime() > deadline) {
         throw new CommandFailedException(
             "the cluster didn't become healthy within "
-                + REST_PATIENCE.toSeconds()
+                + REST_TIMEOUT.toSeconds()
                 + " s after chaos ended; down: "
                 + statuses.down().keySet()
                 + ", answering: "

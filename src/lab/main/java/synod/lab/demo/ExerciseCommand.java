@@ -29,20 +29,20 @@ import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
-/** {@code synod exercise}: the demo's run on a cluster that is there already. */
+/** {@code synod exercise}: runs the demo's workload against an existing cluster. */
 @Command(
     name = "exercise",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Use a running cluster from concurrent clients while some of its acceptors stop, check that nothing is lost, and explain why.",
-      "Uses only keys of its own, and deletes them at the end. A quorum of acceptors stays up, so others can go on using the cluster. Every node must allow chaos: synod.chaos.http = on.",
+      "Run concurrent clients against an existing cluster while some of its acceptors stop, check that nothing is lost, and explain why.",
+      "Uses only its own keys, and deletes them at the end. A quorum of acceptors stays up, so other clients can keep using the cluster. Every node must allow chaos: synod.chaos.http = on.",
       "Exit code 0 only if every replica has every acknowledged write, the history is linearizable and every acceptor was stopped."
     })
 public final class ExerciseCommand implements AddedCommand {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration MARGIN = Duration.ofSeconds(2);
-  private static final Duration AUDIT_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration AUDIT_TIMEOUT = Duration.ofSeconds(30);
 
   private final ObjectMapper json = new ObjectMapper();
   private final PrintStream out = System.out;
@@ -53,7 +53,7 @@ public final class ExerciseCommand implements AddedCommand {
 
   private boolean isCleanedUp;
 
-  /** A node under the name that it gives itself. */
+  /** A node, with the name that it reports in its status. */
   private record Member(String name, String url) implements HttpNode {}
 
   @Override
@@ -78,16 +78,16 @@ public final class ExerciseCommand implements AddedCommand {
     String prefix = "exercise-%08x/".formatted(new Random().nextInt());
     DemoRun run = new DemoRun(options, prefix, nodes, http);
     announce(prefix, nodes, run.quorums());
-    // For whoever presses Ctrl-C. Later it finds nothing to do.
+    // Cleans up after Ctrl-C. After a normal exit the hook has nothing to do.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, prefix, http)));
     try {
-      return options.tell(play(run, prefix, nodes, http));
+      return options.publish(play(run, prefix, nodes, http));
     } finally {
       cleanUp(run, prefix, http);
     }
   }
 
-  /** The node's answer, if it is a success. */
+  /** Sends a GET request and returns the response body. Fails unless the status is 200. */
   private JsonNode ask(HttpNode node, String path, NodeHttp http) {
     try {
       HttpResponse<byte[]> answer = http.get(node, path);
@@ -111,16 +111,16 @@ public final class ExerciseCommand implements AddedCommand {
     if (!unnamed.isEmpty()) {
       throw new CommandFailedException(
           Explanation.joined(unnamed)
-              + " vote in this cluster too: name all nodes by --cluster or --http");
+              + " also vote in this cluster: list all nodes with --cluster or --http");
     }
     if (!statuses.isWhole(nodes.size())) {
       throw new CommandFailedException(
           "not every role is up (%s): the exercise begins only when all are"
               .formatted(String.join(", ", statuses.down().keySet())));
     }
-    if (DemoChaos.bearable(quorums) == 0) {
+    if (DemoChaos.tolerable(quorums) == 0) {
       throw new CommandFailedException(
-          "the store would stop without any one of its %d acceptors: the exercise needs at least 3"
+          "the cluster can't tolerate losing one of its %d acceptors: the exercise needs at least 3"
               .formatted(quorums.size()));
     }
   }
@@ -130,11 +130,11 @@ public final class ExerciseCommand implements AddedCommand {
         "The cluster has the nodes %s.%n",
         Explanation.joined(nodes.stream().map(Member::name).toList()));
     out.printf(
-        "For %s, %d clients write, read and delete keys below %s at any node. These keys are deleted at the end; no others are touched.%n",
+        "For %s, %d clients write, read and delete keys with the prefix %s through all nodes. These keys are deleted at the end; no others are touched.%n",
         Durations.text(options.duration()), options.clients(), prefix);
     out.printf(
-        "Meanwhile acceptors are stopped at random, at most %d of %d at once and each for at most %s. A quorum stays up: others are served as before.%n",
-        DemoChaos.bearable(quorums),
+        "Meanwhile acceptors are stopped at random, at most %d of %d at once and each for at most %s. A quorum stays up, so other clients are still served.%n",
+        DemoChaos.tolerable(quorums),
         quorums.size(),
         Durations.text(Duration.ofMillis(DemoChaos.LONGEST_MILLIS)));
     out.printf("seed %d%n%n", options.seed());
@@ -149,7 +149,7 @@ public final class ExerciseCommand implements AddedCommand {
     run.readEverywhere();
     List<HistoryAudit> audits = new ArrayList<>();
     for (HttpNode node : run.gateways()) {
-      audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_PATIENCE));
+      audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_TIMEOUT));
     }
     DemoReport report = run.report(stops);
     report.replicas(
@@ -173,17 +173,17 @@ public final class ExerciseCommand implements AddedCommand {
     run.end();
     String path = "/v1/kv?prefix=" + prefix;
     Failover.Answer answer =
-        new Failover(DemoRun.CLIENT_PATIENCE, new Random())
+        new Failover(DemoRun.CLIENT_TIMEOUTS, new Random())
             .ask(
                 run.gateways(),
                 node ->
                     http.send(
-                        node, "DELETE", path, new byte[0], DemoRun.CLIENT_PATIENCE.attempt()));
+                        node, "DELETE", path, new byte[0], DemoRun.CLIENT_TIMEOUTS.attempt()));
     boolean deleted = answer.response() != null && answer.response().statusCode() == 200;
     out.printf(
         deleted
-            ? "The keys below %s are deleted.%n"
-            : "The keys below %1$s could not be deleted: \"scripts/client delete --prefix %1$s\" does it.%n",
+            ? "Deleted the keys with the prefix %s.%n"
+            : "Could not delete the keys with the prefix %1$s. To delete them, run \"scripts/client delete --prefix %1$s\".%n",
         prefix);
   }
 }

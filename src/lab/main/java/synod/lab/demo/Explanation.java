@@ -11,22 +11,23 @@ import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
 /**
- * The run in plain words: who led, which acceptors were down, why a quorum remained and why nothing
- * was lost, by the example of a slot that was chosen right before some of its voters stopped.
+ * Explains a run in plain words: which nodes led, which acceptors were down, whether a quorum
+ * remained, and why nothing was lost. The example is a slot that was chosen just before some of its
+ * voters stopped.
  */
 final class Explanation {
   private final Quorums quorums;
   private final Set<String> leaders = new LinkedHashSet<>();
 
-  /** The acceptors that were down when the most were. */
+  /** The largest set of acceptors that were down at the same time. */
   private Set<String> worst = Set.of();
 
   private Slot latest;
 
-  /** The slot that had lost the most of its voters. */
+  /** The slot with the most voters down at the same time. */
   private Slot example;
 
-  /** The voters of the example that were down. */
+  /** The example slot's voters that were down. */
   private Set<String> lost = Set.of();
 
   /** A chosen slot, and the acceptors whose votes were counted. */
@@ -46,7 +47,7 @@ final class Explanation {
       worst = down;
     }
     if (latest != null) {
-      // Chosen before this look, so that it may have been the last one with these voters.
+      // The slot comes from the previous poll, so it may be the last one with these voters.
       Set<String> gone = new TreeSet<>(latest.voters());
       gone.retainAll(down);
       if (gone.size() > lost.size()) {
@@ -63,12 +64,12 @@ final class Explanation {
     return new Slot(json.path("slot").asText(), voters);
   }
 
-  /** A sentence or two a line; only for a run in which nothing was lost. */
+  /** Returns the explanation, one or two sentences per line. Valid only if nothing was lost. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(
         leaders.size() == 1
-            ? "The leader was " + leaders.iterator().next() + " all the time."
+            ? "The leader was " + leaders.iterator().next() + " throughout."
             : "The leaders were " + joined(leaders) + ", one after the other.");
     if (!worst.isEmpty()) {
       int left = quorums.size() - worst.size();
@@ -80,8 +81,8 @@ final class Explanation {
                   left,
                   quorums.size(),
                   left >= needed
-                      ? "which is a quorum: the store went on"
-                      : "which is no quorum: the store waited instead of guessing"));
+                      ? "which is a quorum: the cluster stayed available"
+                      : "which is not a quorum: the cluster waited instead of guessing"));
     }
     if (example != null) {
       lines.addAll(whyNothingIsLost());
@@ -99,12 +100,12 @@ final class Explanation {
             ? "All of them read it back from their disks before they voted again."
             : "%s still had it, and %s read it back from disk before voting again."
                 .formatted(joined(kept), joined(lost)),
-        "Nobody can lead without asking %d of the %d acceptors first, and any %d include one of %s: so no leader can miss the slot."
+        "A new leader must first ask %d of the %d acceptors, and any %d include one of %s, so no leader can miss the slot."
             .formatted(
                 quorums.phase1(), quorums.size(), quorums.phase1(), joined(example.voters())));
   }
 
-  /** As in "n1, n2 and n3". */
+  /** Joins names in the form "n1, n2 and n3". */
   static String joined(Collection<String> names) {
     List<String> all = List.copyOf(names);
     int last = all.size() - 1;

@@ -37,16 +37,16 @@ final class Narrator {
   }
 
   void observe(NodeStatuses statuses, Tally tally, long now) {
-    tellLeader(statuses, now);
-    tellStops(statuses, now);
+    reportLeader(statuses, now);
+    reportStops(statuses, now);
     if (now >= nextSummaryAt) {
       nextSummaryAt = now + 1_000_000_000L;
-      tellProgress(statuses, tally, now);
+      reportProgress(statuses, tally, now);
     }
     bar(tally, now);
   }
 
-  private void tellLeader(NodeStatuses statuses, long now) {
+  private void reportLeader(NodeStatuses statuses, long now) {
     String leads =
         statuses.leader().map(name -> name + " at ballot " + statuses.ballot(name)).orElse("");
     if (!leads.equals(leader)) {
@@ -55,7 +55,7 @@ final class Narrator {
     }
   }
 
-  private void tellStops(NodeStatuses statuses, long now) {
+  private void reportStops(NodeStatuses statuses, long now) {
     Map<String, Long> current = statuses.down();
     List<String> gone = new ArrayList<>();
     current.forEach(
@@ -85,7 +85,7 @@ final class Narrator {
     down = current;
   }
 
-  private void tellProgress(NodeStatuses statuses, Tally tally, long now) {
+  private void reportProgress(NodeStatuses statuses, Tally tally, long now) {
     statuses.latestSlot().ifPresent(slot -> line(now, vote(slot)));
     Tally.Sample sample = tally.takeSample();
     if (sample != null) {

@@ -40,9 +40,9 @@ public final class EtcdWorkload {
   private static final Duration HASTY = Duration.ofSeconds(2);
 
   /** Longer than the pause of a leader, so that some clients get answers when it resumes. */
-  private static final Duration PATIENT = Duration.ofSeconds(12);
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(12);
 
-  private static final int ONE_PATIENT_IN = 8;
+  private static final int LONG_TIMEOUT_ONE_IN = 8;
   private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
   private static final int LEASE_HOLDERS = 3;
   private static final int WATCHERS = 3;
@@ -148,7 +148,8 @@ public final class EtcdWorkload {
             useSmallKeys(client, requests, random);
             pace.await();
           };
-      clients.add(repeat("c" + i, i % ONE_PATIENT_IN == 0 ? PATIENT : HASTY, working, step));
+      clients.add(
+          repeat("c" + i, i % LONG_TIMEOUT_ONE_IN == 0 ? LONG_TIMEOUT : HASTY, working, step));
     }
     for (int i = 1; i <= LEASE_HOLDERS; i++) {
       clients.add(repeat("holder" + i, HASTY, working, this::holdLease));
@@ -156,8 +157,8 @@ public final class EtcdWorkload {
     for (int i = 1; i <= WATCHERS; i++) {
       clients.add(repeat("watcher" + i, HASTY, working, EtcdWorkload::watchAndResume));
     }
-    clients.add(repeat("large", PATIENT, working, EtcdWorkload::writeLargeKeys));
-    clients.add(repeat("lister", PATIENT, working, EtcdWorkload::listThenWatch));
+    clients.add(repeat("large", LONG_TIMEOUT, working, EtcdWorkload::writeLargeKeys));
+    clients.add(repeat("lister", LONG_TIMEOUT, working, EtcdWorkload::listThenWatch));
     AtomicLong compacted = new AtomicLong(1);
     clients.add(
         repeat(
@@ -324,7 +325,7 @@ public final class EtcdWorkload {
    * @throws CommandFailedException if that does not succeed in time
    */
   public void readEverywhere() {
-    try (RecordingClient client = new RecordingClient("final", shared, seeds, PATIENT)) {
+    try (RecordingClient client = new RecordingClient("final", shared, seeds, LONG_TIMEOUT)) {
       RangeRequest all = listFrom(RandomRequests.PREFIX).build();
       await(
           "all leases expire",

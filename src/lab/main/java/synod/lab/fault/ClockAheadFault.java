@@ -11,8 +11,8 @@ import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
- * The clock of one node goes days ahead while it leads, and stays so for the rest of the run. That
- * must end no session early, and none may live on for ever once another node leads.
+ * Moves one node's clock days ahead while the node leads, and leaves it there for the rest of the
+ * run. No session may expire early, and sessions must still expire once another node leads.
  */
 record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
   private static final int SHORTEST_MILLIS = 3_500;
@@ -22,8 +22,8 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
   private static final int MOST_DAYS = 60;
 
   /**
-   * More than a strike may take. An entry moves the log's time by 10 s at most, so a wrong clock
-   * ends such a session only after some writes.
+   * A session TTL longer than the fault can last. An entry advances log time by at most 10 s, so a
+   * wrong clock would expire such a session only after several writes.
    */
   private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -40,7 +40,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
     return "one ahead for good";
   }
 
-  /** It is always the same node, so that the others' clocks are right. */
+  /** Always picks the same node, so that the other nodes' clocks stay correct. */
   @Override
   public Strike strike(Random random) {
     int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
@@ -61,7 +61,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
     private final String unused;
     private final long target;
 
-    /** Offset of its clock in seconds, observed while it led. */
+    /** Offset of the victim's clock in seconds, observed while it led. */
     private long seen;
 
     Ahead(LocalNode victim, int days, int millis) {
@@ -89,7 +89,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
       return millis;
     }
 
-    /** It may lose leadership before its clock has moved, and leads again then. */
+    /** Makes the victim leader again if it lost leadership before its clock moved. */
     @Override
     public void watch() {
       if (!isSeen()) {
@@ -102,7 +102,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
       return Math.abs(seen - target) < DAY_SECONDS;
     }
 
-    /** Another node leads; the clock stays as it is. */
+    /** Moves leadership to another node and leaves the clock as it is. */
     @Override
     public void heal() {
       List<LocalNode> others = lab.nodes().stream().filter(node -> node != victim).toList();

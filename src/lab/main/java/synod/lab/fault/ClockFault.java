@@ -19,9 +19,7 @@ import synod.lab.machine.Clocks;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
-/**
- * The clocks of the leader and another node jump, and in the end return to their earlier offsets.
- */
+/** The clocks of the leader and another node jump, and finally return to their earlier offsets. */
 record ClockFault(Lab lab, Clocks clocks) implements Fault {
   private static final int SHORTEST_MILLIS = 3_500;
   private static final int LONGEST_MILLIS = 6_000;
@@ -49,7 +47,9 @@ record ClockFault(Lab lab, Clocks clocks) implements Fault {
     return new Jumped(jumps, millis);
   }
 
-  /** By the time that a node tells with every answer; empty if it gives none. */
+  /**
+   * The node's clock offset according to its {@code Date} response header; empty if unavailable.
+   */
   static Optional<Long> secondsAhead(Lab lab, LocalNode node) {
     try {
       return lab.http()

@@ -52,7 +52,7 @@ final class Cuts {
     return new Cut(name(victim, leader) + (mute ? " can't send" : " can't receive"), drops);
   }
 
-  /** Ring: each node reaches only two others, different ones for each. */
+  /** Ring partition: each node can reach only its two neighbors. */
   static Cut ring(Lab lab, Network network, LocalNode leader, Random random) {
     List<LocalNode> ring = new ArrayList<>(lab.nodes());
     Collections.shuffle(ring, random);
@@ -72,7 +72,7 @@ final class Cuts {
         List.of(new Drop(leader.name(), network.clients(), 1)));
   }
 
-  /** Drops a share of the packets between all nodes. */
+  /** Drops a fraction of the packets between all nodes. */
   static Cut loss(Lab lab, Network network, LocalNode leader, Random random) {
     double share = random.nextDouble(LEAST_LOSS, MOST_LOSS);
     List<Drop> drops = new ArrayList<>();

@@ -17,9 +17,9 @@ import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
- * Disks fill up. With less free space than the limit nodes refuse new values, and recover by
- * themselves. On a completely full disk a write or a start may fail; the node then stops for good
- * and is restarted once there is space again, which is counted.
+ * Fills up disks. Below the free-space limit, nodes reject new values and later recover by
+ * themselves. On a completely full disk a write or a start may fail. The node then stays down until
+ * the fault frees the space and restarts it, and such restarts are counted.
  *
  * @param count the number of nodes whose disks fill up
  */
@@ -39,7 +39,7 @@ record DiskFault(Lab lab, Disks disks, String variant, int count, Depth depth) i
   private static final long NOT_YET_LOW_BYTES = Lab.LOW_SPACE_BYTES * 5 / 4;
 
   /** Time limit for a start on a full disk to succeed or fail. */
-  private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(200);
   private static final int SHORTEST_MILLIS = 3_500;
@@ -122,13 +122,10 @@ record DiskFault(Lab lab, Disks disks, String variant, int count, Depth depth) i
       }
     }
 
-    /**
-     * Restarts nodes only if they had to stop: a node that should have recovered by itself gets no
-     * help.
-     */
+    /** Restarts only the nodes that had to stop. All other nodes must recover by themselves. */
     @Override
     public void heal() {
-      long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+      long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
       for (LocalNode node : victims) {
         while (!isDecided(node) && System.nanoTime() - deadline < 0) {
           LockSupport.parkNanos(POLL.toNanos());

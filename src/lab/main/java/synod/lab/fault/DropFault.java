@@ -23,7 +23,7 @@ record DropFault(Lab lab, Network network, FaultKind kind, String variant, Plan 
   }
 
   /**
-   * @param what a description for people
+   * @param what a human-readable description
    */
   record Cut(String what, List<Drop> drops) {}
 

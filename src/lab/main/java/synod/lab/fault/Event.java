@@ -8,7 +8,7 @@ import synod.lab.fault.Fault.Effect;
  * @param what the affected nodes, and the fault's strength
  * @param startNanos its start
  * @param healNanos its end
- * @param backNanos the time when all nodes served again
+ * @param backNanos the time when all nodes were available again
  */
 public record Event(
     Fault fault, String what, Effect effect, long startNanos, long healNanos, long backNanos) {

@@ -24,15 +24,15 @@ public interface Fault {
     /** The affected nodes, and the fault's strength. */
     String what();
 
-    /** Its duration. */
+    /** The duration of the fault. */
     long millis();
 
     /** Observes the fault's effect; called a few times a second while it lasts. */
     default void watch() {}
 
     /**
-     * Ends the fault. Nothing may remain that nodes can't live with for good; they may still need
-     * time to recover.
+     * Ends the fault. Any lasting change must be one that the nodes can tolerate permanently. They
+     * may still need time to recover.
      */
     void heal();
 

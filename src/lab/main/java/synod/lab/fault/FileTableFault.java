@@ -13,8 +13,8 @@ import synod.lab.machine.Shell;
 
 /**
  * A node can't open files or accept connections, as if it had run out of file descriptors; files
- * and connections already open remain. The node's learner may stop for good, so the node is killed
- * and started again at the end, as its supervisor would do on its health check.
+ * and connections already open remain. The node's learner may stop permanently, so the node is
+ * killed and started again at the end, as its supervisor would do after a failed health check.
  */
 record FileTableFault(Lab lab) implements Fault {
   /** Changes the limits of a running process; part of util-linux. */

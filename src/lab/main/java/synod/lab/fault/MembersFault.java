@@ -18,9 +18,9 @@ import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
- * Changes of members under load: a machine is gone for good and replaced by a new one, or the
- * cluster grows and shrinks again, or both happen until no machine of the beginning is left.
- * Afterwards there are as many nodes as before, and those that left must serve nobody.
+ * Changes the membership under load. A machine fails permanently and is replaced, or the cluster
+ * grows and shrinks again, or both happen until no original machine is left. Afterwards the cluster
+ * has its original size, and removed nodes must reject all requests.
  *
  * @param kills whether a random process is killed in the middle of each change
  */
@@ -32,7 +32,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
   private static final int SHORTEST_ABSENCE_MILLIS = 300;
   private static final int LONGEST_ABSENCE_MILLIS = 1_500;
 
-  /** What changes. */
+  /** The kind of membership change. */
   enum Plan {
     REPLACE,
     RESIZE,
@@ -77,7 +77,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     return nodes.stream().map(LocalNode::name).sorted().collect(Collectors.joining(" "));
   }
 
-  /** Base of both changes, which last until the new members serve. */
+  /** Base class of the membership changes, which last until the new members are available. */
   private abstract class Changed implements Strike {
     final Random random;
     private int killed;
@@ -120,13 +120,13 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       }
     }
 
-    /** Starts new nodes without a vote. */
+    /** Starts new nodes as non-voting members. */
     private List<LocalNode> join(int count) {
       List<LocalNode> joined = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         String name = lab.admitNew();
         LocalNode node = lab.cluster().node(name);
-        // Until the next one is admitted, cluster.conf gives this one all roles.
+        // Start it now: cluster.conf gives it all roles only until the next node is admitted.
         lab.start(node);
         joined.add(node);
       }
@@ -134,7 +134,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       return joined;
     }
 
-    /** Makes a change, and kills one of the other nodes meanwhile, if that is wanted. */
+    /** Performs a membership change and, if configured, kills another node during it. */
     private void change(Consumer<LocalMembers> change, List<LocalNode> spared) {
       changes++;
       if (!kills) {
@@ -143,7 +143,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       }
       List<LocalNode> staying = new ArrayList<>(lab.nodes());
       staying.removeIf(node -> spared.stream().anyMatch(one -> one.name().equals(node.name())));
-      // With one more down, too few of the new members might be up for the change.
+      // Otherwise the kill could leave too few of the new members up for the change.
       lab.cluster().awaitServing(staying, Lab.RECOVERY_TIMEOUT, waiting -> {});
       LocalNode victim = staying.get(random.nextInt(staying.size()));
       int delay = random.nextInt(LATEST_KILL_MILLIS);
@@ -167,7 +167,9 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /** Waits until a running node knows that it is no member, and checks that it serves nobody. */
+    /**
+     * Waits until a running node knows that it was removed, and checks that it rejects requests.
+     */
     final void requireRefusals(LocalNode former) {
       lab.ask(
           former.name() + " knows that it is no member any more",
@@ -195,7 +197,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     }
 
     /**
-     * @param left those that aren't members any more
+     * @param left the removed nodes
      */
     final Effect effect(List<LocalNode> left, String evidence) {
       List<String> now = lab.nodes().stream().map(LocalNode::name).toList();
@@ -250,7 +252,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     }
   }
 
-  /** No machine of the beginning is left, and each is switched off as soon as it may be. */
+  /** Replaces every original machine, and switches each one off as early as allowed. */
   private final class TurnedOver extends Changed {
     private final List<LocalNode> first;
 

@@ -16,8 +16,8 @@ import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
 
 /**
- * Injects one fault after the other, each once all nodes have recovered from the last. The seed
- * determines the faults and their order, but not the leader.
+ * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed
+ * determines the faults and their order, but not which node leads.
  */
 public final class Nemesis {
 
@@ -134,7 +134,7 @@ public final class Nemesis {
     stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
   }
 
-  /** Ends the chaos of roles; roles that are down restart by themselves. */
+  /** Switches role chaos off; roles that are down restart by themselves. */
   public void calm() {
     stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
     for (LocalNode node : lab.nodes()) {

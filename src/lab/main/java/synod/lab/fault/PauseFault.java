@@ -11,7 +11,7 @@ import synod.lab.workload.NodeStatuses;
 
 /** SIGSTOP of the leader for longer than every timeout of the nodes, then SIGCONT. */
 record PauseFault(Lab lab) implements Fault {
-  /** Above synod.timing.request-timeout, the longest of them. */
+  /** Longer than synod.timing.request-timeout, which is the nodes' longest timeout. */
   private static final int SHORTEST_MILLIS = 5_200;
 
   private static final int LONGEST_MILLIS = 7_500;

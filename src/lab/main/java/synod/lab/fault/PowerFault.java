@@ -28,7 +28,7 @@ record PowerFault(Lab lab, Disks disks, String variant, int count) implements Fa
     List<LocalNode> nodes = new ArrayList<>(lab.nodes());
     Collections.shuffle(nodes, random);
     List<LocalNode> victims = nodes.subList(0, count);
-    // A running node would see the errors of its disk, which a machine without power never does.
+    // Pause first: a running node would see disk errors, which never happens in a real power loss.
     victims.parallelStream().forEach(LocalNode::pause);
     victims.forEach(node -> disks.cutPower(node.name()));
     victims.parallelStream().forEach(LocalNode::kill);

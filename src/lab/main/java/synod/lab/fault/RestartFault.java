@@ -38,7 +38,7 @@ record RestartFault(Lab lab) implements Fault {
       return before.keySet().stream().collect(Collectors.joining(" "));
     }
 
-    /** The fault lasts until the last node serves again. */
+    /** The fault lasts until the last node is available again. */
     @Override
     public long millis() {
       return 0;
@@ -48,7 +48,7 @@ record RestartFault(Lab lab) implements Fault {
     public void heal() {
       List<String> killed =
           new RollingRestart(
-                  lab.cluster(), lab::start, Lab.RECOVERY_TIMEOUT, Lab.STOP_PATIENCE, line -> {})
+                  lab.cluster(), lab::start, Lab.RECOVERY_TIMEOUT, Lab.STOP_TIMEOUT, line -> {})
               .run();
       if (!killed.isEmpty()) {
         throw new CommandFailedException(

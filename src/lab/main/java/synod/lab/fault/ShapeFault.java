@@ -95,7 +95,7 @@ record ShapeFault(
     }
   }
 
-  /** The reason why the kernel doesn't support this; empty if it does. */
+  /** Why the kernel doesn't support this fault; empty if it does. */
   String whyNot() {
     String node = lab.nodes().get(0).name();
     try {

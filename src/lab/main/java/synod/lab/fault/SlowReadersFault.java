@@ -15,8 +15,8 @@ import synod.lab.machine.Lab;
 import synod.lab.workload.NodeHttp;
 
 /**
- * Clients ask a node for all changes, for a list and for a large value, and never read the answers.
- * Everybody else must be served meanwhile.
+ * Clients ask a node for all changes, a list and a large value, but never read the responses. The
+ * node must keep serving all other clients.
  */
 record SlowReadersFault(Lab lab) implements Fault {
   private static final int READERS = 48;
@@ -24,13 +24,13 @@ record SlowReadersFault(Lab lab) implements Fault {
   private static final int LONGEST_MILLIS = 8_000;
   private static final int CONNECT_MILLIS = 2_000;
 
-  /** So little is taken by the socket of a client that doesn't read. */
+  /** Receive buffer size of the clients that don't read. */
   private static final int RECEIVE_BYTES = 4_096;
 
   private static final int VALUE_BYTES = 1_000_000;
 
-  /** Large values take their time on a small machine, and more if they are asked for again. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** Large values are slow on a small machine, and retries make them even slower. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String LARGE = "/v1/kv/large";
   private static final List<String> TARGETS =
@@ -53,7 +53,7 @@ record SlowReadersFault(Lab lab) implements Fault {
   }
 
   private final class Unread implements Strike {
-    private final NodeHttp patient = lab.http(PATIENCE);
+    private final NodeHttp patient = lab.http(TIMEOUT);
     private final LocalNode victim;
     private final int millis;
     private final List<Socket> readers = new ArrayList<>();
@@ -86,7 +86,7 @@ record SlowReadersFault(Lab lab) implements Fault {
         socket.setReceiveBufferSize(RECEIVE_BYTES);
         clients.add(lab.request(socket, victim, target, CONNECT_MILLIS));
       } catch (IOException e) {
-        answered.remove(socket); // it counts as one without an answer
+        answered.remove(socket); // counts as a reader without a response
       }
     }
 
@@ -113,7 +113,7 @@ record SlowReadersFault(Lab lab) implements Fault {
       }
     }
 
-    /** Ends it only when the node has served others, with large values too. */
+    /** Ends the fault only after the node has served other clients, including a large value. */
     @Override
     public void heal() {
       try {

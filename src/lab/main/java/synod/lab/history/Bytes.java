@@ -56,7 +56,7 @@ public final class Bytes {
   }
 
   /**
-   * For people: quoted text, otherwise hexadecimal; long values are truncated and show their
+   * Returns quoted text, or hexadecimal for binary data; long values are truncated and show their
    * length.
    */
   @Override

@@ -9,7 +9,7 @@ import synod.lab.history.Invocation.Condition;
  * The lines of Synod's history files, version 1: a header, then one JSON object for each call and
  * each return of an operation. Bytes are stored as text under their field's name if they are text,
  * otherwise as Base64 under that name followed by {@code 64}. Unknown fields are errors, so that no
- * history is judged on a part of its data. An operation of a transaction names the first one {@code
+ * history is checked with data missing. An operation of a transaction names the first one {@code
  * with} which it takes effect.
  *
  * <pre>
@@ -44,7 +44,7 @@ final class HistoryCodec {
   }
 
   /**
-   * @param transaction the number of its transaction's first operation, or {@link
+   * @param transaction the id of its transaction's first operation, or {@link
    *     OperationHistory#ALONE}
    */
   static Map<String, Object> invocation(

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 /**
  * Records a history to a file as it happens, one line per event, unbuffered: a killed process loses
  * at most part of the last line, which {@link HistoryReader} tolerates. A crash of the machine may
- * lose more, since the file isn't synced. The writer takes the times itself, so that the file is in
- * real-time order. Thread-safe.
+ * lose more, since the file isn't synced. The writer assigns the timestamps itself, so that the
+ * file is in real-time order. Thread-safe.
  */
 public final class HistoryWriter implements AutoCloseable {
   private final FileChannel file;
@@ -29,19 +29,19 @@ public final class HistoryWriter implements AutoCloseable {
   }
 
   /**
-   * A new file, with times of {@link System#nanoTime()}.
+   * Creates a history file whose timestamps come from {@link System#nanoTime()}.
    *
-   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public static HistoryWriter create(Path file) throws IOException {
     return create(file, System::nanoTime);
   }
 
   /**
-   * A new file.
+   * Creates a history file.
    *
    * @param nanoClock a monotonic clock, in nanoseconds
-   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public static HistoryWriter create(Path file, LongSupplier nanoClock) throws IOException {
     FileChannel channel =
@@ -56,7 +56,7 @@ public final class HistoryWriter implements AutoCloseable {
    *
    * @param process the client that calls it
    * @param node the node that receives it; empty if irrelevant
-   * @return the operation's number
+   * @return the operation's id
    * @throws IllegalStateException if the writer is closed
    * @throws UncheckedIOException if the file can't be written
    */
@@ -65,10 +65,10 @@ public final class HistoryWriter implements AutoCloseable {
   }
 
   /**
-   * Records another operation of a transaction, as {@link OperationHistory#invokeWith}.
+   * Records another operation of a transaction, like {@link OperationHistory#invokeWith}. The
+   * process and node must be those of the first operation.
    *
-   * @param first the number of the transaction's first operation
-   * @param process as for that one, and {@code node} too
+   * @param first the id of the transaction's first operation
    */
   public long invokeWith(long first, String process, String node, Invocation operation) {
     return invoke(first, process, node, operation);
@@ -88,7 +88,7 @@ public final class HistoryWriter implements AutoCloseable {
 
   /**
    * Records the return of an operation; must be called after its answer has arrived. An answer
-   * after {@link #close()} isn't recorded: the outcome stays unknown, which is no error.
+   * after {@link #close()} isn't recorded: the outcome stays unknown, which is not an error.
    *
    * @throws IllegalArgumentException if no such operation is in flight or it can't have this
    *     outcome

@@ -2,7 +2,7 @@ package synod.lab.history;
 
 import java.util.Objects;
 
-/** What a client asked of one key: an operation, as it was invoked. */
+/** An operation on one key, as a client invoked it. */
 public sealed interface Invocation {
   Bytes key();
 
@@ -71,7 +71,7 @@ public sealed interface Invocation {
 
   /** Condition of a write. If it doesn't hold, the write changes nothing. */
   sealed interface Condition {
-    /** Always. */
+    /** No condition. */
     Condition NONE = new None();
 
     /** Only if the key doesn't exist. */
@@ -85,7 +85,7 @@ public sealed interface Invocation {
       return new ModRevision(revision);
     }
 
-    /** Always. */
+    /** No condition. */
     record None() implements Condition {
       @Override
       public String toString() {

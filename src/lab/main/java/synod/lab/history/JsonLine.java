@@ -21,7 +21,7 @@ final class JsonLine {
   }
 
   /**
-   * The fields in the order in which they stand; values are String, Long, Boolean or null.
+   * Returns the fields in input order; values are String, Long, Boolean or null.
    *
    * @throws IllegalArgumentException naming the column and the reason
    */
@@ -29,7 +29,10 @@ final class JsonLine {
     return new JsonLine(line).object();
   }
 
-  /** The fields as one line without its end; values as {@link #parse} gives them. */
+  /**
+   * Formats the fields as one line without a line break. Values have the types that {@link #parse}
+   * returns.
+   */
   static String format(Map<String, Object> fields) {
     StringBuilder out = new StringBuilder("{");
     fields.forEach(
@@ -80,7 +83,7 @@ final class JsonLine {
     }
     spaces();
     if (at < line.length()) {
-      throw wrong("something behind the object");
+      throw wrong("trailing text after the object");
     }
     return fields;
   }
@@ -135,7 +138,7 @@ final class JsonLine {
       }
       text.append(c == '\\' ? escape() : c);
     }
-    throw wrong("a string without end");
+    throw wrong("an unterminated string");
   }
 
   private char escape() {

@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A history: the clients' operations and their outcomes, with times. The caller passes the times,
- * real or virtual, in nanoseconds of one clock; events at the same time happened in the order in
- * which they were recorded here. An operation that is never completed has an unknown outcome. Any
- * thread may call.
+ * The clients' operations with their outcomes and timestamps. The caller passes the timestamps, in
+ * nanoseconds of a single real or virtual clock. Events with equal timestamps are ordered as they
+ * were recorded. An operation that is never completed has an unknown outcome. Thread-safe.
  */
 public final class OperationHistory {
   /** The return time of an operation that may still take effect at any later time. */
@@ -27,12 +26,12 @@ public final class OperationHistory {
   /**
    * One operation.
    *
-   * @param id its number in this history, from 0
-   * @param transaction the number of its transaction's first operation, or {@link #ALONE}
+   * @param id its index in this history, from 0
+   * @param transaction the id of its transaction's first operation, or {@link #ALONE}
    * @param invokedAt before the request was sent
-   * @param completedAt after the answer had come, or {@link #NEVER}
-   * @param invokeOrder the invocation's place among the events as recorded
-   * @param completeOrder the completion's place, or {@link #NEVER}
+   * @param completedAt after the answer arrived, or {@link #NEVER}
+   * @param invokeOrder the invocation's position among the events as recorded
+   * @param completeOrder the completion's position, or {@link #NEVER}
    */
   public record Entry(
       long id,
@@ -66,8 +65,8 @@ public final class OperationHistory {
    *
    * @param process the client that calls it
    * @param node the node that receives it; empty if irrelevant
-   * @param time at which it was sent, or before
-   * @return the operation's number
+   * @param time no later than when the request was sent
+   * @return the operation's id
    */
   public synchronized long invoke(String process, String node, Invocation operation, long time) {
     Objects.requireNonNull(process, "process");
@@ -77,11 +76,11 @@ public final class OperationHistory {
   }
 
   /**
-   * Records another operation of a transaction: with the first one it takes effect in one revision,
-   * or not at all. It is on another key, and ends by itself in this history.
+   * Records another operation of a transaction. It takes effect in the same revision as the first
+   * operation, or not at all. It must use a different key and is completed separately.
    *
-   * @param first the number of the transaction's first operation, which hasn't ended
-   * @return the operation's number
+   * @param first the id of the transaction's first operation, which must still be in flight
+   * @return the operation's id
    */
   public synchronized long invokeWith(long first, Invocation operation) {
     Entry one = entries.get((int) first).first();
@@ -100,7 +99,7 @@ public final class OperationHistory {
   /**
    * Records the return of an operation, once.
    *
-   * @param time at which its answer had come, or later
+   * @param time no earlier than when the response arrived
    * @throws IllegalArgumentException if there is no such operation, it has ended, ends before it
    *     began, or can't have this outcome
    */
@@ -132,7 +131,7 @@ public final class OperationHistory {
     return List.copyOf(notes);
   }
 
-  /** All operations so far, in the order of their numbers. */
+  /** All operations so far, ordered by id. */
   public synchronized List<Entry> entries() {
     return List.copyOf(entries);
   }

@@ -2,9 +2,12 @@ package synod.lab.history;
 
 import java.util.Objects;
 
-/** What the client was told of its operation. Revisions are the store's, from 1. */
+/**
+ * The response that a client received for an operation. Revisions are store revisions and start at
+ * 1.
+ */
 public sealed interface Response {
-  /** Stands for a revision missing in the answer. */
+  /** Marks a revision that the response didn't include. */
   long UNREPORTED = -1;
 
   /** Whether an operation of this type can have this outcome. */
@@ -15,7 +18,7 @@ public sealed interface Response {
   /**
    * The write was applied.
    *
-   * @param revision the revision that it made
+   * @param revision the revision that it created
    * @param previous the key's previous state; null if not requested
    */
   record Applied(long revision, Seen previous) implements Response {
@@ -56,7 +59,7 @@ public sealed interface Response {
   /**
    * The write's condition didn't hold, so it changed nothing.
    *
-   * @param modRevision the key's, 0 if it was absent, or {@link #UNREPORTED}
+   * @param modRevision the key's mod revision, 0 if it was absent, or {@link #UNREPORTED}
    */
   record ConditionFailed(long modRevision) implements Response {
     public ConditionFailed {
@@ -108,7 +111,7 @@ public sealed interface Response {
     }
   }
 
-  /** Certainly without effect, now or later. */
+  /** The operation had no effect and never will. */
   record Refused(String reason) implements Response {
     public Refused {
       Objects.requireNonNull(reason, "reason");
@@ -120,7 +123,10 @@ public sealed interface Response {
     }
   }
 
-  /** A write may take effect at any later time, or never; a read's answer is lost. */
+  /**
+   * The outcome is unknown: a write may take effect at any later time or never, and a read's result
+   * is lost.
+   */
   record Unknown(String reason) implements Response {
     public Unknown {
       Objects.requireNonNull(reason, "reason");

@@ -14,8 +14,8 @@ import synod.cli.io.CommandFailedException;
 import synod.node.security.Tls;
 
 /**
- * The certificate authority of one run, made by {@code scripts/certs}: nodes have its certificates,
- * and clients trust no other. Thread-safe.
+ * The certificate authority of one run, made by {@code scripts/certs}: it signs the nodes'
+ * certificates, and clients trust no other CA. Thread-safe.
  */
 final class CertificateAuthority {
   private static final String CLOCK = "authority";
@@ -23,7 +23,9 @@ final class CertificateAuthority {
   /** Certificates must be valid for nodes whose clocks are a day behind. */
   private static final long SECONDS_AHEAD = -2 * 86_400;
 
-  /** As long as the authority itself, since a clock goes up to 60 days ahead several times. */
+  /**
+   * Certificates last as long as the CA, because a clock may jump up to 60 days ahead repeatedly.
+   */
   private static final int DAYS = 3_650;
 
   private final Path directory;
@@ -37,9 +39,9 @@ final class CertificateAuthority {
   }
 
   /**
-   * Creates the authority and a certificate for each node.
+   * Creates the CA and a certificate for each node.
    *
-   * @param nodes as in {@code n1=10.0.0.1}
+   * @param nodes names and addresses, such as {@code n1=10.0.0.1}
    * @param clocks the nodes' clocks, if they can be set
    * @throws CommandFailedException with the reason for a failure
    */
@@ -55,7 +57,7 @@ final class CertificateAuthority {
   /**
    * Creates a certificate for one more node.
    *
-   * @param node as in {@code n1=10.0.0.1}
+   * @param node a name and an address, such as {@code n1=10.0.0.1}
    * @throws CommandFailedException with the reason for a failure
    */
   void certify(String node) {
@@ -90,17 +92,17 @@ final class CertificateAuthority {
     return directory.resolve("ca.crt");
   }
 
-  /** For HTTP clients of the nodes. */
+  /** A TLS context that trusts this CA, for HTTP clients. */
   SSLContext trust() {
     return trust;
   }
 
   /**
-   * Encrypts a connection to a node. The next bytes that the connection itself receives belong to
-   * an answer.
+   * Starts TLS on a connection to a node. The next bytes that the underlying connection receives
+   * belong to a response.
    *
    * @param protocols the application protocols to offer, if any
-   * @return the encrypted socket; the JDK closes the connection once nothing refers to this
+   * @return the TLS socket; the JDK closes the connection once this socket becomes unreachable
    */
   Socket encrypted(Socket connection, String... protocols) throws IOException {
     SSLSocket socket =

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Separate wall clocks for the nodes, by libfaketime, which can be set while they run. Only the
- * time of day changes; the monotonic clock doesn't.
+ * Gives each node its own wall clock through libfaketime. A clock can be set while its node runs.
+ * Only the time of day changes; the monotonic clock doesn't.
  */
 public final class Clocks {
   private static final String LIBRARY = "libfaketimeMT.so.1";
@@ -33,7 +33,7 @@ public final class Clocks {
   /**
    * Creates the clocks, all showing the correct time.
    *
-   * @param directory for the files that set the clocks
+   * @param directory the directory for the files that set the clocks
    * @throws CommandFailedException with the reason why clocks can't be set
    */
   static Clocks create(Path directory, List<String> nodes) {
@@ -67,7 +67,7 @@ public final class Clocks {
     }
   }
 
-  /** The words to put before a command that is to see a node's clock. */
+  /** The command prefix that makes a process use a node's clock. */
   List<String> wearing(String node) {
     return List.of(
         "env",
@@ -77,7 +77,7 @@ public final class Clocks {
         // read the file.
         "FAKETIME_CACHE_DURATION=1",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
-        // With the library's default for this fix, a JVM's waits end at once.
+        // With the library's default for this fix, a JVM's waits return immediately.
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "NO_FAKE_STAT=1");
   }
@@ -96,7 +96,7 @@ public final class Clocks {
     }
   }
 
-  /** As it was last set; negative if it is behind. */
+  /** The offset that was last set for a node's clock; negative if the clock is behind. */
   public long secondsAhead(String node) {
     return ahead.get(node);
   }

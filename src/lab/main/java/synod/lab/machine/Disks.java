@@ -32,9 +32,9 @@ public final class Disks implements AutoCloseable {
   /**
    * Mounts all disks, or none.
    *
-   * @param name of this run, shown as the device
+   * @param name the name of this run, shown as the device
    * @param directories the mount point of each node's disk; created if missing
-   * @param bytes the size of each
+   * @param bytes the size of each disk
    * @param ext4 whether the disks must be able to lose power
    * @throws CommandFailedException with the reason for a failure
    */
@@ -159,7 +159,7 @@ public final class Disks implements AutoCloseable {
 
   /**
    * Removes the disks with their contents; no node may be running. This program may have loaded a
-   * library from there, so the memory is freed when it exits, at the latest.
+   * library from a disk, in which case the memory is freed only when it exits.
    */
   @Override
   public synchronized void close() {

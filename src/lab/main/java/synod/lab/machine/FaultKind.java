@@ -36,8 +36,8 @@ public enum FaultKind {
   }
 
   /**
-   * @param list labels with commas between them
-   * @throws IllegalArgumentException naming the unknown one
+   * @param list comma-separated labels
+   * @throws IllegalArgumentException if a label is unknown; the message names it
    */
   public static Set<FaultKind> parse(String list) {
     Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);

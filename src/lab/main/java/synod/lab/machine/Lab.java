@@ -35,10 +35,11 @@ import synod.node.config.Hosts;
 import synod.node.config.Ports;
 
 /**
- * Three or five nodes, more or fewer while members change, each isolated as far as this user's
- * permissions allow (network namespace, disk, clock), with the means to inject faults. Closing it
- * stops all its processes and removes everything that it created outside its directory; any thread
- * may close it at any time, and it then starts nothing more.
+ * A test cluster with the means to inject faults. It has three or five nodes, except during
+ * membership changes. Each node is isolated as far as the user's permissions allow (network
+ * namespace, disk, clock). Closing the lab stops all its processes and removes everything that it
+ * created outside its directory. Any thread may close it at any time, after which it starts nothing
+ * new.
  */
 public final class Lab implements AutoCloseable {
   /** Time limit for nodes to recover by themselves. */
@@ -48,13 +49,13 @@ public final class Lab implements AutoCloseable {
   public static final long LOW_SPACE_BYTES = 48L << 20;
 
   /** Time limit for a node to stop. */
-  public static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+  public static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private static final long DISK_BYTES = 128L << 20;
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
   private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
   private static final Duration LOOK_MARGIN = Duration.ofSeconds(2);
-  private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Flags for short-lived nodes, as in the demo. */
@@ -66,10 +67,10 @@ public final class Lab implements AutoCloseable {
   private final long extraDiskBytes;
   private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
 
-  /** By node, the words to put before its command. */
+  /** The command prefix of each node. */
   private final Map<String, List<String>> wrappers = new HashMap<>();
 
-  /** All nodes that were ever started, also those that are no members any more. */
+  /** All nodes that were ever started, including former members. */
   private final Set<LocalNode> started = new LinkedHashSet<>();
 
   private NodeHttp http;
@@ -82,10 +83,10 @@ public final class Lab implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param directory of this run; must exist
+   * @param directory the directory of this run; must exist
    * @param tls whether all connections to nodes and between them are encrypted
    * @param size the number of nodes
-   * @param extraDiskBytes room on each disk in addition to what small values need
+   * @param extraDiskBytes space on each disk in addition to what small values need
    */
   public Lab(Path directory, boolean tls, int size, long extraDiskBytes) {
     this.size = size;
@@ -98,7 +99,7 @@ public final class Lab implements AutoCloseable {
   /**
    * Prepares everything needed for these kinds of faults, as far as possible; starts nothing.
    *
-   * @param duration for which clients will write
+   * @param duration how long clients will write
    */
   public synchronized void make(Set<FaultKind> wanted, Duration duration, long seed) {
     requireOpen();
@@ -198,9 +199,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Sets up a new machine and makes its node a member without a vote. The node isn't started.
+   * Sets up a new machine and adds its node as a non-voting member. The node isn't started.
    *
-   * @return its name
+   * @return the node's name
    */
   public String admitNew() {
     String name = newMachine();
@@ -229,7 +230,7 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Changes the members, and repeats that until it succeeds.
+   * Changes the membership, retrying until it succeeds.
    *
    * @throws CommandFailedException with the last reason, if it doesn't succeed in time
    */
@@ -253,8 +254,8 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * The node of a machine that is about to be replaced, with the files as they are now: started
-   * later, it is as if the machine came back.
+   * Copies the files of a node that is about to be replaced. Starting the returned node later
+   * simulates the old machine coming back.
    */
   public LocalNode keepFiles(LocalNode node) {
     Path kept = directory.resolve("former").resolve(node.name());
@@ -270,7 +271,7 @@ public final class Lab implements AutoCloseable {
     return LocalCluster.open(kept, launcher()).node(node.name());
   }
 
-  /** Removes a former member's process, disk and address for good. */
+  /** Permanently removes a former member's process, disk and address. */
   public synchronized void scrap(LocalNode former) {
     former.kill();
     if (disks != null) {
@@ -315,7 +316,7 @@ public final class Lab implements AutoCloseable {
     return cluster.nodes();
   }
 
-  /** The number of nodes, except while members change. */
+  /** The number of nodes, except during membership changes. */
   public int size() {
     return size;
   }
@@ -354,12 +355,15 @@ public final class Lab implements AutoCloseable {
     return http;
   }
 
-  /** A client with connections of its own; see {@link NodeHttp}. */
+  /** A client with its own connections; see {@link NodeHttp}. */
   public NodeHttp http(Duration margin) {
     return new NodeHttp(margin, Optional.ofNullable(authority).map(CertificateAuthority::trust));
   }
 
-  /** The settings of a Java client, which finds the nodes of later by those of now. */
+  /**
+   * Settings for a Java client. They list the current nodes, through which the client discovers
+   * nodes added later.
+   */
   public ClientSettings clientSettings() {
     ClientSettings.Builder settings = ClientSettings.builder();
     for (LocalNode node : nodes()) {
@@ -372,12 +376,13 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Connects to a node and sends a GET request. Whatever the socket then receives belongs to the
-   * answer; with TLS it is encrypted.
+   * Connects to a node and sends a GET request. All bytes that the socket then receives belong to
+   * the response; with TLS they are encrypted.
    *
-   * @param socket not connected yet
-   * @param millis time limit for each answer of the node, from now on
-   * @return the socket to read the answer from; keep it for as long as the connection is needed
+   * @param socket an unconnected socket
+   * @param millis the timeout of the connect and of every later read
+   * @return the socket to read the response from; keep a reference for as long as the connection is
+   *     needed
    */
   public Socket request(Socket socket, LocalNode node, String target, int millis)
       throws IOException {
@@ -390,7 +395,7 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Connects a socket, and returns the socket to use, which is another one with TLS.
+   * Connects a socket, and returns the socket to use, which with TLS is a wrapper around it.
    *
    * @param protocols the application protocols to offer with TLS, if any
    */
@@ -413,19 +418,19 @@ public final class Lab implements AutoCloseable {
     return Optional.ofNullable(clocks);
   }
 
-  /** A question to a node. */
+  /** A request to a node. */
   public interface Question<T> {
     /**
-     * @return null if it must be repeated
+     * @return the result, or null to retry
      */
     T ask(LocalNode node) throws IOException;
   }
 
   /**
-   * Asks one node after the other until one answers: a role that is needed may be stopped.
+   * Tries the nodes in turn until one returns a result, because a required role may be stopped.
    *
-   * @param what is to come of it
-   * @throws CommandFailedException if nothing does for longer than nodes may be away
+   * @param what the expected outcome, for the error message
+   * @throws CommandFailedException if there is no result within {@link #RECOVERY_TIMEOUT}
    */
   public <T> T ask(String what, List<LocalNode> nodes, Question<T> question) {
     long start = System.nanoTime();
@@ -463,9 +468,11 @@ public final class Lab implements AutoCloseable {
     return NodeStatuses.read(nodes(), http).leader().map(cluster::node);
   }
 
-  /** The same for a fault that aims at the leader: waits for an election that is under way. */
+  /**
+   * Like {@link #leader}, but waits for an election in progress. For faults that target the leader.
+   */
   public Optional<LocalNode> awaitLeader() {
-    long deadline = System.nanoTime() + ELECTION_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
     Optional<LocalNode> leader = leader();
     while (leader.isEmpty() && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(PAUSE_NANOS);
@@ -475,7 +482,7 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Starts a stopped node; doesn't wait until it serves.
+   * Starts a stopped node; doesn't wait until it is available.
    *
    * @throws CommandFailedException if the lab is closed
    */
@@ -493,10 +500,10 @@ public final class Lab implements AutoCloseable {
     }
   }
 
-  /** Starts all nodes and waits until they serve. */
-  public void startAll(Duration patience, Consumer<String> progress) {
+  /** Starts all nodes and waits until they are available. */
+  public void startAll(Duration timeout, Consumer<String> progress) {
     nodes().forEach(this::start);
-    cluster.awaitServing(nodes(), patience, progress);
+    cluster.awaitServing(nodes(), timeout, progress);
   }
 
   private void requireOpen() {
@@ -521,7 +528,7 @@ public final class Lab implements AutoCloseable {
     }
   }
 
-  /** Runs one step of the cleanup; a failure must not prevent the others. */
+  /** Runs one step of the cleanup; a failure must not prevent the remaining steps. */
   private static void attempt(Runnable step, List<String> problems) {
     try {
       step.run();

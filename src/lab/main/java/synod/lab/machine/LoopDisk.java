@@ -25,8 +25,9 @@ final class LoopDisk {
       """;
 
   /**
-   * Removes the disk when its standard input ends, which also happens if this program is killed.
-   * Processes with files on the disk are killed first, because they would keep the device in use.
+   * A script that removes the disk when its standard input ends, which also happens if this program
+   * is killed. Processes with files on the disk are killed first, because they would keep the
+   * device in use.
    */
   private static final String JANITOR =
       """

@@ -46,10 +46,10 @@ public final class Network implements AutoCloseable {
   private final String name;
   private final String subnet;
 
-  /** The last number of each node's address, in the order in which the nodes came. */
+  /** The last octet of each node's address, in the order in which the nodes were added. */
   private final Map<String, Integer> numbers = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  /** Numbers that no node has; those of removed nodes come last. */
+  /** Unused last octets. Octets of removed nodes are reused last. */
   private final Deque<Integer> unused =
       new ArrayDeque<>(IntStream.range(1, CLIENTS).boxed().toList());
 
@@ -58,7 +58,7 @@ public final class Network implements AutoCloseable {
    *
    * @param at the receiving node
    * @param from the packets' source address
-   * @param share the share to drop, up to 1
+   * @param share the fraction to drop, up to 1
    */
   public record Drop(String at, String from, double share) {}
 
@@ -70,8 +70,8 @@ public final class Network implements AutoCloseable {
   /**
    * Creates the whole network, or nothing. On return the host can reach all nodes.
    *
-   * @param name unique to this run; prefix of the namespaces' names
-   * @param nodes their names
+   * @param name a name unique to this run, used as the prefix of the namespaces' names
+   * @param nodes the nodes' names
    * @throws CommandFailedException with the reason for a failure
    */
   public static Network create(String name, List<String> nodes) {
@@ -103,7 +103,8 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Removes a node whose processes have exited. Its address is silent, like a machine that is off.
+   * Removes a node whose processes have exited. Its address stops responding, like a machine that
+   * is switched off.
    */
   void remove(String node) {
     ip("netns", "del", namespace(node));
@@ -206,7 +207,7 @@ public final class Network implements AutoCloseable {
     return subnet + "." + CLIENTS;
   }
 
-  /** The words to put before a command that is to run in a node's namespace. */
+  /** The command prefix that runs a process in a node's namespace. */
   public List<String> enter(String node) {
     return List.of("nsenter", "--net=/run/netns/" + namespace(node));
   }
@@ -256,7 +257,9 @@ public final class Network implements AutoCloseable {
         "iptables-restore");
   }
 
-  /** For a share below 1 another rule is needed to count all packets. */
+  /**
+   * Returns the iptables rules. Dropping only a fraction needs a second rule to count all packets.
+   */
   private static String rules(Drop drop) {
     String from = "-A INPUT -s " + drop.from() + "/32";
     return drop.share() < 1
@@ -267,7 +270,7 @@ public final class Network implements AutoCloseable {
   /**
    * Sets the queueing discipline for a node's outgoing packets.
    *
-   * @param discipline the arguments of {@code tc qdisc} from the kind on
+   * @param discipline the arguments of {@code tc qdisc} that start with the discipline's name
    * @throws CommandFailedException if the kernel doesn't support it
    */
   public void shape(String node, String... discipline) {

@@ -17,9 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves a page to browsers on this machine, at a free port: the scripts and styles of the live
- * page, and one resource {@code /data}. Its Content-Security-Policy allows no other connection, so
- * the page can't reach a cluster.
+ * Serves the live page's scripts and styles and one {@code /data} resource on a free loopback port.
+ * The Content-Security-Policy allows no other connection, so the page can't reach a cluster.
  */
 public final class PageServer implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
@@ -33,7 +32,7 @@ public final class PageServer implements AutoCloseable {
     /**
      * Returns the text for a request's query parameters; the server closes it.
      *
-     * @throws IllegalArgumentException if a parameter is wrong; the page shows the message
+     * @throws IllegalArgumentException if a parameter is invalid; the page shows the message
      */
     InputStream open(Map<String, String> query) throws IOException;
   }
@@ -45,7 +44,7 @@ public final class PageServer implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param aliases paths that stand for other paths, such as {@code /} for the page's HTML
+   * @param aliases maps request paths to the paths to serve, such as {@code /} to the page's HTML
    */
   public PageServer(Map<String, String> aliases, Data data) throws IOException {
     this.aliases = aliases;
@@ -60,15 +59,16 @@ public final class PageServer implements AutoCloseable {
     return "http://" + LOOPBACK + ":" + server.getAddress().getPort() + "/";
   }
 
-  /** Prints the page's address with a suffix, and waits until the process is ended. */
+  /** Prints the page's address with a suffix, and waits until the process is terminated. */
   public void serveUntilEnded(String suffix) throws InterruptedException {
-    System.out.println("Open " + url() + suffix + " in a browser. Ctrl-C ends this.");
+    System.out.println("Open " + url() + suffix + " in a browser. Press Ctrl-C to stop.");
     Thread.currentThread().join();
   }
 
   private void answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    // Another site could otherwise point its own name at this machine and read a recording.
+    // Prevents DNS rebinding: another site could point its name at this machine and read a
+    // recording.
     if (!OWN_HOST
         .matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Host")))
         .matches()) {

@@ -23,7 +23,7 @@ public final class PlaybackCommand implements AddedCommand {
   private static final byte[] HEADER = "{\"synodRecording\":1}".getBytes(UTF_8);
 
   private static final String ADVICE =
-      "; Record, at the top of a cluster's page, makes a recording";
+      "; to make a recording, press Record at the top of a cluster's page";
 
   @Parameters(paramLabel = "FILE", description = "A file saved by Record on a cluster's page.")
   private Path file;
@@ -39,15 +39,15 @@ public final class PlaybackCommand implements AddedCommand {
   /**
    * Starts a server whose page plays the file.
    *
-   * @throws CommandFailedException if the file is no recording
+   * @throws CommandFailedException if the file is not a recording
    */
   public static PageServer serve(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
-        throw new CommandFailedException(file + " is no recording" + ADVICE);
+        throw new CommandFailedException(file + " is not a recording" + ADVICE);
       }
     } catch (IOException e) {
-      throw new CommandFailedException(file + " is no readable file" + ADVICE, e);
+      throw new CommandFailedException(file + " is not a readable file" + ADVICE, e);
     }
     return new PageServer(
         Map.of("/", "/page/index.html", "/page/main.js", "/page/playback.js"),

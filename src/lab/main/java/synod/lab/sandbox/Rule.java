@@ -8,31 +8,31 @@ enum Rule {
   MEMORY(
       "An acceptor remembers what it promised and accepted, also when it restarts (\"Paxos Made Simple\" §2.5).",
       "An acceptor that restarts has forgotten everything.",
-      "Whoever wants to lead asks a majority what it has accepted. An acceptor that has forgotten says"
-          + " \"nothing\", and then nobody in that majority may know of the write any more."),
+      "A new leader asks a majority what it has accepted. An acceptor that has forgotten says"
+          + " \"nothing\", and then nobody in that majority may still know about the write."),
   PROMISE(
       "An acceptor accepts nothing below the ballot that it has promised (\"Paxos Made Simple\" §2.2, P1a).",
       "An acceptor forgets its promise as soon as an older leader asks it to accept something.",
       "The new leader has asked what was accepted, and relies on the answer. If an older leader can still"
-          + " have something accepted afterwards, the new one doesn't know of it and overwrites it."),
+          + " get a value accepted afterwards, the new leader doesn't know about it and overwrites it."),
   VALUE(
-      "A new leader proposes again what the promises report: the value of the highest ballot (\"Paxos Made Simple\" §2.2, P2c).",
-      "A new leader doesn't look at what the promises report.",
-      "What a majority has accepted is decided. The promises are the new leader's only way to hear of it;"
-          + " if it proposes a value of its own in that slot, it overwrites a decision."),
+      "A new leader re-proposes the value with the highest ballot that the promises report (\"Paxos Made Simple\" §2.2, P2c).",
+      "A new leader ignores the values that the promises report.",
+      "A value that a majority has accepted is chosen. The promises are the new leader's only way to learn of it;"
+          + " if it proposes its own value in that slot, it overwrites the chosen one."),
   MAJORITY(
       "A quorum is a majority, so that any two have an acceptor in common (\"Paxos Made Simple\" §2.2).",
       "One acceptor is enough for a quorum.",
-      "The acceptor that two quorums have in common tells the next leader what is decided. Without one the"
-          + " next leader asks others than those who know.");
+      "The acceptor that two quorums have in common reports the chosen value to the next leader. Without it, the"
+          + " next leader may ask only acceptors that never saw the value.");
 
   private final String text;
   private final String broken;
   private final String why;
 
   /**
-   * @param broken what happens instead
-   * @param why how a write gets lost by that
+   * @param broken what happens when the rule is broken
+   * @param why how breaking the rule loses a write
    */
   Rule(String text, String broken, String why) {
     this.text = text;
@@ -49,7 +49,7 @@ enum Rule {
         return rule;
       }
     }
-    throw new IllegalArgumentException(name + " is no rule; take one of " + List.of(values()));
+    throw new IllegalArgumentException(name + " is not a rule; choose one of " + List.of(values()));
   }
 
   String text() {

@@ -19,8 +19,8 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 
 /**
- * Plays a schedule: three acceptors and two proposers in memory. At the end a third proposer, which
- * keeps every rule, reads the log from all acceptors: what it doesn't find there nobody can.
+ * Plays a schedule with three acceptors and two proposers in memory. At the end a third proposer,
+ * which obeys every rule, reads the log from all acceptors. A write that it doesn't find is lost.
  */
 final class Sandbox {
   static final PaxosSettings SETTINGS =
@@ -43,12 +43,12 @@ final class Sandbox {
   private int writes;
 
   /**
-   * What came of a schedule.
+   * The result of a schedule.
    *
-   * @param story for people, line by line
-   * @param log the values of the log's slots at the end, in their order
-   * @param lost the acknowledged writes that aren't in it
-   * @param acceptors their disks after the last step
+   * @param story the human-readable trace, line by line
+   * @param log the final values of the log, in slot order
+   * @param lost the acknowledged writes that are missing from the log
+   * @param acceptors the acceptors' disks after the last step
    */
   record Outcome(
       List<String> story,
@@ -67,7 +67,7 @@ final class Sandbox {
   /** An accepted value. */
   record Vote(long slot, String ballot, String value) {}
 
-  /** A quorum of one, which the production class refuses to make. */
+  /** Quorums of a single acceptor, which the production class rejects. */
   private static final class OneIsEnough extends Quorums {
     OneIsEnough() {
       super(Step.ACCEPTORS, 2, 2);
@@ -101,7 +101,7 @@ final class Sandbox {
   }
 
   /**
-   * @param broken the rule that nobody keeps; null to keep all
+   * @param broken the rule to break; null to obey all rules
    */
   static Outcome play(List<Step> schedule, Rule broken) {
     Sandbox sandbox = new Sandbox(broken);
@@ -118,13 +118,13 @@ final class Sandbox {
         SandboxProposer proposer = proposers.get(step.who());
         lead(proposer, step.reached());
         if (!proposer.leads()) {
-          tell(proposer.name() + " doesn't lead: no quorum has promised");
+          narrate(proposer.name() + " doesn't lead: no quorum has promised");
         }
       }
       case WRITES -> write(proposers.get(step.who()), step.reached());
       case RESTARTS -> {
         SandboxAcceptor acceptor = acceptors.get(step.who());
-        tell(
+        narrate(
             step.who()
                 + (broken == Rule.MEMORY ? " has forgotten: " : " reads from its disk: ")
                 + known(acceptor));
@@ -135,7 +135,7 @@ final class Sandbox {
 
   private static String known(SandboxAcceptor acceptor) {
     if (acceptor.promised().equals(Ballot.NONE)) {
-      return "nothing, as it had no part in anything yet";
+      return "nothing, as it hasn't promised or accepted anything yet";
     }
     return "promised " + acceptor.promised() + "; accepted " + text(acceptor.accepted());
   }
@@ -152,19 +152,19 @@ final class Sandbox {
   private void write(SandboxProposer proposer, List<String> reached) {
     String write = "w" + ++writes;
     if (!proposer.leads()) {
-      tell(proposer.name() + " doesn't lead, and sends the client with " + write + " away");
+      narrate(proposer.name() + " doesn't lead, so it rejects " + write);
       return;
     }
     proposer.submit(write);
     exchange(proposer, reached);
     if (proposer.log().contains(write)) {
       acknowledged.add(write);
-      tell(
+      narrate(
           "a quorum accepted "
               + write
-              + ": it is chosen, and the client is told that it is written");
+              + ": it is chosen, and the write is acknowledged to the client");
     } else {
-      tell(
+      narrate(
           write
               + (proposer.knowsToBeChosen(write)
                   ? " is chosen, but a slot before it isn't: the client has to wait"
@@ -172,7 +172,7 @@ final class Sandbox {
     }
   }
 
-  /** Lets messages go back and forth until the proposer has nothing more to say. */
+  /** Delivers requests and responses until the proposer sends no more messages. */
   private void exchange(SandboxProposer proposer, List<String> reached) {
     boolean led = proposer.leads();
     List<Effect.Send> sent = proposer.takeSent();
@@ -182,7 +182,8 @@ final class Sandbox {
           .distinct()
           .forEach(
               question ->
-                  tell(proposer.name() + " asks " + String.join(", ", reached) + ": " + question));
+                  narrate(
+                      proposer.name() + " asks " + String.join(", ", reached) + ": " + question));
       Map<String, List<Message>> answers = new TreeMap<>();
       for (Effect.Send send : sent) {
         if (reached.contains(send.node())) {
@@ -191,18 +192,18 @@ final class Sandbox {
               .addAll(acceptors.get(send.node()).receive(proposer.name(), send.message()));
         }
       }
-      tell(answers);
+      narrate(answers);
       answers.forEach(
           (name, all) -> all.forEach(answer -> proposer.receive(name, asHeard(proposer, answer))));
       if (!led && proposer.leads()) {
-        tell(proposer.name() + " leads");
+        narrate(proposer.name() + " leads");
         led = true;
       }
       sent = proposer.takeSent();
     }
   }
 
-  /** The answer as the proposer takes it: one that breaks the rule reads no reports. */
+  /** Removes the accepted values from a promise if the proposer is to ignore them. */
   private Message asHeard(SandboxProposer proposer, Message answer) {
     return broken == Rule.VALUE
             && !proposer.name().equals(READER)
@@ -211,7 +212,7 @@ final class Sandbox {
         : answer;
   }
 
-  private void tell(Map<String, List<Message>> answers) {
+  private void narrate(Map<String, List<Message>> answers) {
     Map<String, List<String>> byText = new LinkedHashMap<>();
     answers.forEach(
         (name, all) ->
@@ -219,10 +220,10 @@ final class Sandbox {
                 .map(Sandbox::answer)
                 .distinct()
                 .forEach(text -> byText.computeIfAbsent(text, any -> new ArrayList<>()).add(name)));
-    byText.forEach((text, names) -> tell(String.join(", ", names) + ": " + text));
+    byText.forEach((text, names) -> narrate(String.join(", ", names) + ": " + text));
   }
 
-  private void tell(String line) {
+  private void narrate(String line) {
     lines.add("  " + line);
   }
 
@@ -237,7 +238,7 @@ final class Sandbox {
     if (message instanceof Message.Promise promise) {
       return "promised; accepted so far: " + text(promise.entries());
     } else if (message instanceof Message.Rejected rejected) {
-      return "no, " + rejected.promised() + " has my promise";
+      return "no, I have promised " + rejected.promised();
     }
     return "accepted";
   }

@@ -9,7 +9,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.acceptor.Acceptor;
 
-/** The acceptor that nodes run, with a disk in memory, and perhaps a broken rule. */
+/** The production acceptor, with an in-memory disk and optionally a broken rule. */
 final class SandboxAcceptor {
   private final String name;
   private final Configuration configuration;
@@ -43,7 +43,7 @@ final class SandboxAcceptor {
     return core.promised();
   }
 
-  /** The highest ballot that it has heard of and not forgotten. */
+  /** The highest ballot that this acceptor remembers. */
   Ballot highest() {
     return accepted().stream()
         .map(Entry::ballot)
@@ -54,7 +54,7 @@ final class SandboxAcceptor {
     return disk.entries(1, Integer.MAX_VALUE);
   }
 
-  /** Its answers to a prepare or an accept. */
+  /** Handles a prepare or an accept, and returns the responses. */
   List<Message> receive(String from, Message message) {
     if (broken == Rule.PROMISE
         && message instanceof Message.Accept accept

@@ -13,17 +13,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 
-/** {@code synod sandbox}: the same schedule without a rule of Paxos and with it. */
+/**
+ * {@code synod sandbox}: plays the same schedule twice, first with a rule of Paxos broken and then
+ * with the rule intact.
+ */
 @Command(
     name = "sandbox",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Break a rule of Paxos, watch an acknowledged write vanish, and see the same schedule with the rule.",
-      "Plays in this process alone, with three acceptors in memory: no cluster is asked or changed."
+      "Runs entirely in this process, with three acceptors in memory. No cluster is contacted."
     })
 public final class SandboxCommand implements AddedCommand {
-  /** So many seeds are enough to choose from. */
+  /** Maximum number of seeds to print. */
   private static final int LISTED = 10;
 
   @Spec private CommandSpec spec;
@@ -37,27 +40,27 @@ public final class SandboxCommand implements AddedCommand {
 
   @ArgGroup private Choice choice = new Choice();
 
-  /** Which schedules are played: one of these. */
+  /** Mutually exclusive options that select the schedules to play. */
   private static final class Choice {
     @Option(
         names = "--seed",
         paramLabel = "N",
         description =
-            "The schedule of this seed. If not given, that of the first seed that loses a write.")
+            "Play the schedule of this seed. Defaults to the first seed that loses a write.")
     private Long seed;
 
     @Option(
         names = "--steps",
         paramLabel = "STEPS",
         description =
-            "A schedule of your own, as in \"p leads A B, p writes A B, B restarts\": the proposers p and q"
-                + " reach those that are named of the acceptors A, B and C.")
+            "Play your own schedule, such as \"p leads A B, p writes A B, B restarts\": the proposers p and q"
+                + " reach only the acceptors listed in the step, out of A, B and C.")
     private String steps;
 
     @Option(
         names = "--count",
         paramLabel = "N",
-        description = "The seeds from 1 to N: tells only which of them lose a write.")
+        description = "Play the seeds from 1 to N, and print only which of them lose a write.")
     private int count;
 
     @Option(
@@ -97,8 +100,8 @@ public final class SandboxCommand implements AddedCommand {
     out.println("The rule: " + broken.text());
     out.println("Broken: " + broken.broken());
     out.println("Schedule: " + Step.text(schedule));
-    tell("WITHOUT THE RULE", without);
-    tell("THE SAME SCHEDULE WITH THE RULE", Sandbox.play(schedule, null));
+    print("WITHOUT THE RULE", without);
+    print("THE SAME SCHEDULE WITH THE RULE", Sandbox.play(schedule, null));
     if (!without.lost().isEmpty()) {
       out.println();
       out.println("Why: " + broken.why());
@@ -137,19 +140,18 @@ public final class SandboxCommand implements AddedCommand {
     return !Sandbox.play(Step.draw(seed), broken).lost().isEmpty();
   }
 
-  private void tell(String title, Sandbox.Outcome outcome) {
+  private void print(String title, Sandbox.Outcome outcome) {
     out.println();
     out.println(title);
     outcome.story().forEach(out::println);
     out.println();
     out.println(
-        "The log in the end: "
-            + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
+        "The final log: " + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
     out.println(
         outcome.lost().isEmpty()
             ? "No acknowledged write is lost."
             : "LOST: "
                 + String.join(", ", outcome.lost())
-                + ", though the client was told that it is written.");
+                + ", although it was acknowledged to the client.");
   }
 }

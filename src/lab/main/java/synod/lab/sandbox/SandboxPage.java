@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The sandbox in a browser. The page decides nothing: it draws the outcomes of {@link Sandbox}.
- * Nodes serve neither its files nor its data.
+ * The sandbox in a browser. The page has no Paxos logic: it only draws the outcomes of {@link
+ * Sandbox}. Cluster nodes serve neither its files nor its data.
  */
 public final class SandboxPage {
-  /** Limit on a schedule's steps, because each of its beginnings is played. */
+  /** Maximum number of steps in a schedule. It is limited because every prefix is played. */
   private static final int STEPS_MAX = 30;
 
   private static final ObjectMapper JSON = new ObjectMapper();

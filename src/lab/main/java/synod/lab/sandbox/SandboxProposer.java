@@ -13,7 +13,7 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 
-/** The proposer that nodes run. It campaigns when it is told to, and never by itself. */
+/** The production proposer. It campaigns only on request, never on a timeout. */
 final class SandboxProposer {
   private static final String SOMEBODY = "somebody";
 
@@ -56,7 +56,7 @@ final class SandboxProposer {
     return chosen.containsValue(value);
   }
 
-  /** The chosen values that it may apply: those before the first slot that is open. */
+  /** The chosen values that can be applied, up to the first slot that is not known to be chosen. */
   List<String> log() {
     List<String> log = new ArrayList<>();
     while (chosen.containsKey(log.size() + 1L)) {
@@ -68,11 +68,11 @@ final class SandboxProposer {
   /**
    * Prepares a new ballot.
    *
-   * @param highest the highest ballot that it has heard of
+   * @param highest the highest ballot that this proposer has seen
    */
   void campaign(Ballot highest) {
     while (core.phase() != Proposer.Phase.FOLLOWING) {
-      core.tick(core.wakeUpAt()); // it hears nobody, and gives up what it led before
+      core.tick(core.wakeUpAt()); // without responses, the proposer steps down
     }
     receive(SOMEBODY, new Message.PreCampaignReply(-1, true, highest));
     receive(name, new Message.Progress(log().size() + 1, 0, configuration));
@@ -106,7 +106,7 @@ final class SandboxProposer {
     }
   }
 
-  /** Its prepares and accepts since the last call. */
+  /** Returns the prepares and accepts sent since the last call. */
   List<Effect.Send> takeSent() {
     List<Effect.Send> taken = List.copyOf(sent);
     sent.clear();

@@ -9,11 +9,12 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * A step of a schedule. It says who acts and whom it reaches, and nothing of what comes of it: so
- * the same schedule can be played with a rule and without it.
+ * A step of a schedule. It names the actor and the acceptors reached, but not the outcome, so the
+ * same schedule can be played with and without a rule.
  *
  * @param who a proposer, or for {@link Kind#RESTARTS} an acceptor
- * @param reached the acceptors that hear it and are heard; messages to the others are lost
+ * @param reached the acceptors that the proposer can communicate with; messages to all other
+ *     acceptors are lost
  */
 record Step(String who, Kind kind, List<String> reached) {
   static final List<String> ACCEPTORS = List.of("A", "B", "C");
@@ -22,11 +23,11 @@ record Step(String who, Kind kind, List<String> reached) {
   private static final int SHORTEST = 4;
   private static final int LONGEST = 5;
 
-  /** What is done. */
+  /** The action of a step. */
   enum Kind {
-    /** Phase 1, for all slots; then phase 2 for what the promises report. */
+    /** Runs phase 1 for all slots, then phase 2 for the values that the promises report. */
     LEADS,
-    /** Phase 2, for the write of a client. */
+    /** Runs phase 2 for a client's write. */
     WRITES,
     RESTARTS;
 
@@ -36,9 +37,9 @@ record Step(String who, Kind kind, List<String> reached) {
   }
 
   /**
-   * Reads a schedule in the form that {@link #toString} gives, separated by commas.
+   * Parses comma-separated steps in the format of {@link #toString}.
    *
-   * @throws IllegalArgumentException if a step is wrong; the message says what is expected
+   * @throws IllegalArgumentException if a step is invalid; the message shows the expected format
    */
   static List<Step> parse(String schedule) {
     return Arrays.stream(schedule.split(",")).map(String::strip).map(Step::parseOne).toList();
@@ -59,12 +60,12 @@ record Step(String who, Kind kind, List<String> reached) {
     throw new IllegalArgumentException(
         "\""
             + text
-            + "\" is no step; steps are like \"p leads A B\", \"q writes B C\", \"C restarts\"");
+            + "\" is not a step; steps look like \"p leads A B\", \"q writes B C\", \"C restarts\"");
   }
 
   /**
-   * The schedule of a seed: always the same. The proposers lead in turn, and one that was deposed
-   * may not know it and go on writing.
+   * Generates a schedule deterministically from a seed. The proposers lead in turn, and a deposed
+   * leader may keep writing without knowing that it was replaced.
    */
   static List<Step> draw(long seed) {
     Random random = new Random(seed);

@@ -1,5 +1,5 @@
 /**
- * A cluster in memory whose acceptors and proposers are the production cores, and in which one rule
- * of Paxos can be broken, to show what the rule is for.
+ * An in-memory cluster of production acceptors and proposers in which one rule of Paxos can be
+ * broken, to show why the rule is needed.
  */
 package synod.lab.sandbox;

@@ -16,7 +16,7 @@ final class EventList {
   private final int[] previous;
 
   /**
-   * @param operations completed ones, in the order of their calls
+   * @param operations the completed operations, in the order of their calls
    */
   EventList(List<? extends Interval<?>> operations) {
     this.operations = operations;

@@ -155,7 +155,7 @@ public final class Minimizer<S, O> {
     return left;
   }
 
-  /** Whether these operations are proven not linearizable; false if the budget is used up. */
+  /** Whether these operations are proven not linearizable; false if the budget is exhausted. */
   private boolean violates(List<Interval<O>> operations) {
     if (stepsLeft <= 0) {
       return false;

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sequential specification of a register, map or key. A state may stand for a set of concrete ones,
- * for example if a revision is unknown; a step then keeps those in which the operation could have
- * this outcome.
+ * Sequential specification of a register, map or key. A state may represent a set of concrete
+ * states, for example if a revision is unknown; a step then keeps the states in which the operation
+ * could have this outcome.
  *
  * @param <S> the state, immutable and compared by content
- * @param <O> the operation with its outcome, immutable and compared by content: two of equal
- *     content are interchangeable
+ * @param <O> the operation with its outcome, immutable and compared by content: equal operations
+ *     are interchangeable
  */
 public interface Model<S, O> {
   S initial();
@@ -67,7 +67,7 @@ public interface Model<S, O> {
   /**
    * A part of a history that can be checked by itself, and is linearizable if the whole is.
    *
-   * @param state at its beginning
+   * @param state the state at the start of the part
    */
   record Continuation<S, O>(S state, List<Interval<O>> operations) {}
 

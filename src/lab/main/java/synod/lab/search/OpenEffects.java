@@ -37,12 +37,12 @@ final class OpenEffects<S, O> {
    *
    * @param operation the index of the completed operation that comes next
    * @param chain the indices of the open operations that take effect just before it
-   * @param state after it
+   * @param state the state after the step
    */
   record Step<S>(int operation, int[] chain, S state) {}
 
   /**
-   * @param open in the order of their calls
+   * @param open the open operations, in the order of their calls
    */
   OpenEffects(Stepper<S, O> stepper, List<Interval<O>> open) {
     this.stepper = stepper;
@@ -80,7 +80,10 @@ final class OpenEffects<S, O> {
     return words;
   }
 
-  /** The step without an open operation before this one; null if that outcome is impossible. */
+  /**
+   * The step that linearizes this operation with no open operation before it; null if its outcome
+   * is impossible.
+   */
   Step<S> direct(S state, int operation, O what) {
     S after = stepper.step(state, what);
     return after == null ? null : new Step<>(operation, NO_CHAIN, after);
@@ -126,7 +129,7 @@ final class OpenEffects<S, O> {
       if (stepper.exhausted()) {
         return;
       }
-      // A blind effect hides all that was before it in the chain: it can only be the first.
+      // A blind write overwrites all earlier links, so it can only start a chain.
       boolean hides = chain.length > 0 && model.blind(open.get(link).operation());
       if (hides || !available(link, chain)) {
         continue;

@@ -126,8 +126,9 @@ public final class Search<S, O> {
   }
 
   /**
-   * Every operation before the first pending one is linearized, and none called after the first
-   * return: the words in between identify the set, however long the history is.
+   * Returns whether this configuration is new. Every operation before the first pending one is
+   * linearized, and no operation called after the first return is. The bit-set words in between
+   * therefore identify the set, however long the history is.
    */
   private boolean worthTrying(S state, EventList.Window window) {
     int first = window.candidates()[0];

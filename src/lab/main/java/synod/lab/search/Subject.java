@@ -20,7 +20,7 @@ public record Subject<S, O>(
    */
   public record Part<O>(String name, List<Interval<O>> operations) {}
 
-  /** An operation in a report. The end is empty if it has none. */
+  /** An operation in a report. {@code to} is empty if it never returned. */
   public record Line(String from, String to, String process, String node, String text) {}
 
   public int operations() {

@@ -9,9 +9,9 @@ import synod.lab.machine.Lab;
 import synod.lab.workload.Acknowledged;
 import synod.lab.workload.DiskAudit;
 
-/** Clients of etcd's gRPC interface. */
+/** Clients of etcd's gRPC API. */
 record EtcdLoad(Lab lab, EtcdWorkload workload) implements TortureLoad {
-  /** Additional room on each disk, for the large values and their copies in logs and snapshots. */
+  /** Additional space on each disk, for the large values and their copies in logs and snapshots. */
   static final long DISK_BYTES = 384L << 20;
 
   static Factory factory(Lab lab, Path directory, long seed) {
@@ -45,7 +45,7 @@ record EtcdLoad(Lab lab, EtcdWorkload workload) implements TortureLoad {
   @Override
   public void check(TortureReport report) throws IOException {
     report.findings(workload.check());
-    // The history on disk is compacted, so the final lists stand in for a search of each write.
+    // The history on disk is compacted, so the final range reads replace a search for each write.
     report.audits(DiskAudit.of(lab.nodes(), new Acknowledged()), 0);
   }
 }

@@ -23,21 +23,21 @@ import synod.lab.workload.Tally;
 /** Clients of Synod's own HTTP interface, lease holders, and Java clients that share a lock. */
 final class HttpLoad implements TortureLoad {
   /**
-   * Extra time that clients wait beyond a node's own timeout. Short, so that a silent node doesn't
-   * block most of the clients.
+   * Extra time that clients wait beyond a node's own timeout. Short, so that an unresponsive node
+   * doesn't block most of the clients.
    */
   private static final Duration MARGIN = Duration.ofMillis(300);
 
-  private static final Failover.Patience HASTY =
-      new Failover.Patience(Duration.ofMillis(700), Duration.ofSeconds(15), Duration.ofSeconds(3));
+  private static final Failover.Timeouts SHORT_TIMEOUTS =
+      new Failover.Timeouts(Duration.ofMillis(700), Duration.ofSeconds(15), Duration.ofSeconds(3));
 
   /**
    * Longer than the pause of a leader, so that some clients get answers from it after it resumes.
    */
-  private static final Failover.Patience PATIENT =
-      new Failover.Patience(Duration.ofSeconds(12), Duration.ofSeconds(25), Duration.ZERO);
+  private static final Failover.Timeouts LONG_TIMEOUTS =
+      new Failover.Timeouts(Duration.ofSeconds(12), Duration.ofSeconds(25), Duration.ZERO);
 
-  private static final int ONE_PATIENT_IN = 8;
+  private static final int LONG_TIMEOUTS_ONE_IN = 8;
   private static final int LEASE_HOLDERS = 8;
   private static final int LOCK_HOLDERS = 4;
 
@@ -84,7 +84,7 @@ final class HttpLoad implements TortureLoad {
             lab.http(MARGIN),
             Recorder.of(history),
             acknowledged,
-            number % ONE_PATIENT_IN == 0 ? PATIENT : HASTY,
+            number % LONG_TIMEOUTS_ONE_IN == 0 ? LONG_TIMEOUTS : SHORT_TIMEOUTS,
             random);
     return new TortureClient(name, client, common, random, new Pace(intervalNanos), working);
   }

@@ -23,16 +23,16 @@ import synod.lab.workload.Failover;
 import synod.lab.workload.NodeHttp;
 
 /**
- * A client that holds one lease after the other, each with a few keys of its own. It renews the
- * lease for a while, then revokes it or leaves it to end, and checks that the keys are there as
- * long as they must be, and no longer.
+ * A client that holds a series of leases, each with a few keys. It renews each lease for a while,
+ * then revokes it or lets it expire, and checks that the keys disappear neither too early nor too
+ * late.
  */
 final class LeaseHolder implements Runnable {
-  /** Time within which a lease must have ended after its time to live. */
+  /** Maximum delay between the end of a lease's TTL and its expiry. */
   private static final long MAX_LATE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final Failover.Patience PATIENCE =
-      new Failover.Patience(Duration.ofMillis(700), Duration.ofSeconds(12), Duration.ofSeconds(3));
+  private static final Failover.Timeouts TIMEOUTS =
+      new Failover.Timeouts(Duration.ofMillis(700), Duration.ofSeconds(12), Duration.ofSeconds(3));
 
   private static final int SHORTEST_MILLIS = 2_000;
   private static final int LONGEST_MILLIS = 6_000;
@@ -72,7 +72,7 @@ final class LeaseHolder implements Runnable {
     this.tally = tally;
     this.random = random;
     this.working = working;
-    this.failover = new Failover(PATIENCE, random);
+    this.failover = new Failover(TIMEOUTS, random);
   }
 
   @Override
@@ -88,9 +88,9 @@ final class LeaseHolder implements Runnable {
   }
 
   /**
-   * An answer.
+   * A node's response.
    *
-   * @param status 0 if there was none in time
+   * @param status the HTTP status; 0 if no response arrived in time
    * @param lost whether an earlier attempt may still take effect
    */
   private record Reply(
@@ -106,13 +106,13 @@ final class LeaseHolder implements Runnable {
   }
 
   /**
-   * @param expected possible statuses
+   * @param expected the acceptable status codes
    */
   private Reply ask(String method, String path, String body, Integer... expected) {
     byte[] content = body.getBytes(StandardCharsets.UTF_8);
     Failover.Answer answer =
         failover.ask(
-            nodes.get(), node -> http.send(node, method, path, content, PATIENCE.attempt()));
+            nodes.get(), node -> http.send(node, method, path, content, TIMEOUTS.attempt()));
     int status = answer.response() == null ? 0 : answer.response().statusCode();
     if (status != 0 && !Arrays.asList(expected).contains(status)) {
       throw new IllegalStateException(
@@ -140,7 +140,7 @@ final class LeaseHolder implements Runnable {
     }
   }
 
-  /** One lease, from its grant to its end. */
+  /** One lease, from its grant to its expiry or revocation. */
   private final class Held {
     private final String id;
     private final long ttlMillis;
@@ -158,7 +158,10 @@ final class LeaseHolder implements Runnable {
               granted.answeredNanos());
     }
 
-    /** Stops early if the lease ends, or if the store doesn't answer any more. */
+    /**
+     * Runs the lease's life cycle. Returns early if the lease expires or the cluster stops
+     * responding.
+     */
     void live() {
       if (!put(1 + random.nextInt(MOST_KEYS))) {
         return;
@@ -217,12 +220,15 @@ final class LeaseHolder implements Runnable {
       return ask("GET", path(key), "", 200, 404);
     }
 
-    /** Whether the lease is open by this answer; if it isn't, checks that it may have ended. */
+    /**
+     * Whether this reply shows that the lease is alive. If it expired, checks that it wasn't early.
+     */
     private boolean isOpenBy(Reply reply, String what) {
       if (reply.status() == 404) {
         long early = lease.earlyNanos(reply.answeredNanos());
         if (early > 0) {
-          problem("had ended by %s at %s, %.3f s early", what, reply.node(), early / 1e9);
+          problem(
+              "had expired according to %s at %s, %.3f s early", what, reply.node(), early / 1e9);
         } else {
           tally.lapsed();
         }
@@ -232,14 +238,14 @@ final class LeaseHolder implements Runnable {
 
     private void revoke() {
       Reply revoked = ask("DELETE", "/v1/leases/" + id, "", 200, 404);
-      // If an answer was lost, the lease may be gone because of that attempt.
+      // If a response was lost, that earlier attempt may already have revoked the lease.
       if (revoked.lost() && revoked.isDefinite() || isOpenBy(revoked, "its revocation")) {
         tally.revoked();
         requireGone("was revoked");
       }
     }
 
-    /** Waits until the lease ends by itself. */
+    /** Waits until the lease expires. */
     private void leave() {
       String key = keys.get(0);
       while (true) {
@@ -252,14 +258,14 @@ final class LeaseHolder implements Runnable {
         if (seen.status() == 404) {
           long early = lease.earlyNanos(seen.answeredNanos());
           if (early > 0) {
-            problem("had ended by a get at %s, %.3f s early", seen.node(), early / 1e9);
+            problem("had expired according to a get at %s, %.3f s early", seen.node(), early / 1e9);
           }
           tally.ended(late);
-          requireGone("had ended");
+          requireGone("had expired");
           return;
         }
         if (late > MAX_LATE_NANOS) {
-          problem("hadn't ended at %s, %.3f s after its time", seen.node(), late / 1e9);
+          problem("hadn't expired at %s, %.3f s after its TTL", seen.node(), late / 1e9);
           return;
         }
         LockSupport.parkNanos(LOOK_NANOS);

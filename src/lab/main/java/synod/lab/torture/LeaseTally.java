@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Counts what became of the leases of all holders. Thread-safe. */
+/** Counts the outcomes of all holders' leases. Thread-safe. */
 final class LeaseTally {
   private final List<String> problems = new ArrayList<>();
   private long granted;
@@ -15,17 +15,17 @@ final class LeaseTally {
   private long latestNanos;
 
   /**
-   * @param ended the number that ended since nobody renewed them any more
-   * @param latestEndMillis how long after its time the last of them had ended at most
-   * @param lapsed the number that ended while the store couldn't take renewals
+   * @param ended the number of leases that were left to expire
+   * @param latestEndMillis the longest delay of such an expiry beyond the TTL
+   * @param lapsed the number of leases that expired while the cluster couldn't process renewals
    */
   record Counts(
       long granted, long renewals, long revoked, long ended, long latestEndMillis, long lapsed) {
-    /** For people. */
+    /** The counts as one human-readable line. */
     String line() {
       return String.format(
           Locale.ROOT,
-          "leases: %d granted, %d renewals, %d revoked, %d left to end (at most %.1f s late), %d ended while renewals failed",
+          "leases: %d granted, %d renewals, %d revoked, %d left to expire (at most %.1f s late), %d expired while renewals failed",
           granted,
           renewals,
           revoked,
@@ -48,7 +48,7 @@ final class LeaseTally {
   }
 
   /**
-   * @param lateNanos the time since it should have ended
+   * @param lateNanos the time since the lease should have expired
    */
   synchronized void ended(long lateNanos) {
     ended++;
@@ -59,7 +59,7 @@ final class LeaseTally {
     lapsed++;
   }
 
-  /** Records that the store broke a promise about a lease. */
+  /** Records a violation of a lease guarantee. */
   synchronized void problem(String what) {
     problems.add(what);
   }

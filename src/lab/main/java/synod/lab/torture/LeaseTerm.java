@@ -3,18 +3,18 @@ package synod.lab.torture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time for which a lease must live, and by which it must have ended. The log's time, by which
- * leases end, is never faster than the holder's clock, and stands still only while nothing is
- * chosen: without a leader, or with too many full disks, when reads are still answered. All times
- * are by {@link System#nanoTime()}. Used by one thread.
+ * The earliest and latest time at which a lease may expire. Leases expire by log time, which never
+ * runs faster than the holder's clock. It pauses only while nothing is chosen: when there is no
+ * leader, or when too many disks are full (reads still work then). All times come from {@link
+ * System#nanoTime()}. Not thread-safe.
  */
 final class LeaseTerm {
-  /** Time between two answers, or since the last write, in which the store may not have served. */
+  /** A longer gap between two responses, or since the last write, counts as a possible outage. */
   private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long ttlNanos;
 
-  /** An answer that comes before this must not say that the lease has ended. */
+  /** A response that arrives before this time must not report the lease as expired. */
   private long openUntil;
 
   private long lastAnswer;
@@ -22,8 +22,8 @@ final class LeaseTerm {
   private boolean prolongable;
 
   /**
-   * @param sent the time when the request that granted it was sent
-   * @param answered the time when its answer had come
+   * @param sent the time when the grant request was sent
+   * @param answered the time when its response arrived
    */
   LeaseTerm(long ttlNanos, long sent, long answered) {
     this.ttlNanos = ttlNanos;
@@ -36,32 +36,31 @@ final class LeaseTerm {
     servedNanos = 0;
   }
 
-  /** A renewal whose answer was lost may take effect at any later time. */
+  /** Records a renewal whose response was lost. It may take effect at any later time. */
   void renewalLost() {
     prolongable = true;
   }
 
-  /** Whether it may end later than the latest answered renewal says. */
+  /** Whether the lease may expire later than the last acknowledged renewal implies. */
   boolean isProlongable() {
     return prolongable;
   }
 
   /**
-   * How much too early an answer is that says that the lease has ended; 0 or less if it isn't.
+   * Returns how much too early a reported expiry is; 0 or less if it is not early.
    *
-   * @param answered the time when it had come
+   * @param answered the time when the response arrived
    */
   long earlyNanos(long answered) {
     return openUntil - answered;
   }
 
   /**
-   * How much too late the lease is if it hasn't ended yet, not counting time in which the store may
-   * not have served; negative if it is on time. To be called for every answer since the latest
-   * renewal.
+   * Returns how overdue the lease is if it hasn't expired yet, excluding possible outages; negative
+   * if it is not overdue. Must be called for every response since the last renewal.
    *
-   * @param sent the time when the answered request was sent
-   * @param written the time of the latest write of any client that was acknowledged by then
+   * @param sent the time when the request was sent
+   * @param written the time of the latest write, by any client, that had been acknowledged by then
    */
   long lateNanos(long sent, long written) {
     long passed = sent - lastAnswer;

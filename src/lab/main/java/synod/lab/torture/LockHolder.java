@@ -14,14 +14,14 @@ import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
 
 /**
- * A program that wants the same lock as others, again and again, and keeps it for a moment. It uses
- * the Java client as applications do.
+ * Repeatedly competes with other clients for one lock and holds it briefly. Uses the Java client as
+ * an application would.
  */
 final class LockHolder implements Runnable {
-  /** Short, so that faults cost holders the lock. */
+  /** Short, so that faults make holders lose the lock. */
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int LONGEST_MILLIS = 4_000;
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -53,7 +53,7 @@ final class LockHolder implements Runnable {
       Lock lock = new Lock(client, "lock", TTL);
       while (working.getAsBoolean()) {
         try {
-          Optional<Ownership> owned = lock.tryAcquire(PATIENCE).await();
+          Optional<Ownership> owned = lock.tryAcquire(TIMEOUT).await();
           owned.ifPresent(this::keep);
         } catch (RefusedException | UnknownOutcomeException e) {
           tally.failed();
@@ -62,7 +62,10 @@ final class LockHolder implements Runnable {
     }
   }
 
-  /** Looks at the clock first, so that the lock was held at that moment if it is held now. */
+  /**
+   * Holds the lock for a while. Reads the clock before each check, so that a successful check
+   * proves that the lock was held at that time.
+   */
   private void keep(Ownership owned) {
     try (owned) {
       long from = System.nanoTime();

@@ -5,32 +5,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Judges whether a lock had one holder at a time. Thread-safe. */
+/** Checks that a lock had at most one holder at a time. Thread-safe. */
 final class LockTally {
   private final List<Term> terms = new ArrayList<>();
   private long lost;
   private long failed;
 
   /**
-   * A time in which somebody had the lock for certain.
+   * An interval during which a client certainly held the lock.
    *
-   * @param token his fencing token
-   * @param from a moment after he got it, as {@link System#nanoTime}
-   * @param until a moment at which he still had it, by his own knowledge
+   * @param token the holder's fencing token
+   * @param from a time after the lock was acquired, from {@link System#nanoTime}
+   * @param until a time at which the holder still believed that it held the lock
    */
   record Term(String holder, long token, long from, long until) {}
 
   /**
-   * @param acquired how often somebody got the lock
-   * @param lost how often its holder couldn't keep it
-   * @param failed how often nobody could say whose it is
+   * @param acquired how often the lock was acquired
+   * @param lost how often a holder lost the lock
+   * @param failed how often an attempt to acquire the lock failed
    */
   record Counts(long acquired, long lost, long failed) {
-    /** For people. */
+    /** The counts as one human-readable line. */
     String line() {
       return String.format(
           Locale.ROOT,
-          "lock: %d times acquired, %d times lost, %d tries failed",
+          "lock: acquired %d times, lost %d times, %d attempts failed",
           acquired,
           lost,
           failed);
@@ -50,7 +50,7 @@ final class LockTally {
     return new Counts(terms.size(), lost, failed);
   }
 
-  /** Whatever breaks the lock's promises; empty if nothing does. */
+  /** The violations of the lock's guarantees; empty if there are none. */
   synchronized List<String> problems() {
     List<String> problems = new ArrayList<>();
     Term last = null;

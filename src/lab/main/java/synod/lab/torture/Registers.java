@@ -10,7 +10,7 @@ import synod.lab.history.Bytes;
 /**
  * The few keys shared by all clients. Each is replaced after a while, or when a write to it has an
  * unknown outcome: the checker's search grows with the number of operations on a key, and much
- * faster with those of unknown outcome. Thread-safe.
+ * faster with the number of unknown outcomes. Thread-safe.
  */
 final class Registers {
   static final int KEYS = 8;
@@ -21,7 +21,7 @@ final class Registers {
   private final int[] generation = new int[KEYS];
   private final int[] uses = new int[KEYS];
 
-  /** A register's index, and the number of its current key. */
+  /** A register's index, and the generation of its current key. */
   record Register(int place, int generation) {
     Bytes key() {
       return Bytes.utf8("register-" + place + "/" + generation);
@@ -33,7 +33,7 @@ final class Registers {
   }
 
   /**
-   * Draws several different ones.
+   * Picks several distinct registers at random.
    *
    * @param count at most {@link #KEYS}
    */

@@ -16,8 +16,8 @@ import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 
 /**
- * One client: runs reads (also stale ones), puts, compare-and-sets, deletes and transactions over
- * several keys on the shared keys, at all nodes.
+ * One client that sends linearizable and stale reads, puts, compare-and-sets, deletes and multi-key
+ * transactions on the shared keys to all nodes.
  */
 final class TortureClient implements Runnable {
   private static final int MOST_TOGETHER = 3;
@@ -72,7 +72,7 @@ final class TortureClient implements Runnable {
   private void act() {
     int dice = random.nextInt(100);
     if (dice < 15 && knownRevision > 0) {
-      // The revision read before is rarely still current, but often enough.
+      // The previously read revision is usually stale, but current often enough for the test.
       write(known, put(known.key(), Condition.modRevision(knownRevision)));
       return;
     }
@@ -113,7 +113,10 @@ final class TortureClient implements Runnable {
     }
   }
 
-  /** Puts the first one, maybe on a condition, and with it puts or deletes the others. */
+  /**
+   * Puts the first key, possibly with a condition, and puts or deletes the other keys in the same
+   * transaction.
+   */
   private void writeTogether(List<Registers.Register> drawn) {
     List<Registers.Register> registers = new ArrayList<>(drawn);
     Condition condition = Condition.NONE;
@@ -136,7 +139,7 @@ final class TortureClient implements Runnable {
   }
 
   /**
-   * @param registers those that were written, the first of them last known
+   * @param registers the registers that were written; the first becomes {@link #known}
    */
   private void written(List<Registers.Register> registers, StoreClient.Done done) {
     Registers.Register register = registers.get(0);

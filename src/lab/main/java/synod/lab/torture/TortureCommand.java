@@ -31,13 +31,13 @@ import synod.lab.machine.Shell;
     mixinStandardHelpOptions = true,
     description = {
       "Test a cluster of real processes under real faults.",
-      "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while one fault follows the other. Then checks that the history is linearizable, that no lease ended early or late, that every acknowledged write is there, that the replicas agree, and that every node recovered by itself.",
-      "With --interface etcd the clients use etcd's gRPC interface: transactions, lists of megabytes, reads of the past, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions. Known failures of the storage engine are counted and printed, but do not fail the run.",
-      "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts those without one separately.",
-      "Memory: about 250 MiB for each node, and with disk faults 128 MiB and half a MiB for each second of the duration for each full disk, three at most (384 MiB more with --interface etcd). With power-loss the disks are sparse files in the run's directory instead.",
+      "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while injecting one fault after another. Then checks that the history is linearizable, that no lease expired early or late, that every acknowledged write is present, that the replicas agree, and that every node recovered by itself.",
+      "With --interface etcd the clients use etcd's gRPC interface: transactions, multi-megabyte ranges, reads at past revisions, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions. Known failures of the storage engine are counted and printed, but do not fail the run.",
+      "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts ineffective faults separately.",
+      "Memory: about 250 MiB per node. With disk faults, each of up to three full disks takes 128 MiB plus 0.5 MiB per second of the duration (384 MiB more with --interface etcd). With power-loss the disks are sparse files in the run's directory instead.",
       "",
       "Faults:",
-      "  kill             kill -9 of one node, of two, of all",
+      "  kill             kill -9 of one, two or all nodes",
       "  power-loss       one node, a minority or all lose power, and with it all data that was not synced (ext4 on a loop device)",
       "  rolling-restart  SIGTERM of one node after the other, each started again before the next",
       "  pause            SIGSTOP of the leader for longer than every timeout, then SIGCONT",
@@ -45,13 +45,13 @@ import synod.lab.machine.Shell;
       "  loss             5 to 30 %% of the packets between all nodes (iptables)",
       "  bandwidth        limits all nodes to 250 to 1500 kbit/s, so that packets queue (tc tbf)",
       "  latency          delays packets by 10 to 150 ms (tc netem, if the kernel has it)",
-      "  disk-full        the disk of one node or of three becomes nearly full; that of one is filled to the last byte",
+      "  disk-full        the disk of one node or of three becomes nearly full, or one disk becomes completely full",
       "  file-table       a node runs out of file descriptors (prlimit), and is then killed and restarted",
       "  slow-readers     48 clients request changes, lists and large values of a node and never read the answers",
       "  hostile          a client sends etcd's port 2 MB of unknown nested fields, or thousands of HTTP/2 streams that it never ends",
       "  clock            the clocks of the leader and another node jump by up to a day, and back; or the leader's clock goes days",
       "                   ahead and stays there (libfaketime)",
-      "  members          a machine is gone for good and a new one takes its place; or the cluster grows by two nodes and shrinks",
+      "  members          a machine fails permanently and a new one replaces it; or the cluster grows by two nodes and shrinks",
       "                   again, or the reverse; also with kill -9 of another node in the middle",
       "  turnover         all five machines are replaced one after the other, then the cluster shrinks to three and grows again",
       "  turnover-kill    the same with kill -9 of another node in each of these seven changes",
@@ -62,14 +62,14 @@ import synod.lab.machine.Shell;
     exitCodeList = {
       "0:all checks passed",
       "1:a check or the run itself failed; its directory is kept",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 public final class TortureCommand implements AddedCommand {
   @Spec private CommandSpec spec;
 
   @Option(
       names = "--seed",
-      description = "Seed for the faults, their order and the clients (a random one).")
+      description = "Seed for the faults, their order and the clients (random by default).")
   private Long seed;
 
   @Option(
@@ -77,7 +77,7 @@ public final class TortureCommand implements AddedCommand {
       converter = Durations.class,
       defaultValue = "5m",
       description =
-          "Time in which faults are started, as in 90s or 10m (${DEFAULT-VALUE}); every kind occurs at least once.")
+          "How long to inject faults, such as 90s or 10m (${DEFAULT-VALUE}); every kind occurs at least once.")
   private Duration duration;
 
   @Option(
@@ -103,7 +103,7 @@ public final class TortureCommand implements AddedCommand {
   @Option(
       names = "--tls",
       description =
-          "Encrypt all connections, between nodes and to clients, with certificates of the run's own authority. Needs openssl.")
+          "Encrypt all connections, between nodes and to clients, with certificates from a CA created for the run. Needs openssl.")
   private boolean tls;
 
   @Option(
@@ -116,14 +116,15 @@ public final class TortureCommand implements AddedCommand {
       names = "--rate",
       defaultValue = "600",
       description =
-          "Target rate of all clients together, in operations a second (${DEFAULT-VALUE}).")
+          "Target rate of all clients together, in operations per second (${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--at-least",
       paramLabel = "RATE",
       defaultValue = "300",
-      description = "Fail if the overall rate is lower, in operations a second (${DEFAULT-VALUE}).")
+      description =
+          "Fail if the overall rate is lower, in operations per second (${DEFAULT-VALUE}).")
   private int least;
 
   @Option(
@@ -173,7 +174,7 @@ public final class TortureCommand implements AddedCommand {
       }
       return fine ? 0 : 1;
     } finally {
-      // An interrupted run is cleaned up by its shutdown hook, which can't be removed any more.
+      // An interrupted run is cleaned up by its shutdown hook, which can no longer be removed.
       if (unhook(interrupted)) {
         end(lab, directory, fine);
       }
@@ -196,7 +197,7 @@ public final class TortureCommand implements AddedCommand {
     }
     if (isEtcd() && getClass().getResource("/io/grpc/Channel.class") == null) {
       throw new CommandFailedException(
-          "--interface etcd needs gRPC's client, which a package lacks; use a build from source");
+          "--interface etcd needs the gRPC client, which release packages don't include; build from source");
     }
     if (tls && Shell.find("openssl").isEmpty()) {
       throw new CommandFailedException(
@@ -229,7 +230,7 @@ public final class TortureCommand implements AddedCommand {
       lab.close();
       say("interrupted; logs and history are in %s", directory);
     } catch (CommandFailedException e) {
-      say("interrupted; not all could be removed: %s", e.getMessage());
+      say("interrupted; cleanup was incomplete: %s", e.getMessage());
     }
   }
 
@@ -250,7 +251,7 @@ public final class TortureCommand implements AddedCommand {
     }
     if (Files.exists(chosenDirectory)) {
       throw new ParameterException(
-          spec.commandLine(), "--dir: " + chosenDirectory + " exists already");
+          spec.commandLine(), "--dir: " + chosenDirectory + " already exists");
     }
     return Files.createDirectories(chosenDirectory.toAbsolutePath().normalize());
   }

@@ -7,19 +7,19 @@ import synod.lab.workload.Availability;
 import synod.lab.workload.Tally;
 
 /**
- * The clients of one interface, with the checks of what they saw. One thread calls the methods, in
- * their order here.
+ * The clients of one API, and the checks of their results. A single thread calls the methods in the
+ * order of their declaration.
  */
 interface TortureLoad {
-  /** Creates a load once the nodes serve. */
+  /** Creates a load once the nodes are available. */
   interface Factory {
     TortureLoad create(Tally tally, Availability availability) throws IOException;
   }
 
   /**
-   * The clients, each of which needs a thread.
+   * Returns the clients, each of which needs its own thread.
    *
-   * @param rate the target for all clients together, in operations a second
+   * @param rate the target for all clients together, in operations per second
    */
   List<Runnable> clients(int count, int rate, BooleanSupplier working);
 

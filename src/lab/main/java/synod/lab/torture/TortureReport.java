@@ -26,7 +26,7 @@ final class TortureReport {
   private final List<Tally.Line> operations = new ArrayList<>();
   private List<FaultLine> faults = List.of();
 
-  /** The results of the checks, as lines for people and as JSON values. */
+  /** The results of the checks, as human-readable lines and as JSON values. */
   private final List<String> lines = new ArrayList<>();
 
   private final Map<String, Object> details = new LinkedHashMap<>();
@@ -36,14 +36,14 @@ final class TortureReport {
   /**
    * Summary of all faults of one type.
    *
-   * @param effective the number that had an effect
+   * @param effective the number of faults that had an effect
    * @param unavailable the longest time without an acknowledged write between the fault's start and
-   *     the next fault, for those with an effect
-   * @param back the time until all nodes served again, for those with an effect
+   *     the next fault, over the effective faults
+   * @param back the time until all nodes were available again, over the effective faults
    */
   record FaultLine(String fault, int count, int effective, Millis unavailable, Millis back) {}
 
-  /** In milliseconds; 0 if there were none. */
+  /** The median and maximum of some durations, in milliseconds; 0 if there were none. */
   record Millis(long median, long max) {
     static Millis of(List<Long> millis) {
       List<Long> sorted = millis.stream().sorted().toList();
@@ -88,7 +88,7 @@ final class TortureReport {
   }
 
   /**
-   * @param end the time when the clients were told to stop
+   * @param end the time when the clients were asked to stop
    */
   void events(List<Event> events, long stops, Availability availability, long end) {
     roleStops = stops;
@@ -137,7 +137,7 @@ final class TortureReport {
     details.put("unknownOutcomes", history.open());
     details.put("linearizable", history.ok());
     if (!history.ok()) {
-      problem("the history is not shown to be linearizable");
+      problem("the history could not be verified as linearizable");
     }
   }
 
@@ -155,7 +155,7 @@ final class TortureReport {
     if (perSecond() < least) {
       problem(
           String.format(
-              Locale.ROOT, "only %.0f operations a second, less than %d", perSecond(), least));
+              Locale.ROOT, "only %.0f operations per second, less than %d", perSecond(), least));
     }
   }
 
@@ -176,7 +176,7 @@ final class TortureReport {
     missing.forEach((kind, why) -> out.println(kind.label() + ": left out, " + why));
     out.println();
     out.println(operationTable());
-    out.printf(Locale.ROOT, "%.0f operations a second over %.0f s%n", perSecond(), seconds);
+    out.printf(Locale.ROOT, "%.0f operations per second over %.0f s%n", perSecond(), seconds);
     lines.forEach(out::println);
     if (problems.isEmpty()) {
       out.println("OK: nothing was lost, and every node recovered by itself");

@@ -29,9 +29,9 @@ import synod.lab.workload.Tally;
 
 /** One run, from the first start of the nodes to the verdict. */
 final class TortureRun {
-  private static final Duration START_PATIENCE = Duration.ofSeconds(90);
-  private static final Duration REST_PATIENCE = Duration.ofSeconds(30);
-  private static final Duration CLIENTS_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration REST_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CLIENTS_TIMEOUT = Duration.ofSeconds(30);
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Lab lab;
@@ -41,13 +41,13 @@ final class TortureRun {
   private final Duration duration;
   private final int clients;
   private final int rate;
-  private final Telling telling;
+  private final Progress progress;
   private final Tally tally = new Tally();
   private final Availability availability = new Availability();
   private final AtomicBoolean working = new AtomicBoolean(true);
 
   /** Receives progress messages, one line each. */
-  interface Telling {
+  interface Progress {
     void say(String format, Object... arguments);
   }
 
@@ -59,7 +59,7 @@ final class TortureRun {
       Duration duration,
       int clients,
       int rate,
-      Telling telling) {
+      Progress progress) {
     this.lab = lab;
     this.loads = loads;
     this.wanted = wanted;
@@ -67,7 +67,7 @@ final class TortureRun {
     this.duration = duration;
     this.clients = clients;
     this.rate = rate;
-    this.telling = telling;
+    this.progress = progress;
   }
 
   TortureReport play() throws IOException, InterruptedException {
@@ -79,14 +79,14 @@ final class TortureRun {
     missing.forEach(
         (kind, why) ->
             without.computeIfAbsent(why, w -> EnumSet.noneOf(FaultKind.class)).add(kind));
-    without.forEach((why, kinds) -> telling.say("WITHOUT %s: %s", FaultKind.labels(kinds), why));
+    without.forEach((why, kinds) -> progress.say("WITHOUT %s: %s", FaultKind.labels(kinds), why));
     if (lab.network().isEmpty()) {
-      telling.say("no network namespaces: all nodes are on the loopback interface");
+      progress.say("no network namespaces: all nodes are on the loopback interface");
     }
     if (faults.isEmpty()) {
       throw new CommandFailedException("this machine supports none of the selected faults");
     }
-    lab.startAll(START_PATIENCE, waiting -> telling.say("%s", waiting));
+    lab.startAll(START_TIMEOUT, waiting -> progress.say("%s", waiting));
     TortureReport report = new TortureReport(seed, wanted, missing);
     TortureLoad load = loads.create(tally, availability);
     torture(faults, load, report);
@@ -97,9 +97,9 @@ final class TortureRun {
     }
     lab.crashes().forEach(report::problem);
     lab.cluster()
-        .stop(Lab.STOP_PATIENCE)
+        .stop(Lab.STOP_TIMEOUT)
         .forEach(name -> report.problem(name + " did not stop when asked to"));
-    telling.say("checking");
+    progress.say("checking");
     load.check(report);
     return report;
   }
@@ -114,7 +114,7 @@ final class TortureRun {
             faults,
             seed,
             availability,
-            line -> telling.say("%6.1f s  %s", (System.nanoTime() - start) / 1e9, line));
+            line -> progress.say("%6.1f s  %s", (System.nanoTime() - start) / 1e9, line));
     ExecutorService threads = Executors.newCachedThreadPool();
     List<Future<?>> crowd = new ArrayList<>();
     try {
@@ -123,15 +123,15 @@ final class TortureRun {
       nemesis.run(start + duration.toNanos());
       nemesis.calm();
     } catch (CommandFailedException e) {
-      telling.say("%s", e.getMessage());
+      progress.say("%s", e.getMessage());
       report.problem(e.getMessage());
     } finally {
       working.set(false);
       threads.shutdown();
     }
-    // Leases take seconds to run out after this, in which nobody writes.
+    // Leases take seconds to expire after this point, and no client writes during that time.
     long lastAsked = System.nanoTime();
-    if (!threads.awaitTermination(CLIENTS_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!threads.awaitTermination(CLIENTS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       report.problem("clients did not end");
       threads.shutdownNow();
     }
@@ -172,16 +172,14 @@ final class TortureRun {
   }
 
   private boolean awaitRest(TortureReport report) {
-    long deadline = System.nanoTime() + REST_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + REST_TIMEOUT.toNanos();
     NodeStatuses statuses = NodeStatuses.read(lab.nodes(), lab.http());
     while (!statuses.atRest(lab.size())) {
       if (System.nanoTime() - deadline > 0) {
         report.problem(
             "the cluster didn't become healthy within %d s; down: %s, answering: %s"
                 .formatted(
-                    REST_PATIENCE.toSeconds(),
-                    statuses.down().keySet(),
-                    statuses.nodes().keySet()));
+                    REST_TIMEOUT.toSeconds(), statuses.down().keySet(), statuses.nodes().keySet()));
         return false;
       }
       LockSupport.parkNanos(LOOK_NANOS);

@@ -11,7 +11,7 @@ import synod.model.KeyChange;
 public final class Acknowledged {
   private final Map<Place, Invocation> writes = new HashMap<>();
 
-  /** The place of a write in the history: those of a transaction share their revision. */
+  /** Identifies a write in the history. The writes of a transaction share a revision. */
   record Place(long revision, Bytes key) {}
 
   /**
@@ -31,7 +31,8 @@ public final class Acknowledged {
   }
 
   /**
-   * Writes that a replica's history of changes has not yet shown to be there. Used by one thread.
+   * Acknowledged writes that have not yet been found in a replica's change history. Not
+   * thread-safe.
    */
   public static final class Missing {
     private final Map<Place, Invocation> writes;
@@ -40,14 +41,14 @@ public final class Acknowledged {
       this.writes = writes;
     }
 
-    /** The history has this change. */
+    /** Marks the write that caused this change as found. */
     public void found(KeyChange change) {
       writes.computeIfPresent(
           new Place(change.revision(), Bytes.of(change.key())),
           (any, write) -> isMadeBy(change, write) ? null : write);
     }
 
-    /** Gives up those up to this revision, which the history doesn't reach back to any more. */
+    /** Stops looking for writes up to this revision, because their history has been compacted. */
     public void forget(long upTo) {
       writes.keySet().removeIf(place -> place.revision() <= upTo);
     }
@@ -56,12 +57,12 @@ public final class Acknowledged {
       return writes.size();
     }
 
-    /** The revision of the first of them; {@link Long#MAX_VALUE} if there is none. */
+    /** The lowest revision of a missing write; {@link Long#MAX_VALUE} if there is none. */
     long first() {
       return writes.keySet().stream().mapToLong(Place::revision).min().orElse(Long.MAX_VALUE);
     }
 
-    /** The revision of the last of them; 0 if there is none. */
+    /** The highest revision of a missing write; 0 if there is none. */
     long last() {
       return writes.keySet().stream().mapToLong(Place::revision).max().orElse(0);
     }

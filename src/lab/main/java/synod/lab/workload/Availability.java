@@ -11,7 +11,7 @@ public final class Availability {
   /**
    * Records an acknowledged write.
    *
-   * @param nanos by {@link System#nanoTime()}
+   * @param nanos the time, from {@link System#nanoTime()}
    */
   public synchronized void acknowledged(long nanos) {
     if (count == times.length) {
@@ -21,7 +21,10 @@ public final class Availability {
     latest = nanos - latest > 0 ? nanos : latest;
   }
 
-  /** The time of the latest acknowledged write; before the first, that of this record's start. */
+  /**
+   * The time of the latest acknowledged write, or the creation time of this object if there is
+   * none.
+   */
   public synchronized long latest() {
     return latest;
   }

@@ -22,15 +22,15 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   private static final int CHANGES_AT_ONCE = 1_000;
 
   /**
-   * While nodes stop one after another, the others may still write this many entries of their own,
-   * such as for their sessions.
+   * Number of slots by which replicas may differ. Nodes stop one after another, and the remaining
+   * nodes may still write internal entries, such as for their sessions.
    */
   private static final int SLOTS_WHILE_STOPPING = 10;
 
   /**
-   * Audits the disks of a cluster that has come to rest and was stopped. Entries that a node missed
-   * while it stopped are applied to what is read of its state, so that all are compared at the same
-   * slot. Blocks while the whole states are read.
+   * Audits the disks of a cluster that was idle and then stopped. Entries that a node missed during
+   * shutdown are applied to its state in memory, so that all nodes are compared at the same slot.
+   * Blocks until every state has been read in full.
    */
   public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged) {
     List<StateStorage> states = new ArrayList<>();
@@ -39,7 +39,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       for (LocalNode node : nodes) {
         StateStorage state = DataDirectory.openStateReadOnly(node.dataDirectory());
         states.add(state);
-        // What is applied stays in the buffer.
+        // Applied entries stay in the buffer and never reach the disk.
         machines.add(new KvStateMachine(new WriteBuffer(state, Long.MAX_VALUE)));
       }
       KvStateMachine last =
@@ -103,7 +103,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   }
 
   /**
-   * The audit as one line for people.
+   * The audit as one human-readable line.
    *
    * @param acknowledged the number of acknowledged writes that were looked for
    */

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import synod.cli.io.HttpNode;
 
 /**
- * Sends a request to random nodes, one after the other, until one gives a definite answer. Used by
- * one thread.
+ * Sends a request to random nodes, one after the other, until one gives a definite answer. Not
+ * thread-safe.
  */
 public final class Failover {
   /** Pause before the first retry; doubles each time, to let nodes recover. */
@@ -23,10 +23,13 @@ public final class Failover {
   private static final int UNAVAILABLE = 503;
   private static final int OUTCOME_UNKNOWN = 504;
 
-  private final Patience patience;
+  private final Timeouts timeouts;
   private final Random random;
 
-  /** Time until which a silent node isn't used, unless all are silent. */
+  /**
+   * For each unresponsive node, the time until which it is avoided unless all nodes are
+   * unresponsive.
+   */
   private final Map<HttpNode, Long> silentUntil = new HashMap<>();
 
   /**
@@ -34,9 +37,9 @@ public final class Failover {
    *
    * @param attempt the timeout of one request
    * @param whole the timeout of an operation with all its retries
-   * @param silence the time for which a silent node isn't used again
+   * @param silence how long an unresponsive node is avoided
    */
-  public record Patience(Duration attempt, Duration whole, Duration silence) {}
+  public record Timeouts(Duration attempt, Duration whole, Duration silence) {}
 
   /** One request to one node. */
   public interface Attempt {
@@ -44,22 +47,22 @@ public final class Failover {
   }
 
   /**
-   * The answer to one of several attempts.
+   * The result of a request, after any retries.
    *
-   * @param node the last one that was asked
-   * @param response null if no definite answer came in time
-   * @param sentNanos the time when the last attempt began
+   * @param node the last node contacted
+   * @param response null if no definite response arrived in time
+   * @param sentNanos the start time of the last attempt
    * @param lost whether an earlier attempt may still take effect
    */
   public record Answer(
       HttpNode node, HttpResponse<byte[]> response, long sentNanos, boolean lost) {}
 
-  public Failover(Patience patience, Random random) {
-    this.patience = patience;
+  public Failover(Timeouts timeouts, Random random) {
+    this.timeouts = timeouts;
     this.random = random;
   }
 
-  /** Chooses a node that wasn't silent lately, if there is one. */
+  /** Chooses a random node, avoiding recently unresponsive nodes if possible. */
   HttpNode choose(List<? extends HttpNode> at) {
     long now = System.nanoTime();
     List<? extends HttpNode> answering =
@@ -95,9 +98,9 @@ public final class Failover {
       } catch (IOException e) {
         // The node is down, or its answer was lost: try the next one.
         lost = true;
-        silentUntil.put(node, System.nanoTime() + patience.silence().toNanos());
+        silentUntil.put(node, System.nanoTime() + timeouts.silence().toNanos());
       }
-      if (System.nanoTime() - start >= patience.whole().toNanos()) {
+      if (System.nanoTime() - start >= timeouts.whole().toNanos()) {
         return new Answer(node, null, sent, lost);
       }
       LockSupport.parkNanos(pause);

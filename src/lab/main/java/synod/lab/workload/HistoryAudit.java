@@ -17,27 +17,28 @@ import synod.model.KeyChange;
  * Audit of a running replica over HTTP: the number of acknowledged writes missing in its history of
  * changes.
  *
- * @param checked the writes looked for: all but those whose history was compacted meanwhile
+ * @param checked the number of writes looked for, which excludes writes whose history has been
+ *     compacted
  */
 public record HistoryAudit(String node, int checked, int missing) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DATA = "data: ";
 
   /**
-   * Reads the node's history of changes until it has every acknowledged write.
+   * Reads the node's history of changes until every acknowledged write is found.
    *
-   * @param prefix that of the keys written
-   * @param patience time that the replica has to apply the last write
-   * @throws IOException if the node doesn't answer, or its answer breaks off
+   * @param prefix the prefix of the keys written
+   * @param timeout time that the replica has to apply the last write
+   * @throws IOException if the node doesn't answer, or its response is truncated
    */
   public static HistoryAudit of(
-      HttpNode node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration patience)
+      HttpNode node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration timeout)
       throws IOException {
     Acknowledged.Missing missing = acknowledged.missing();
     missing.forget(http.status(node).at("/history/compacted").asLong());
     int checked = missing.size();
     long last = missing.last();
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     String path =
         "/v1/watch?from="
             + missing.first()
@@ -45,7 +46,7 @@ public record HistoryAudit(String node, int checked, int missing) {
             + URLEncoder.encode(prefix, StandardCharsets.UTF_8);
     try (Stream<String> stream = http.lines(node, path)) {
       Iterator<String> lines = stream.iterator();
-      // The stream has no end, but a line every few seconds even if nothing happens.
+      // The stream never ends, but it delivers a line every few seconds even when idle.
       while (missing.size() > 0 && System.nanoTime() < deadline && lines.hasNext()) {
         String line = lines.next();
         if (line.startsWith(DATA)) {
@@ -70,7 +71,7 @@ public record HistoryAudit(String node, int checked, int missing) {
         event.path("revision").asLong(), event.path("key64").binaryValue(), value, 0, 0);
   }
 
-  /** The audit as one line for people. */
+  /** The audit as one human-readable line. */
   public String line() {
     return String.format(
         Locale.ROOT,

@@ -56,7 +56,7 @@ public final class NodeHttp {
   }
 
   /**
-   * A put or a delete, with its condition.
+   * Sends a put or a delete, with its condition.
    *
    * @throws IOException if the node can't be reached, or the answer is lost
    */
@@ -78,8 +78,8 @@ public final class NodeHttp {
   }
 
   /**
-   * A transaction of puts and deletes, or of reads. If the condition of the first one doesn't hold,
-   * its key is read instead.
+   * Sends a transaction of puts and deletes, or of reads. If the first operation's condition
+   * doesn't hold, the transaction reads that key instead.
    *
    * @throws IOException if the node can't be reached, or the answer is lost
    */
@@ -120,7 +120,7 @@ public final class NodeHttp {
     return Map.of("op", operation instanceof Invocation.Delete ? "delete" : "get", "key64", key);
   }
 
-  /** A read of either kind. */
+  /** Sends a linearizable or stale read. */
   HttpResponse<byte[]> read(HttpNode node, Invocation read, Duration timeout) throws IOException {
     String query =
         read instanceof Invocation.StaleGet stale
@@ -130,9 +130,9 @@ public final class NodeHttp {
   }
 
   /**
-   * The new session's id; any other answer is an {@link IOException}.
+   * Opens a session and returns its id. Any other response causes an {@link IOException}.
    *
-   * @param ttl after which it expires if it isn't used
+   * @param ttl the idle time after which the session expires
    */
   public String openSession(HttpNode node, Duration ttl, Duration timeout) throws IOException {
     String path =

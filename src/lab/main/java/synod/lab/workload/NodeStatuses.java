@@ -14,7 +14,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.HttpNode;
 import synod.paxos.Quorums;
 
-/** Status of all nodes at one moment; a node that doesn't answer is missing. */
+/** Status of all nodes at one moment; a node that doesn't answer is omitted. */
 public record NodeStatuses(Map<String, JsonNode> nodes) {
   public static NodeStatuses read(List<? extends HttpNode> nodes, NodeHttp http) {
     Map<String, JsonNode> seen = new LinkedHashMap<>();
@@ -48,7 +48,8 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   }
 
   /**
-   * The roles that are not up, as {@code n3 acceptor}, with the milliseconds until they are back.
+   * Maps each role that is not up, such as {@code n3 acceptor}, to the milliseconds until it
+   * restarts.
    */
   public Map<String, Long> down() {
     Map<String, Long> down = new TreeMap<>();
@@ -85,7 +86,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return up;
   }
 
-  /** The acceptors and their quorums, as the first node that answers knows them. */
+  /** The acceptors and their quorums, according to the first node that responded. */
   public Quorums quorums() {
     JsonNode config =
         nodes.values().stream()
@@ -107,7 +108,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return quorums.size() - stopped < Math.max(quorums.phase1(), quorums.phase2());
   }
 
-  /** How often chaos stopped each role, as {@code n3 acceptor}. */
+  /** How often chaos stopped each role, by names such as {@code n3 acceptor}. */
   public Map<String, Long> stops() {
     Map<String, Long> stops = new TreeMap<>();
     nodes.forEach(

@@ -4,7 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Spreads operations evenly over time: one per interval. After a slow operation at most one missed
- * interval is made up for. Used by one thread.
+ * interval is made up for. Not thread-safe.
  */
 public final class Pace {
   private final long intervalNanos;
@@ -14,7 +14,7 @@ public final class Pace {
     this.intervalNanos = intervalNanos;
   }
 
-  /** Waits until it is time for the next one. */
+  /** Waits until the next operation is due. */
   public void await() {
     next = Math.max(next + intervalNanos, System.nanoTime() - intervalNanos);
     long left = next - System.nanoTime();

@@ -7,13 +7,13 @@ import synod.lab.history.Response;
 
 /** Records the clients' operations and outcomes, in memory or in a file. Thread-safe. */
 public interface Recorder {
-  /** To be called before the request is sent; gives the operation's number. */
+  /** Records a call, before the request is sent, and returns the operation's id. */
   long invoke(String process, String node, Invocation operation);
 
-  /** The same for another operation of a transaction: see {@link OperationHistory#invokeWith}. */
+  /** Records another operation of a transaction; see {@link OperationHistory#invokeWith}. */
   long invokeWith(long first, String process, String node, Invocation operation);
 
-  /** To be called after the answer has come. */
+  /** Records the outcome, after the response has arrived. */
   void complete(long id, Response outcome);
 
   static Recorder of(OperationHistory history) {

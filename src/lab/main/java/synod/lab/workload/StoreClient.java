@@ -18,12 +18,12 @@ import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
-import synod.lab.workload.Failover.Patience;
+import synod.lab.workload.Failover.Timeouts;
 
 /**
  * One client: sends operations to random nodes, records them with their outcomes, and retries at
  * another node after a timeout. A retried write carries the same session and sequence number, so it
- * takes effect at most once. One operation at a time; used by one thread.
+ * takes effect at most once. Runs one operation at a time and is not thread-safe.
  */
 public final class StoreClient {
   private static final Duration SESSION_TTL = Duration.ofMinutes(10);
@@ -34,7 +34,7 @@ public final class StoreClient {
   private final NodeHttp http;
   private final Recorder recorder;
   private final Acknowledged acknowledged;
-  private final Patience patience;
+  private final Timeouts timeouts;
   private final Failover failover;
 
   private String session;
@@ -71,18 +71,18 @@ public final class StoreClient {
       NodeHttp http,
       Recorder recorder,
       Acknowledged acknowledged,
-      Patience patience,
+      Timeouts timeouts,
       Random random) {
     this.name = name;
     this.http = http;
     this.recorder = recorder;
     this.acknowledged = acknowledged;
-    this.patience = patience;
-    this.failover = new Failover(patience, random);
+    this.timeouts = timeouts;
+    this.failover = new Failover(timeouts, random);
   }
 
   /**
-   * A put or a delete.
+   * Performs a put or a delete.
    *
    * @param at the nodes to choose from
    */
@@ -90,22 +90,22 @@ public final class StoreClient {
     return inSession(
         List.of(write),
         at,
-        (node, stamp) -> http.write(node, write, stamp, patience.attempt()),
+        (node, stamp) -> http.write(node, write, stamp, timeouts.attempt()),
         answer -> List.of(ofWrite(answer)));
   }
 
   /**
-   * Several operations in one transaction: either puts and deletes, or linearizable reads.
+   * Performs several operations in one transaction: either puts and deletes, or linearizable reads.
    *
-   * @param operations of different keys; only the first may have a condition, on which all depend,
-   *     and is then a put
+   * @param operations operations on distinct keys; only the first may have a condition, in which
+   *     case it must be a put and the condition guards the whole transaction
    * @param at the nodes to choose from
    */
   public Done transact(List<Invocation> operations, List<? extends HttpNode> at) {
     return inSession(
         operations,
         at,
-        (node, stamp) -> http.transact(node, operations, stamp, patience.attempt()),
+        (node, stamp) -> http.transact(node, operations, stamp, timeouts.attempt()),
         answer -> ofTransaction(operations, answer));
   }
 
@@ -125,7 +125,7 @@ public final class StoreClient {
             at,
             node -> {
               if (session == null) {
-                session = http.openSession(node, SESSION_TTL, patience.attempt());
+                session = http.openSession(node, SESSION_TTL, timeouts.attempt());
                 sequence = 0;
               }
               if (stamp[0] == null) {
@@ -146,7 +146,7 @@ public final class StoreClient {
   }
 
   /**
-   * A read of either kind.
+   * Performs a linearizable or stale read.
    *
    * @param at the nodes to choose from
    */
@@ -154,14 +154,14 @@ public final class StoreClient {
     return perform(
         List.of(read),
         at,
-        node -> http.read(node, read, patience.attempt()),
+        node -> http.read(node, read, timeouts.attempt()),
         answer -> List.of(ofRead(answer)),
         () -> new Response.Refused(GAVE_UP));
   }
 
   /**
-   * @param reading finds the outcome of each operation in the answer
-   * @param otherwise the outcome of all if there is no answer
+   * @param reading extracts each operation's outcome from the response
+   * @param otherwise the outcome of every operation if there is no response
    */
   private Done perform(
       List<Invocation> operations,
@@ -254,7 +254,7 @@ public final class StoreClient {
         modRevision == 0 ? Seen.ABSENT : new Seen(value(result), modRevision), revision);
   }
 
-  /** That of the key that a transaction has read. */
+  /** The mod revision of the key that a transaction read. */
   private static long modRevision(JsonNode read) {
     if (read.path("more").asBoolean()) {
       return Response.UNREPORTED;

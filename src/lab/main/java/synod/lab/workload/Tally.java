@@ -20,7 +20,7 @@ public final class Tally {
   public record Line(
       Kind kind, long count, long succeeded, long failed, long p50Micros, long p99Micros) {}
 
-  /** A sample operation to show to people. */
+  /** A sample operation for display. */
   public record Sample(
       String client, Kind kind, String key, String node, String result, String slot, long micros) {}
 
@@ -69,7 +69,7 @@ public final class Tally {
   }
 
   /**
-   * Notes that there was no quorum of acceptors between these times. The part before the last
+   * Records that there was no quorum of acceptors between these times. The part before the last
    * success doesn't count.
    */
   public synchronized void withoutQuorum(long fromNanos, long toNanos) {

@@ -153,8 +153,8 @@ class HistoryFilesTest {
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"not-found\"} | can't end as",
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"found\",\"value\":\"v\","
             + "\"modRevision\":0} | a value at revision 0",
-        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"absent\"}} | behind the object",
-        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"abs | a string without end",
+        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"absent\"}} | after the object",
+        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"abs | an unterminated string",
         "{\"event\":\"complete\",\"id\":0,\"time\":99999999999999999999} | beyond 64 bits",
         "{\"event\":\"comp\\lete\"} | not an escape"
       })

@@ -96,7 +96,7 @@ class ExerciseCommandTest {
   @Test
   void allAcceptorsMustBeNamed() throws IOException {
     assertThat(exercise("--http", node("n1", "up"))).isEqualTo(1);
-    assertThat(err.toString()).contains("n2 and n3 vote in this cluster too");
+    assertThat(err.toString()).contains("n2 and n3 also vote in this cluster");
   }
 
   @Tag("long")

@@ -37,11 +37,11 @@ class ExplanationTest {
 
     assertThat(explanation.lines())
         .containsExactly(
-            "The leader was n2 (ballot 3.n2) all the time.",
-            "At worst the acceptors of n1 and n3 were down. That left 3 of 5, which is a quorum: the store went on.",
+            "The leader was n2 (ballot 3.n2) throughout.",
+            "At worst the acceptors of n1 and n3 were down. That left 3 of 5, which is a quorum: the cluster stayed available.",
             "Slot 20, for example, was chosen by the votes of n1, n2 and n3, who had it on disk. Then n1 and n3 stopped.",
             "n2 still had it, and n1 and n3 read it back from disk before voting again.",
-            "Nobody can lead without asking 3 of the 5 acceptors first, and any 3 include one of n1, n2 and n3: so no leader can miss the slot.");
+            "A new leader must first ask 3 of the 5 acceptors, and any 3 include one of n1, n2 and n3, so no leader can miss the slot.");
   }
 
   @Test
@@ -52,7 +52,7 @@ class ExplanationTest {
     assertThat(explanation.lines())
         .startsWith("The leaders were n2 (ballot 3.n2) and n4 (ballot 3.n4), one after the other.")
         .contains(
-            "At worst the acceptors of n1, n2 and n3 were down. That left 2 of 5, which is no quorum: the store waited instead of guessing.",
+            "At worst the acceptors of n1, n2 and n3 were down. That left 2 of 5, which is not a quorum: the cluster waited instead of guessing.",
             "All of them read it back from their disks before they voted again.");
   }
 }

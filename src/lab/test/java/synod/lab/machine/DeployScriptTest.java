@@ -47,7 +47,7 @@ class DeployScriptTest {
   /** A machine that has no node yet. */
   private static final String SPARE = "n4";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private Path directory;
   private final List<Process> daemons = new ArrayList<>();
@@ -142,7 +142,7 @@ class DeployScriptTest {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("sshd-" + node + ".log").toFile())
             .start());
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try (Socket socket = new Socket()) {
         socket.connect(new InetSocketAddress(network.address(node), 22), 1000);

@@ -18,7 +18,7 @@ import synod.lab.machine.Network.Drop;
 
 /** Machines in network namespaces, where this machine allows them. */
 class NetworkTest {
-  private static final int PATIENCE_MILLIS = 700;
+  private static final int TIMEOUT_MILLIS = 700;
   private static final int NOBODY_LISTENS = 9;
 
   private final String name = "synod-test" + ProcessHandle.current().pid() % 10_000;
@@ -45,7 +45,7 @@ class NetworkTest {
   /** A machine that is reached refuses; one that isn't keeps silent. */
   private void knock(String node) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(network.address(node), NOBODY_LISTENS), PATIENCE_MILLIS);
+      socket.connect(new InetSocketAddress(network.address(node), NOBODY_LISTENS), TIMEOUT_MILLIS);
     }
   }
 

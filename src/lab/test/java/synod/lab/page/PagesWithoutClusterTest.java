@@ -29,7 +29,7 @@ import synod.testkit.PackagedNodes;
 @Tag("long")
 @Timeout(120)
 class PagesWithoutClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private static Path directory;
   private static Browser browser;
@@ -53,7 +53,7 @@ class PagesWithoutClusterTest {
       browser.driver().get(server.url());
       for (String rule : List.of("memory", "promise", "value", "majority")) {
         click("[value=" + rule + "]");
-        browser.await("caption", "Press the button", PATIENCE);
+        browser.await("caption", "Press the button", TIMEOUT);
         click("#stepper :nth-last-child(2)");
         assertThat(browser.text("broken")).as(rule).contains("Nothing is lost", "Acknowledged: w1");
         click("#play");
@@ -62,7 +62,7 @@ class PagesWithoutClusterTest {
         assertThat(browser.id("why").isDisplayed()).isTrue();
       }
       browser.id("schedule").sendKeys(", D", Keys.ENTER);
-      browser.await("error", "\"D\" is no step", PATIENCE);
+      browser.await("error", "\"D\" is not a step", TIMEOUT);
     }
   }
 
@@ -81,11 +81,11 @@ class PagesWithoutClusterTest {
 
     try (PageServer server = PlaybackCommand.serve(recording)) {
       browser.driver().get(server.url() + "#/paxos");
-      browser.await("news", "acceptor of n1 stopped", PATIENCE);
-      browser.await("play", "Play", PATIENCE);
+      browser.await("news", "acceptor of n1 stopped", TIMEOUT);
+      browser.await("play", "Play", TIMEOUT);
       assertThat(browser.driver().findElements(By.cssSelector(".role:enabled"))).isEmpty();
       browser.id("position").sendKeys(Keys.HOME);
-      browser.await("news", "^(?!.*stopped)", PATIENCE);
+      browser.await("news", "^(?!.*stopped)", TIMEOUT);
       assertThat(browser.text("votes")).contains("1 of 1 can vote");
     }
   }
@@ -97,15 +97,15 @@ class PagesWithoutClusterTest {
             "Browser.setDownloadBehavior",
             Map.of("behavior", "allow", "downloadPath", directory.toString()));
     browser.driver().get(node.url() + "/#/paxos");
-    browser.await("summary", "n1 leads", PATIENCE);
+    browser.await("summary", "n1 leads", TIMEOUT);
     click("#record");
-    browser.await("record-note", "Recording", PATIENCE);
+    browser.await("record-note", "Recording", TIMEOUT);
     click("[aria-label^='acceptor of n1']");
     click("#stop-dialog [value=stop]");
-    browser.await("record-note", "Stopped roles: 1", PATIENCE);
+    browser.await("record-note", "Stopped roles: 1", TIMEOUT);
     click("#record");
     Path file = directory.resolve(browser.text("record-note").replaceAll(".*/", ""));
-    browser.await("the download", () -> file.toFile().length() > 0, PATIENCE);
+    browser.await("the download", () -> file.toFile().length() > 0, TIMEOUT);
     return file;
   }
 

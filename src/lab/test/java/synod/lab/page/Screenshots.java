@@ -26,7 +26,7 @@ import synod.page.Browser;
  */
 public final class Screenshots {
   /** All nodes that are heard are shown to have applied the same. */
-  private static final String PROGRESS_TOLD =
+  private static final String PROGRESS_LINE =
       """
       new Set(
         [...document.querySelectorAll('#roles tbody tr:last-child > *')]
@@ -39,8 +39,8 @@ public final class Screenshots {
   private static final String PLOTTED =
       "document.getElementById('view-cluster').hidden || document.querySelectorAll('.uplot').length === 2";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final Duration START_PATIENCE = Duration.ofSeconds(100);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(100);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** Nearly equal, so that several candidates start at once. */
@@ -74,9 +74,9 @@ public final class Screenshots {
   private static void sandbox(Browser browser, Path file) throws Exception {
     try (PageServer server = SandboxPage.serve()) {
       browser.driver().get(server.url());
-      browser.await("stepper", "B restarts", PATIENCE);
+      browser.await("stepper", "B restarts", TIMEOUT);
       browser.id("play").click();
-      browser.await("broken", "Lost: w1", PATIENCE);
+      browser.await("broken", "Lost: w1", TIMEOUT);
       browser.screenshot(file, "title", "why");
       System.out.println(file);
     }
@@ -92,7 +92,7 @@ public final class Screenshots {
     LocalCluster cluster =
         LocalCluster.create(directory, Ports.free(5), settings, NodeLauncher.BESIDE_OTHERS);
     try {
-      cluster.start(START_PATIENCE, System.err::println);
+      cluster.start(START_TIMEOUT, System.err::println);
       scenes.play(new Screenshots(browser, cluster, pictures));
     } finally {
       cluster.nodes().forEach(LocalNode::kill);
@@ -105,7 +105,7 @@ public final class Screenshots {
       String[] words = city.split(" ");
       HTTP.send(put("n1", "/v1/kv/capital/" + words[0], words[1]), BodyHandlers.ofString());
     }
-    browser.await("summary", "all 5 acceptors are up", PATIENCE);
+    browser.await("summary", "all 5 acceptors are up", TIMEOUT);
     follow();
     take("start", "summary", "strip", 1000, "light");
     take("phase-2", "diagram", "diagram", 1000, "light");
@@ -114,20 +114,20 @@ public final class Screenshots {
     stop(first, "proposer", "5s");
     browser.await(
         "!document.getElementById('summary').textContent.match(/" + first + " leads|new leader/)",
-        PATIENCE);
+        TIMEOUT);
     follow();
     take("phase-1", "diagram", "diagram", 1000, "light");
 
-    browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", PATIENCE);
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
     String leader = leader();
     List<String> others = names().stream().filter(name -> !name.equals(leader)).toList();
     stop(others.get(0), "acceptor", "60s");
     stop(others.get(2), "acceptor", "60s");
-    browser.await("summary", "2 of 5 acceptors are down", PATIENCE);
+    browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
     follow();
     take("two-down", "summary", "strip", 1280, "dark");
     browser.driver().findElement(By.linkText("Cluster")).click();
-    browser.await("summary", "2 of 5 acceptors are down", PATIENCE);
+    browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
     HttpRequest read =
         HttpRequest.newBuilder(URI.create(cluster.node(leader).url() + "/v1/kv/capital/italy"))
             .build();
@@ -138,45 +138,44 @@ public final class Screenshots {
     take("page", 1280, "light");
     take("page-narrow", 390, "light");
     browser.driver().findElement(By.linkText("Keys")).click();
-    browser.await("keys", "capital", PATIENCE);
+    browser.await("keys", "capital", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/']")).click();
-    browser.await("keys", "norway", PATIENCE);
+    browser.await("keys", "norway", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/norway']")).click();
-    browser.await("past-note", "None since", PATIENCE);
+    browser.await("past-note", "None since", TIMEOUT);
     take("keys", 1000, "light");
     browser.driver().findElement(By.linkText("Paxos")).click();
 
     stop(others.get(3), "acceptor", "20s");
-    browser.await("summary", "no quorum of 3", PATIENCE);
+    browser.await("summary", "no quorum of 3", TIMEOUT);
     CompletableFuture<HttpResponse<String>> waiting =
         HTTP.sendAsync(
             put("n1", "/v1/kv/patience?timeout=60s", "rewarded"), BodyHandlers.ofString());
     take("no-quorum", "summary", "strip", 1000, "light");
     expect(waiting.join());
-    browser.await(
-        "document.querySelectorAll('.role[data-state=up]').length === 20", START_PATIENCE);
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", START_TIMEOUT);
 
     String cutOff = leader();
     open(follower());
-    browser.await("summary", cutOff + " leads", PATIENCE);
+    browser.await("summary", cutOff + " leads", TIMEOUT);
     cluster.node(cutOff).pause();
-    browser.await("summary", "n. leads, .* down .n.", PATIENCE);
-    browser.await("document.querySelector('[data-contact=unreachable]')", PATIENCE);
+    browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
+    browser.await("document.querySelector('[data-contact=unreachable]')", TIMEOUT);
     follow();
     take("cut-off", "summary", "strip", 1000, "light");
     cluster.node(cutOff).resume();
-    browser.await("news", cutOff + " steps down", PATIENCE);
+    browser.await("news", cutOff + " steps down", TIMEOUT);
     take("cut-off-returns", "timeline", "timeline", 1000, "light");
   }
 
   private void duel() throws Exception {
     open("n1");
     for (int i = 0; i < MOST_DUELS && !isDuel(); i++) {
-      browser.await("summary", "leads, all 5 acceptors are up", PATIENCE);
-      browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", PATIENCE);
+      browser.await("summary", "leads, all 5 acceptors are up", TIMEOUT);
+      browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
       stop(leader(), "proposer", "2s");
-      browser.await("document.querySelectorAll('.role[data-state=down]').length === 1", PATIENCE);
-      browser.await("summary", "n. leads", PATIENCE);
+      browser.await("document.querySelectorAll('.role[data-state=down]').length === 1", TIMEOUT);
+      browser.await("summary", "n. leads", TIMEOUT);
     }
     take("duel", "timeline", "timeline", 1000, "light");
   }
@@ -193,14 +192,14 @@ public final class Screenshots {
     // Also asks for less motion: what is followed is shown at once.
     browser.colours("light");
     browser.driver().get(cluster.node(node).url() + "/#/paxos");
-    browser.await("connection", "live, from " + node, PATIENCE);
+    browser.await("connection", "live, from " + node, TIMEOUT);
   }
 
   /** Writes, and shows the message sequence of it. */
   private void follow() {
     browser.driver().executeScript("document.getElementById('motion-note').textContent = ''");
     browser.id("follow").click();
-    browser.await("motion-note", "Slot .* steps", PATIENCE);
+    browser.await("motion-note", "Slot .* steps", TIMEOUT);
   }
 
   private void take(String name, String first, String last, int width, String scheme) {
@@ -223,11 +222,11 @@ public final class Screenshots {
     browser.size(width, 4500);
     browser.leave();
     // Plots are made anew for other colours and widths, at the next drawing.
-    browser.await(PLOTTED, PATIENCE);
+    browser.await(PLOTTED, TIMEOUT);
     browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
-    browser.await(PLOTTED, PATIENCE);
+    browser.await(PLOTTED, TIMEOUT);
     // Progress is told once a second, by each node when its second is over.
-    browser.await(PROGRESS_TOLD, PATIENCE);
+    browser.await(PROGRESS_LINE, TIMEOUT);
   }
 
   private String leader() {

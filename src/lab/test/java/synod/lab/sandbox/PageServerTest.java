@@ -42,8 +42,10 @@ class PageServerTest {
   @Test
   void aFileThatIsNoRecordingIsNotServed(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("notes");
-    assertThatThrownBy(() -> PlaybackCommand.serve(file)).hasMessageContaining("no readable file");
+    assertThatThrownBy(() -> PlaybackCommand.serve(file))
+        .hasMessageContaining("not a readable file");
     Files.writeString(file, "{}");
-    assertThatThrownBy(() -> PlaybackCommand.serve(file)).hasMessageContaining("is no recording");
+    assertThatThrownBy(() -> PlaybackCommand.serve(file))
+        .hasMessageContaining("is not a recording");
   }
 }

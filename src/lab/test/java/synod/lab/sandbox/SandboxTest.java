@@ -80,6 +80,6 @@ class SandboxTest {
   @ValueSource(strings = {"p leads", "A leads B C", "p restarts", "B restarts A", "p leads D", ""})
   void whatIsNoStepIsNamed(String wrong) {
     assertThatThrownBy(() -> Step.parse("p leads A B, " + wrong))
-        .hasMessageStartingWith("\"" + wrong + "\" is no step");
+        .hasMessageStartingWith("\"" + wrong + "\" is not a step");
   }
 }

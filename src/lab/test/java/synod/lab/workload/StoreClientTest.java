@@ -64,7 +64,7 @@ class StoreClientTest {
             new NodeHttp(Duration.ofSeconds(5)),
             Recorder.of(history),
             acknowledged,
-            new Failover.Patience(Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO),
+            new Failover.Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO),
             new Random(1));
   }
 
