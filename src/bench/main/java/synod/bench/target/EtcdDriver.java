@@ -1,0 +1,105 @@
+package synod.bench.target;
+
+import synod.bench.load.KeyAccess;
+import synod.bench.load.Driver;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetSocketAddress;
+
+/**
+ * etcd's gRPC interface, of etcd or of Synod, by its generated stubs, on one connection, with
+ * replies handled on the network thread: the cheapest access from Java.
+ */
+public final class EtcdDriver implements Driver {
+  private final ManagedChannel channel;
+  private final KVGrpc.KVStub stub;
+  private final boolean stale;
+
+  /**
+   * @param server the address of the server to use
+   * @param stale whether reads are what etcd calls serializable
+   */
+  public EtcdDriver(InetSocketAddress server, boolean stale) {
+    channel = NettyChannelBuilder.forAddress(server).usePlaintext().directExecutor().build();
+    stub = KVGrpc.newStub(channel);
+    this.stale = stale;
+  }
+
+  @Override
+  public void send(KeyAccess operation, Reply reply) {
+    ByteString key = UnsafeByteOperations.unsafeWrap(operation.key());
+    switch (operation.kind()) {
+      case PUT ->
+          stub.put(
+              PutRequest.newBuilder()
+                  .setKey(key)
+                  .setValue(UnsafeByteOperations.unsafeWrap(operation.value()))
+                  .build(),
+              observer(reply));
+      case GET ->
+          stub.range(
+              RangeRequest.newBuilder().setKey(key).setSerializable(stale).build(),
+              observer(reply));
+      case DELETE ->
+          stub.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build(), observer(reply));
+      case TXN -> stub.txn(transaction(operation), observer(reply));
+    }
+  }
+
+  private static TxnRequest transaction(KeyAccess operation) {
+    ByteString key = UnsafeByteOperations.unsafeWrap(operation.key());
+    return TxnRequest.newBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.VERSION)
+                .setResult(Compare.CompareResult.GREATER)
+                .setVersion(0))
+        .addSuccess(put(operation.key(), operation.value()))
+        .addSuccess(put(operation.other(), operation.value()))
+        .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
+        .build();
+  }
+
+  private static RequestOp.Builder put(byte[] key, byte[] value) {
+    return RequestOp.newBuilder()
+        .setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(key))
+                .setValue(UnsafeByteOperations.unsafeWrap(value)));
+  }
+
+  private static <T> StreamObserver<T> observer(Reply reply) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(T answer) {
+        // Only the end of the call says whether it succeeded.
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        reply.failed(failure.getMessage());
+      }
+
+      @Override
+      public void onCompleted() {
+        reply.succeeded();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}

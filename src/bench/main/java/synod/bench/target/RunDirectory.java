@@ -1,0 +1,140 @@
+package synod.bench.target;
+
+import synod.cli.io.CommandFailedException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A directory for the servers of one run. Guarantees cleanup: however the run ends (normally, by a
+ * failure or by Ctrl-C), all its servers are stopped and the directory is deleted.
+ */
+public final class RunDirectory {
+  private static final int INTERRUPTED = 130;
+  private static final long GOING_SECONDS = 10;
+
+  private final Path directory;
+  private final PrintWriter err;
+  private final List<Servers> held = new ArrayList<>();
+  private final CountDownLatch gone = new CountDownLatch(1);
+  private volatile boolean interrupted;
+
+  private RunDirectory(Path directory, PrintWriter err) {
+    this.directory = directory;
+    this.err = err;
+  }
+
+  /**
+   * Creates the directory.
+   *
+   * @param parent null for the directory for temporary files
+   * @param err receives errors during cleanup
+   */
+  public static RunDirectory below(Path parent, PrintWriter err) {
+    try {
+      Path directory =
+          parent == null
+              ? Files.createTempDirectory("synod-bench-")
+              : Files.createTempDirectory(parent, "synod-bench-");
+      return new RunDirectory(directory.toAbsolutePath(), err);
+    } catch (IOException e) {
+      throw new CommandFailedException("no directory can be made for the servers: " + e, e);
+    }
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  /** Registers servers to be closed at the end. */
+  public synchronized <T extends Servers> T hold(T servers) {
+    held.add(servers);
+    return servers;
+  }
+
+  /**
+   * Runs the work, and then cleans up.
+   *
+   * @param lastWords called in an interrupted run, after the work has stopped and before the
+   *     servers are
+   * @return the work's exit code, or the exit code of an interrupted program
+   */
+  public int run(Callable<Integer> work, Runnable lastWords) throws Exception {
+    Thread worker = Thread.currentThread();
+    Thread hook = new Thread(() -> interrupt(worker, lastWords));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return work.call();
+    } catch (InterruptedException | CommandFailedException e) {
+      if (interrupted) {
+        return INTERRUPTED;
+      }
+      throw e;
+    } finally {
+      gone.countDown();
+      if (unhook(hook)) {
+        end();
+      }
+    }
+  }
+
+  private void interrupt(Thread worker, Runnable lastWords) {
+    interrupted = true;
+    worker.interrupt();
+    try {
+      gone.await(GOING_SECONDS, TimeUnit.SECONDS);
+      lastWords.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      end();
+    }
+  }
+
+  private static boolean unhook(Thread hook) {
+    try {
+      return Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException shuttingDown) {
+      return false;
+    }
+  }
+
+  private synchronized void end() {
+    for (Servers servers : held) {
+      try {
+        servers.close();
+      } catch (CommandFailedException e) {
+        complain(e.getMessage());
+      }
+    }
+    try {
+      deleteTree(directory);
+    } catch (CommandFailedException e) {
+      complain(e.getMessage());
+    }
+  }
+
+  /** Deletes a directory recursively. */
+  public static void deleteTree(Path directory) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException("not all of " + directory + " could be deleted: " + e, e);
+    }
+  }
+
+  private void complain(String what) {
+    err.println("synod: " + what);
+    err.flush();
+  }
+}

@@ -1,0 +1,70 @@
+package synod.bench.target;
+
+import synod.bench.load.KeyAccess;
+import synod.paxos.Role;
+import synod.node.config.NodeConfig;
+import synod.bench.load.Driver;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.model.Transaction;
+import synod.client.Range;
+import synod.model.KeyRange;
+import synod.client.ReadOptions;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Driver that uses the Java client like any application. */
+public final class SynodDriver implements Driver {
+  private final SynodClient client;
+  private final ReadOptions reads;
+
+  /**
+   * @param nodes the nodes to use
+   * @param outstandingMax the maximum number of operations in flight
+   */
+  public SynodDriver(List<NodeConfig.Node> nodes, int outstandingMax, boolean stale) {
+    ClientSettings.Builder settings = ClientSettings.builder();
+    for (NodeConfig.Node node : nodes) {
+      if (node.roles().contains(Role.GATEWAY)) {
+        settings.node(node.name(), node.host(), node.httpPort());
+      }
+    }
+    if (outstandingMax > settings.build().outstandingMax()) {
+      settings.outstandingMax(outstandingMax);
+    }
+    client = SynodClient.connect(settings.build());
+    reads = stale ? ReadOptions.STALE : ReadOptions.LINEARIZABLE;
+  }
+
+  @Override
+  public void send(KeyAccess operation, Reply reply) {
+    CompletionStage<?> done =
+        switch (operation.kind()) {
+          case PUT -> client.put(operation.key(), operation.value());
+          case GET -> client.get(operation.key(), reads);
+          case DELETE -> client.delete(operation.key());
+          case TXN ->
+              client
+                  .transaction()
+                  .ifExists(new String(operation.key(), StandardCharsets.UTF_8))
+                  .step(new Transaction.Put(operation.key(), operation.value(), false))
+                  .step(new Transaction.Put(operation.other(), operation.value(), false))
+                  .get(Range.of(KeyRange.of(operation.key())))
+                  .commit();
+        };
+    done.whenComplete(
+        (answer, failure) -> {
+          if (failure == null) {
+            reply.succeeded();
+          } else {
+            reply.failed(failure.getMessage());
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}
