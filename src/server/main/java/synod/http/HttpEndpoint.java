@@ -9,7 +9,7 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeEvent;
 import synod.server.SharedResources;
 
-/** A replica's HTTP interface with its live page; one for each replica. */
+/** A replica's HTTP API and live page. Each replica has its own instance. */
 public final class HttpEndpoint implements Endpoint {
   /** Created before the replica, so that no event is missed. */
   private final Metrics metrics = new Metrics();
@@ -21,7 +21,7 @@ public final class HttpEndpoint implements Endpoint {
   }
 
   /**
-   * @param next opens another interface that shares its resources with this one, such as {@code
+   * @param next opens another API that shares resources with the HTTP API, such as {@code
    *     EtcdServer::start}
    */
   public HttpEndpoint(Function<SharedResources, CompletionStage<?>> next) {

@@ -6,7 +6,7 @@ import synod.server.SharedResources;
 /**
  * A running HTTP server.
  *
- * @param localAddress the address at which it listens
- * @param resources for further interfaces
+ * @param localAddress the address on which it listens
+ * @param resources the resources that other APIs can share
  */
 public record ServerBinding(InetSocketAddress localAddress, SharedResources resources) {}

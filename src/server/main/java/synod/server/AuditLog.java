@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts failed logins, refused requests and changes of users and roles. Text that clients
- * choose is escaped and shortened, and clients cannot flood the log. Any thread may call.
+ * Logs and counts failed logins, refused requests and changes to users and roles. Client-supplied
+ * text is escaped and truncated, and clients cannot flood the log. Thread-safe.
  */
 public final class AuditLog {
   /** Maximum number of lines per interval, separately for failed logins and for refusals. */
@@ -84,7 +84,9 @@ public final class AuditLog {
     return safe.append(text.length() > MAX_CHARACTERS ? "\"..." : "\"").toString();
   }
 
-  /** Events that any client can cause. All are counted, and the first of each interval logged. */
+  /**
+   * Events that any client can cause. All are counted; only the first few per interval are logged.
+   */
   private final class Category {
     private final Counter counter;
     private final String description;

@@ -12,11 +12,11 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 
 /**
- * Authenticates callers for all interfaces. Belongs to the event loop.
+ * Authenticates callers for all APIs. Confined to the event loop.
  *
  * <p>There are two kinds of tokens. Tokens from the node's configuration carry permissions and are
- * not restricted by roles. Users get a token for their password, and their roles decide what they
- * may do.
+ * not restricted by roles. Users get a token by logging in, and their roles determine what they may
+ * do.
  */
 public final class Authenticator {
   private final Optional<AccessTokens> tokens;
@@ -45,7 +45,7 @@ public final class Authenticator {
    *
    * @param token empty if the request has none
    * @param certificateName supplies the common name of the client's certificate, or an empty
-   *     string. It counts only without a token
+   *     string. It is used only if there is no token
    */
   public Caller identify(String token, Supplier<String> certificateName) {
     AccessControl access = status.access();
@@ -61,14 +61,14 @@ public final class Authenticator {
   /**
    * The result of a login.
    *
-   * @param token null without {@link Result#WELCOME}
+   * @param token null unless the result is {@link Result#WELCOME}
    */
   public record Login(Result result, String token) {
     public enum Result {
       WELCOME,
       /** There is no such user, or the password is wrong. */
       WRONG,
-      /** Too many passwords are being compared already. */
+      /** Too many password checks are already queued. */
       BUSY,
       /** Users and roles are not enabled. */
       NO_USERS
@@ -80,8 +80,8 @@ public final class Authenticator {
   }
 
   /**
-   * Checks a password against the users that this node knows now. All interfaces share the limits
-   * of {@link Passwords}.
+   * Checks a password against this node's current users. All APIs share the limits of {@link
+   * Passwords}.
    *
    * @param client the client's IP address
    */
@@ -109,7 +109,7 @@ public final class Authenticator {
             });
   }
 
-  /** Hashes passwords, also new ones. */
+  /** The password hasher, which is also used for new passwords. */
   public Passwords passwords() {
     return passwords;
   }

@@ -12,8 +12,8 @@ import synod.node.status.NodeStatus;
 
 /**
  * The sender of one request or stream. Every check uses the current tokens and users, so that a
- * stream can be checked again for as long as it is open. The expiry of a user's token is the
- * exception: it prevents new requests only. Any thread may call.
+ * stream can be checked repeatedly while it is open. The expiry of a user's token is the exception:
+ * it only prevents new requests. Thread-safe.
  */
 public final class Caller {
   /** The result of a check. */
@@ -39,8 +39,8 @@ public final class Caller {
 
   /**
    * @param token empty if the caller has presented none
-   * @param owner of the token: a user, {@link Principal#NODE} for a token of the configuration, or
-   *     {@link Principal#NOBODY}
+   * @param owner the token's owner: a user, {@link Principal#NODE} for a token from the
+   *     configuration, or {@link Principal#NOBODY}
    */
   Caller(
       NodeStatus status,
@@ -57,7 +57,7 @@ public final class Caller {
     this.initial = initial;
   }
 
-  /** The identity by which users and roles decide about keys. */
+  /** The identity used to check key permissions against users and roles. */
   public Principal principal() {
     AccessControl access = status.access();
     if (!token.isEmpty() || !access.isEnabled()) {
@@ -88,7 +88,7 @@ public final class Caller {
     if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
       return Decision.ALLOWED;
     }
-    // In this order, because the replica publishes its users before it is marked as up to date.
+    // Read in this order, because the replica publishes its users before it is marked up to date.
     boolean isKnown = status.knowsAccess();
     AccessControl access = status.access();
     if (access.isEnabled()) {
@@ -126,7 +126,7 @@ public final class Caller {
         : Decision.DENIED;
   }
 
-  /** The permissions of the caller's token from the configuration; all for any other caller. */
+  /** The permissions of a token from the configuration; all permissions for any other caller. */
   public Set<Permission> permissions() {
     return owner.equals(Principal.NODE)
         ? tokens.orElseThrow().of(token)

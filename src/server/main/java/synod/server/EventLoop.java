@@ -15,8 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The single thread that serves all connections and requests. State that belongs to it needs no
- * lock; nothing on it may block.
+ * The single thread that serves all connections and requests. State that is confined to it needs no
+ * lock. Code that runs on it must not block.
  */
 public final class EventLoop implements Executor {
   private final Vertx vertx;
@@ -30,10 +30,10 @@ public final class EventLoop implements Executor {
             .with(
                 new VertxOptions()
                     .setEventLoopPoolSize(1)
-                    // Gets no tasks, and its thread starts with the first one.
+                    // The worker pool gets no tasks, so its thread is never started.
                     .setWorkerPoolSize(1)
-                    // For the handshakes of TLS: one thread, so that a crowd of them leaves others
-                    // time.
+                    // Runs TLS handshakes. One thread, so that a burst of them leaves CPU for other
+                    // work.
                     .setInternalBlockingPoolSize(1)
                     .setFileSystemOptions(
                         new FileSystemOptions()
@@ -49,8 +49,9 @@ public final class EventLoop implements Executor {
   }
 
   /**
-   * Runs a task on the thread: immediately if the caller is on it, otherwise soon. After the server
-   * has stopped, the caller runs it: no connections are left that it could disturb.
+   * Runs a task on the event loop: immediately if called from it, otherwise soon. After the server
+   * has stopped, the task runs on the calling thread, which is safe because no connections are
+   * left.
    */
   @Override
   public void execute(Runnable task) {
@@ -65,7 +66,7 @@ public final class EventLoop implements Executor {
     }
   }
 
-  /** Runs a task after those that the thread has queued now. */
+  /** Runs a task after the tasks that are already queued. */
   public void next(Runnable task) {
     try {
       context.runOnContext(now -> task.run());
@@ -75,9 +76,9 @@ public final class EventLoop implements Executor {
   }
 
   /**
-   * Makes a server listen, with all its connections on this thread.
+   * Starts a server whose connections are all served by this thread.
    *
-   * @return the port
+   * @return the bound port
    */
   public CompletionStage<Integer> listen(HttpServer server, InetSocketAddress address) {
     CompletableFuture<Integer> port = new CompletableFuture<>();

@@ -1,11 +1,12 @@
 package synod.server;
 
 /**
- * The memory budgets of a node's HTTP responses, separate so that one kind can't block the others.
- * docs/operations.md has the sum of all memory limits of a node: keep it true.
+ * The memory budgets for a node's HTTP responses. They are separate, so that one kind of response
+ * can't block the other kinds. docs/operations.md states the sum of a node's memory limits; keep it
+ * up to date.
  *
  * @param answers for values, pages, changes and backups
- * @param previous for the values that writes return: they can't be evicted and read again
+ * @param previous for the previous values that writes return, which can't be evicted and read again
  * @param metrics for monitoring
  */
 public record MemoryBudgets(MemoryBudget answers, MemoryBudget previous, MemoryBudget metrics) {

@@ -27,7 +27,7 @@ import synod.model.AccessControl;
 import synod.model.Principal;
 
 /**
- * Hashes and checks passwords with bcrypt, on one thread. Belongs to the event loop.
+ * Hashes and checks passwords with bcrypt, on one worker thread. Confined to the event loop.
  *
  * <p>The last correct password of each user is cached as a keyed hash, so that many clients can log
  * in at once. Invariant: a password is compared with the cache only when no other check for that
@@ -35,7 +35,7 @@ import synod.model.Principal;
  * guessing, and whether a request is rejected as busy never depends on its password.
  *
  * <p>Client addresses take turns, and so do the users of one address. After a wrong password the
- * thread rests for as long as it has worked, so that guessing takes at most half a core.
+ * worker sleeps for as long as the check took, so that guessing uses at most half a core.
  */
 public final class Passwords {
   /** bcrypt ignores any further bytes. */
@@ -55,10 +55,10 @@ public final class Passwords {
   /** A check that has waited this long is dropped, because its client has probably given up. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-  /** etcd's, too. */
+  /** The bcrypt cost, the same as etcd's default. */
   private static final int COST = 10;
 
-  /** With at most 16 times as much work as for our own. */
+  /** Matches bcrypt hashes that take at most 16 times as much work as {@link #COST}. */
   private static final Pattern HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
@@ -95,7 +95,7 @@ public final class Passwords {
 
   private record Correct(Principal user, byte[] quickHash) {}
 
-  /** Tasks that run one after the other. */
+  /** A queue of tasks that run one at a time. */
   private static final class Turns {
     private CompletionStage<?> last = CompletableFuture.completedFuture(null);
     private int size;
@@ -111,24 +111,24 @@ public final class Passwords {
     quickKey = new SecretKeySpec(key, "HmacSHA256");
   }
 
-  /** Whether a text is a hash that others have made, and that takes no undue time to compare. */
+  /** Whether the text is a bcrypt hash whose cost is low enough to accept. */
   public static boolean isHash(String text) {
     return HASH.matcher(text).matches();
   }
 
   /**
-   * @param client its address
-   * @return empty if too many wait already
+   * @param client the client's IP address
+   * @return empty if too many tasks are already queued
    */
   public CompletionStage<Optional<String>> hash(String password, String client) {
     return enqueue(client, "", () -> compute(() -> BCrypt.hashpw(password, BCrypt.gensalt(COST))));
   }
 
   /**
-   * Whether a password is that of a user.
+   * Checks a user's password.
    *
-   * @param hash empty if nobody can have the password
-   * @return empty if too many wait already
+   * @param hash the stored hash; empty if no password can match
+   * @return empty if too many checks are already queued
    */
   public CompletionStage<Optional<Boolean>> matches(
       String password, Principal user, String hash, String client) {
@@ -159,7 +159,7 @@ public final class Passwords {
             });
   }
 
-  /** Runs a task when it is the turn of its client and user; empty if too many tasks wait. */
+  /** Runs a task when its client and user have their turn; empty if too many tasks are queued. */
   private <T> CompletionStage<Optional<T>> enqueue(
       String client, String user, Supplier<CompletionStage<T>> task) {
     List<String> both = List.of(client, user);

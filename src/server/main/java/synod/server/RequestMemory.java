@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A limit on the bytes of all requests that aren't answered yet, by whatever interface they came. A
- * client's address gets at most three quarters of what the others leave, so that no single one has
- * everybody else refused. Belongs to the event loop.
+ * Limits the total size of the unanswered requests of all APIs. A client address gets at most three
+ * quarters of the memory that other addresses leave free, so that one client cannot lock out all
+ * other clients. Confined to the event loop.
  */
 public final class RequestMemory {
-  /** A client holds at most this many times the bytes that stay free. */
+  /** A client may hold at most this multiple of the bytes that remain free. */
   private static final int HELD_PER_FREE = 3;
 
   private final long size;
@@ -22,9 +22,9 @@ public final class RequestMemory {
   }
 
   /**
-   * Whether there was room for these bytes; if so, they count until they are released.
+   * Reserves bytes until they are released. Returns false if there is no room.
    *
-   * @param client its IP address
+   * @param client the client's IP address
    */
   public boolean hold(String client, long bytes) {
     if (heldBy.getOrDefault(client, 0L) + bytes > HELD_PER_FREE * (size - held - bytes)) {
@@ -38,7 +38,7 @@ public final class RequestMemory {
     return held;
   }
 
-  /** Gives back bytes that this client holds. */
+  /** Releases bytes that this client has reserved. */
   public void release(String client, long bytes) {
     count(client, -bytes);
   }

@@ -6,12 +6,12 @@ import synod.node.security.Permission;
 /**
  * What a route or an RPC requires of its caller. Every route and RPC declares one, and {@link
  * Caller#check} enforces it. A token from the node's configuration needs the listed permissions;
- * all other callers are judged by the {@link Level} once users are enabled.
+ * all other callers must meet the {@link Level} once users are enabled.
  */
 public enum Requirement {
   /** Health probes, logins and the files of the live page. */
   NONE(Level.ANYONE),
-  /** As in etcd, users do not protect metrics. A tokens file does. */
+  /** As in etcd, enabling users does not protect metrics, but a tokens file does. */
   METRICS(Level.ANYONE, Permission.READ),
   /** etcd's watch stream, which refuses each watch separately. */
   WATCH(Level.STRANGER, Permission.READ),

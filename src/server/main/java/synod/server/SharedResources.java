@@ -6,16 +6,17 @@ import synod.node.service.ClientGateway;
 import synod.node.service.NodeServices;
 
 /**
- * The resources that a node's interfaces for clients have in common, so that another interface
- * takes no more memory.
+ * The resources that a node's client APIs share, so that an additional API needs no additional
+ * memory.
  *
  * @param loop the thread that serves all connections
- * @param callers finds out who sends a request
- * @param requests for the bytes of requests
- * @param answers for large answers
- * @param http answers a request of HTTP/1.1 that came to another port, as if it had come to the
- *     node's own for HTTP
- * @param monitoring like {@code http}, but serves only metrics and health probes, to anyone
+ * @param callers identifies the sender of a request
+ * @param requests the memory for requests
+ * @param answers the memory for large responses
+ * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
+ *     port
+ * @param monitoring like {@code http}, but serves only metrics and health probes, without
+ *     authentication
  */
 public record SharedResources(
     NodeServices services,

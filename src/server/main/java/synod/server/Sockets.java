@@ -44,19 +44,19 @@ import java.util.Set;
  * connection that holds the most is closed. Belongs to the event loop.
  */
 public final class Sockets extends NioTransport {
-  /** Limit on all connections together. Bytes on the heap count {@link #HEAP} times. */
+  /** Maximum total for all connections. Bytes on the heap count {@link #HEAP} times. */
   private static final long MAX_BYTES = 40 << 20;
 
-  /** The heap is scarcer than the memory outside it. */
+  /** Weight of heap bytes, because the heap is scarcer than off-heap memory. */
   private static final int HEAP = 4;
 
-  /** An authenticated connection may hold this many times as much as others before it is closed. */
+  /** An authenticated connection may hold this many times more memory before it is closed. */
   private static final int PRIVILEGE = 32;
 
-  /** Limit on connections that have not completed their handshake and first message. */
+  /** Maximum number of connections that have not completed their handshake and first message. */
   private static final int MAX_NEW = 1024;
 
-  /** Limit on one read, which a decoder retains whole if it cannot decode the last byte. */
+  /** Maximum size of one read. A decoder retains the whole buffer until it is fully decoded. */
   private static final int MAX_READ_BYTES = 16 << 10;
 
   /** Heap size of a header without its text, or of a queued write. */
@@ -72,7 +72,7 @@ public final class Sockets extends NioTransport {
 
   private final Set<Meter> all = new HashSet<>();
 
-  /** Oldest first. */
+  /** Connections that are not established yet, oldest first. */
   private final Set<Meter> fresh = new LinkedHashSet<>();
 
   private long total;
@@ -105,7 +105,7 @@ public final class Sockets extends NioTransport {
         });
   }
 
-  /** Marks a connection as established. From now on its server limits their number. */
+  /** Marks a connection as established. From now on it counts against its server's own limit. */
   public static void established(HttpConnection connection) {
     ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
     Meter meter = handler.pipeline().get(Meter.class);
@@ -115,7 +115,7 @@ public final class Sockets extends NioTransport {
     }
   }
 
-  /** Marks a connection whose client has shown valid credentials. Others are closed first. */
+  /** Marks a connection as authenticated, so that other connections are closed before it. */
   public static void authenticated(HttpConnection connection) {
     meter(connection).ifPresent(meter -> meter.privilege = PRIVILEGE);
   }
@@ -128,7 +128,7 @@ public final class Sockets extends NioTransport {
     meter(connection).ifPresent(Meter::close);
   }
 
-  /** Empty once the connection is closed. */
+  /** The connection's meter; empty once the connection is closed. */
   private static Optional<Meter> meter(HttpConnection connection) {
     ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
     return Optional.ofNullable(handler.pipeline().get(Meter.class));
@@ -185,7 +185,7 @@ public final class Sockets extends NioTransport {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       if (fresh.contains(this)) {
-        early += ((ByteBuf) message).readableBytes(); // TLS collects a handshake on the heap.
+        early += ((ByteBuf) message).readableBytes(); // TLS buffers a handshake on the heap.
       }
       context.fireChannelRead(message);
       limit();
@@ -194,7 +194,7 @@ public final class Sockets extends NioTransport {
     @Override
     public void flush(ChannelHandlerContext context) {
       context.flush();
-      // Not limit(): the writer does not expect other connections to be closed under it.
+      // Defer limit(), because the writer does not expect connections to be closed during a flush.
       if (measure() > MAX_BYTES) {
         context.executor().execute(this::limit);
       }
@@ -202,8 +202,11 @@ public final class Sockets extends NioTransport {
 
     private void limit() {
       if (measure() > MAX_BYTES) {
-        all.forEach(Meter::measure); // Sockets may have taken output since the last measurement.
-        // Closes more than necessary, so that measuring all connections remains rare.
+        all.forEach(
+            Meter
+                ::measure); // All connections are measured again, because their output may have
+                            // drained. Close more than necessary, so that such full measurements
+                            // remain rare.
         while (total > MAX_BYTES - MAX_BYTES / 16) {
           Collections.max(all, Comparator.comparingLong(meter -> meter.counted / meter.privilege))
               .close();

@@ -34,7 +34,7 @@ import synod.node.security.ClientTls;
 public final class TlsGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TlsGuard.class);
 
-  /** Interval for checking connections that send no requests, such as those of watches. */
+  /** Interval between checks of connections that send no requests, such as watch connections. */
   private static final long CHECK_EVERY_MILLIS = 1_000;
 
   /** The last successful check of a connection. Renegotiation can replace its session. */
@@ -48,7 +48,7 @@ public final class TlsGuard {
   }
 
   /**
-   * Creates a server that does not listen yet. Any thread may call.
+   * Creates a server that does not listen yet. May be called from any thread.
    *
    * @param options with {@link ClientAuth#REQUEST} if clients may present an optional certificate
    * @param tls empty for a server without TLS

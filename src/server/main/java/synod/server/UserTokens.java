@@ -20,24 +20,24 @@ import synod.model.AccessControl;
 import synod.model.Principal;
 
 /**
- * The tokens that users get for their passwords. They are signed with a key of the replicated
- * state, so that every node accepts them, also after a restart. The signature covers the cluster's
- * id: a cluster restored from a backup has the same key. A token ends some time after it was made,
- * or after its last use at this node. Belongs to the event loop.
+ * Issues and verifies the tokens that users get when they log in. Tokens are signed with a key from
+ * the replicated state, so that every node accepts them, even after a restart. The signature covers
+ * the cluster ID, because a cluster restored from a backup has the same key. A token expires one
+ * TTL after it was issued or last used on this node. Confined to the event loop.
  */
 public final class UserTokens {
   private static final int VERSION = 1;
   private static final String ALGORITHM = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 32;
 
-  /** Limit on tokens whose last use is kept. */
+  /** Maximum number of tokens whose last use is remembered. */
   private static final int MAX_USED = 10_000;
 
   private final Duration ttl;
   private final LongSupplier wallMillis;
   private final Supplier<String> clusterId;
 
-  /** Tokens that were in order when they were last used. */
+  /** Tokens that were valid when they were last used. */
   private final Map<String, Use> used =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -51,8 +51,8 @@ public final class UserTokens {
   private record Use(Principal principal, byte[] key, long atMillis) {}
 
   /**
-   * @param wallMillis the time, on which all nodes agree more or less
-   * @param clusterId null as long as the cluster hasn't formed
+   * @param wallMillis the wall-clock time, on which all nodes roughly agree
+   * @param clusterId supplies null until the cluster has formed
    */
   public UserTokens(Duration ttl, LongSupplier wallMillis, Supplier<String> clusterId) {
     this.ttl = ttl;
@@ -60,7 +60,7 @@ public final class UserTokens {
     this.clusterId = clusterId;
   }
 
-  /** A token for somebody who has shown his password. */
+  /** Issues a token to a user whose password has been verified. */
   public String issue(Principal principal, AccessControl access) {
     byte[] content =
         new ByteWriter()
@@ -75,7 +75,7 @@ public final class UserTokens {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
   }
 
-  /** The user who got a token, or {@link Principal#NOBODY} if it is none or has ended. */
+  /** The token's user, or {@link Principal#NOBODY} if the token is invalid or has expired. */
   public Principal of(String token, AccessControl access) {
     long now = wallMillis.getAsLong();
     Use last = used.get(token);
@@ -105,7 +105,7 @@ public final class UserTokens {
       long since = from.varint();
       return new Use(new Principal(new String(from.rest(), UTF_8), since), key, atMillis);
     } catch (IllegalArgumentException | CodecException e) {
-      return null; // Neither is one of ours.
+      return null; // This class did not issue the token.
     }
   }
 

@@ -1,2 +1,2 @@
-/** The event loop and the memory budgets that the HTTP and etcd interfaces share. */
+/** The event loop, memory budgets and authentication that the HTTP and etcd APIs share. */
 package synod.server;

@@ -22,8 +22,8 @@ import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
 /**
- * The chaos scheduler of this node, or through this node of another: {@code /v1/chaos}. The other
- * node decides by its own configuration whether it obeys.
+ * Controls the chaos scheduler of this node, or forwards the request to another node: {@code
+ * /v1/chaos}. The other node's configuration determines whether it accepts the request.
  */
 public final class ChaosHandler {
   /** The query parameter that names another node. */
@@ -42,11 +42,11 @@ public final class ChaosHandler {
   }
 
   /**
-   * The schedule, as shown and set.
+   * The chaos schedule in requests and responses. Omitted durations default to the node's
+   * configuration.
    *
-   * @param roles required; empty switches chaos off
-   * @param meanTimeBetweenFailures of each role; a duration that isn't given is taken from the
-   *     node's configuration
+   * @param roles required; an empty list turns chaos off
+   * @param meanTimeBetweenFailures applies to each role separately
    */
   public record Schedule(
       List<String> roles, String meanTimeBetweenFailures, String downtimeMin, String downtimeMax) {
@@ -60,7 +60,7 @@ public final class ChaosHandler {
   }
 
   /**
-   * @param downtime null for a random one from the configured range
+   * @param downtime null for a random downtime from the configured range
    */
   public record Kill(String role, String downtime) {}
 
@@ -98,7 +98,7 @@ public final class ChaosHandler {
                         ChaosOrder.Action.KILL, null, Json.read(request, body, Kill.class)))));
   }
 
-  /** Carries out the order here, or at the node that the request names. */
+  /** Executes the order on this node, or on the node that the request names. */
   private CompletionStage<?> carryOut(RequestTarget target, ChaosOrder order) {
     String node = target.text(NODE);
     if (node == null || node.equals(services.config().self().name())) {
@@ -111,7 +111,7 @@ public final class ChaosHandler {
   }
 
   /**
-   * Carries out an order at this node, whether it came over HTTP or from another node.
+   * Executes an order on this node, whether it came over HTTP or from another node.
    *
    * @return a {@link Schedule} or a {@link Done}
    */
@@ -214,7 +214,7 @@ public final class ChaosHandler {
     return duration;
   }
 
-  /** In a form that a request may contain. */
+  /** Formats a duration in a form that requests accept. */
   private static String text(Duration duration) {
     return duration.toMillis() % 1000 == 0
         ? String.format(Locale.ROOT, "%ds", duration.toSeconds())

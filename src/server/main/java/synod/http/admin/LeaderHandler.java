@@ -23,7 +23,7 @@ import synod.paxos.Role;
 public final class LeaderHandler {
   public static final Set<String> PARAMETERS = Set.of("node", "timeout");
 
-  /** Time for which the answer is awaited beyond the deadline of the move. */
+  /** Extra time to wait for the reply after the deadline of the transfer. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final NodeServices services;
@@ -92,7 +92,7 @@ public final class LeaderHandler {
     };
   }
 
-  /** Membership is only a hint, so the move is attempted in any case. */
+  /** Explains a failed transfer. Membership is only a hint, so the transfer is always attempted. */
   private String hint(String node) {
     NodeStatus.View view = services.status().view();
     return view.unreachable().contains(node)

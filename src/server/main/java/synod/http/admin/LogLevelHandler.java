@@ -19,7 +19,7 @@ import synod.http.io.RequestTarget;
 
 /**
  * Shows and changes the log levels of this process: {@code /v1/log-level}. Changes last until the
- * process ends; it starts with those of {@code logback.xml}.
+ * process ends; the initial levels come from {@code logback.xml}.
  */
 public final class LogLevelHandler {
   public static final Set<String> PARAMETERS = Set.of("logger", "level");
@@ -31,8 +31,8 @@ public final class LogLevelHandler {
   private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
 
   /**
-   * @param levels the levels that are set, by prefix of the loggers' names; the longest matching
-   *     prefix applies
+   * @param levels the explicitly set levels, by logger name prefix; the longest matching prefix
+   *     applies
    */
   record Levels(Map<String, String> levels) {}
 

@@ -32,7 +32,7 @@ public final class MembersHandler {
 
   private static final String WHO = "membership";
 
-  /** A node asks the others for at most a second. */
+  /** Leaves a margin above the one second that a node waits for the other nodes. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final NodeServices services;
@@ -46,12 +46,13 @@ public final class MembersHandler {
   }
 
   /**
-   * All members, as shown and set.
+   * The membership in requests and responses. The cluster, joins and epoch fields are ignored in
+   * requests.
    *
-   * @param cluster its name; like the next two not read
+   * @param cluster the cluster's name
    * @param joins the value of {@code synod.cluster.joins} for a new node
-   * @param epoch how often they were replaced
-   * @param quorums null for majorities
+   * @param epoch the number of membership changes so far
+   * @param quorums null for majority quorums
    */
   public record MembersJson(
       String cluster,
@@ -61,9 +62,9 @@ public final class MembersHandler {
       List<MemberJson> members) {}
 
   /**
-   * @param disk of an acceptor: the id of the disk that has the vote. Null in a request for the one
-   *     that the node has now
-   * @param state null if the node doesn't answer; not read
+   * @param disk for an acceptor, the ID of the disk that holds its vote. In a request, null means
+   *     the node's current disk
+   * @param state null if the node doesn't respond; ignored in requests
    */
   record MemberJson(
       String name,
@@ -76,10 +77,10 @@ public final class MembersHandler {
       StateJson state) {}
 
   /**
-   * @param disk that the node has
+   * @param disk the ID of the node's current disk
    * @param votes whether its acceptor has a vote with that disk
-   * @param failed whether it has a vote, but its acceptor or learner has stopped for good
-   * @param slotsBehind the one that is furthest
+   * @param failed whether it has a vote, but its acceptor or learner has failed permanently
+   * @param slotsBehind how far it lags behind the most advanced member
    */
   record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
@@ -89,7 +90,9 @@ public final class MembersHandler {
         .thenApply(this::present);
   }
 
-  /** A command would take earlier members for the present ones, and skip what is still to do. */
+  /**
+   * Refuses to show outdated members: a command would take them as current and skip needed steps.
+   */
   private HttpResponse present(MembersMessage.Seen seen) {
     if (seen.isOutdated(services.config())) {
       throw new Problem(

@@ -19,17 +19,14 @@ import synod.server.AuditLog;
 import synod.server.EventLoop;
 
 /**
- * A node's metrics for Prometheus: gauges of its status, counters of its events, durations of its
- * HTTP requests, and the JVM. Created before the node, so that no event is missed. Any thread may
- * call.
+ * A node's Prometheus metrics: status gauges, event counters, HTTP request durations and JVM
+ * metrics. Created before the node, so that no event is missed. Thread-safe.
  */
 public final class Metrics implements AutoCloseable {
   /** The content type of Prometheus's text format. */
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=UTF-8";
 
-  /**
-   * Upper bounds of the histograms' buckets, from a fast disk's sync to more than any client waits.
-   */
+  /** Upper bounds of the histogram buckets, from a fast fsync to beyond typical client timeouts. */
   static final Duration[] BUCKETS = {
     Duration.ofNanos(250_000),
     Duration.ofNanos(500_000),
@@ -81,7 +78,7 @@ public final class Metrics implements AutoCloseable {
    * Counts an answered request.
    *
    * @param path the request's path, percent-encoded
-   * @param nanos from the request's arrival to its response
+   * @param nanos the time from the request's arrival to its response
    */
   public void answered(String method, String path, int status, long nanos) {
     requests
@@ -107,7 +104,7 @@ public final class Metrics implements AutoCloseable {
 
   private record RequestKind(String resource, String method, int status) {}
 
-  /** The resource's name for a metric's label: few names, however many paths are requested. */
+  /** Maps a path to one of a few label values, which bounds the metric's cardinality. */
   private static String resource(String path) {
     if (path.startsWith(KeyHandler.PREFIX)) {
       return "key";

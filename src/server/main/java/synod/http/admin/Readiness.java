@@ -12,15 +12,16 @@ import synod.model.request.Outcome;
 import synod.node.status.NodeStatus;
 
 /**
- * Whether this node can serve linearizable requests now. The node's own state isn't enough to tell:
- * it may hear a leader that doesn't hear it. So a linearizable read tests it, at most once a second
- * and only when somebody asks; all callers in that second share the result. Any thread may call.
+ * Determines whether this node can currently serve linearizable requests. Local state is not
+ * enough, because the node may receive messages from a leader that it cannot reach. A linearizable
+ * read is therefore made on demand, at most once per second, and all callers in that second share
+ * the result. Thread-safe.
  */
 public final class Readiness {
-  /** Time for which a read's result is reused, from the start of the read. */
+  /** How long a read's result is reused, measured from the start of the read. */
   static final Duration FRESH = Duration.ofSeconds(1);
 
-  /** Time limit for the read. */
+  /** Timeout of the read. */
   static final Duration DEADLINE = Duration.ofSeconds(1);
 
   /** Sends requests to the node's gateway. */
@@ -36,7 +37,7 @@ public final class Readiness {
   private final Requests requests;
   private final LongSupplier nanoTime;
 
-  /** Why the latest read failed, empty if it succeeded; null before the first. */
+  /** Why the latest read failed, or empty if it succeeded; null before the first read. */
   private CompletableFuture<Optional<String>> latest;
 
   private long startedAt;

@@ -16,8 +16,8 @@ import synod.http.live.ClusterView;
 import synod.node.config.NodeConfig;
 
 /**
- * Chaos orders between nodes: sends them, and carries out received ones. A node whose configuration
- * doesn't allow chaos over HTTP refuses them, whoever asks.
+ * Sends chaos orders to other nodes, and executes the orders that they send. A node whose
+ * configuration doesn't allow chaos over HTTP refuses all orders.
  */
 public final class RemoteChaos {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteChaos.class);
@@ -32,10 +32,10 @@ public final class RemoteChaos {
   }
 
   /**
-   * The receiving node's answer.
+   * The receiving node's reply.
    *
-   * @param problem null if the order was carried out
-   * @param detail of the problem
+   * @param problem null if the order was executed
+   * @param detail describes the problem
    * @param result null if the order was refused
    */
   record Answer(Problem.Type problem, String detail, JsonNode result) {}
@@ -64,7 +64,7 @@ public final class RemoteChaos {
             });
   }
 
-  /** Carries out an order of another node. */
+  /** Executes an order from another node. */
   public CompletionStage<byte[]> receive(byte[] order) {
     CompletionStage<?> result;
     try {

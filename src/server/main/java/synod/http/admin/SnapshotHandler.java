@@ -29,8 +29,8 @@ import synod.server.MemoryBudget;
 
 /**
  * Streams a snapshot of the whole store, for backups: {@code GET /v1/snapshot}. It contains every
- * write that was acknowledged before the request, unless the request asks for a stale one. Reads
- * the disk as fast as the client reads the response.
+ * write that was acknowledged before the request, unless the request allows stale data. The
+ * snapshot is read from disk only as fast as the client receives it.
  */
 public final class SnapshotHandler {
   public static final Set<String> PARAMETERS = Set.of("consistency", "timeout");
@@ -56,8 +56,7 @@ public final class SnapshotHandler {
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
-    // A read of any key: once it is answered, this replica has applied all writes acknowledged
-    // before.
+    // A linearizable read ensures that this replica has applied all acknowledged writes.
     Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
     return gateway
         .submit(options.read(target, any), null, timeout)
@@ -90,7 +89,7 @@ public final class SnapshotHandler {
         .withStream(HttpResponse.BYTES, snapshot.bytes(), new Download(snapshot));
   }
 
-  /** Reads the snapshot's bytes from the disk, each part when it is requested. */
+  /** Reads the snapshot from disk, one part at a time, on demand. */
   private final class Download implements ResponseStream {
     private final Snapshot snapshot;
 

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Asks the node's actors rare questions. Each ask creates a temporary actor, so requests for keys
- * don't use this.
+ * Sends infrequent requests to the node's actors. Each ask creates a temporary actor, so requests
+ * for keys don't use this class.
  */
 public final class Actors {
   private Actors() {}
 
   /**
-   * @param who the actor's name in messages
+   * @param who the actor's name in error messages
    * @return fails with a {@link Problem} if there is no such actor or it doesn't answer in time
    */
   public static <M, T> CompletionStage<T> ask(

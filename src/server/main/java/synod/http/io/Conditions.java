@@ -41,7 +41,7 @@ public final class Conditions {
   /**
    * The epoch whose members are to be replaced.
    *
-   * @throws Problem if the request doesn't name it
+   * @throws Problem if the request doesn't specify it
    */
   public static long epoch(HttpRequest request) {
     return header(request, "If-Match")

@@ -2,7 +2,7 @@ package synod.http.io;
 
 /** Responses that are streams of server-sent events. */
 public final class EventStreams {
-  /** Tells clients how long to wait before they reconnect. */
+  /** Sets how long clients wait before they reconnect. */
   public static final String RETRY = "retry: 1000\n";
 
   private EventStreams() {}

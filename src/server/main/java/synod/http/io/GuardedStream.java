@@ -4,10 +4,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends a stream when its caller loses the permission for it. The check runs after each piece is
- * built, so that no data is sent that is newer than the withdrawal.
+ * Ends a stream when its caller loses permission to read it. The check runs after each piece is
+ * built, so that no data newer than the revocation is sent.
  *
- * @param hasLength whether the response announced its length; the connection is then closed
+ * @param hasLength whether the response declared its length; if so, the connection is closed
  */
 record GuardedStream(ResponseStream source, BooleanSupplier isAllowed, boolean hasLength)
     implements ResponseStream {

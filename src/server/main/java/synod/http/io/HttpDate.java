@@ -6,8 +6,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * The current time in the format of HTTP's {@code Date} header, formatted once a second. Any thread
- * may call.
+ * The current time in the format of HTTP's {@code Date} header, formatted at most once per second.
+ * Thread-safe.
  */
 final class HttpDate {
   private record Second(long second, String text) {}

@@ -27,7 +27,9 @@ public final class Json {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .build();
 
-  /** A token of two bytes can become an object. The largest transaction has about 8,000. */
+  /**
+   * Limits tokens, since two bytes can become an object. The largest transaction has about 8,000.
+   */
   private static final StreamReadConstraints LIMITS =
       StreamReadConstraints.builder().maxTokenCount(16_384).maxNestingDepth(16).build();
 

@@ -12,13 +12,14 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
 
 /**
- * A Netty handler for two cases that Vert.x's interface doesn't cover. A request of an unsupported
- * HTTP version is marked as invalid, and invalid requests are labelled HTTP/1.1, so that Vert.x
- * passes them on and the response has a valid version. And a client that closes its sending side
- * may still wait for its response, so that is reported instead of closing the connection.
+ * A Netty handler for two cases that Vert.x's API doesn't cover. First, a request with an
+ * unsupported HTTP version is marked as invalid, and invalid requests are labelled HTTP/1.1, so
+ * that Vert.x passes them on and the response has a valid version. Second, a client that closes its
+ * sending side may still be waiting for its response, so the event is reported and the connection
+ * stays open.
  */
 public final class NettyAdapter extends ChannelInboundHandlerAdapter {
-  /** The reason why a request of an unsupported version is invalid. */
+  /** The decoding failure of a request with an unsupported HTTP version. */
   public static final class UnknownVersion extends Exception {
     private static final long serialVersionUID = 1;
 

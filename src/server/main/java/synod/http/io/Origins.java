@@ -11,9 +11,9 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 
 /**
- * Cross-origin rules (CORS). The live page of one node may use the other nodes, so that it survives
- * the node that served it. Pages of other web sites can't read answers or send requests that need a
- * preflight; without tokens they can't send any.
+ * Cross-origin rules (CORS). The live page of one node may call the other nodes, so that it keeps
+ * working when its own node fails. Pages of other web sites can't read responses or send requests
+ * that need a preflight. If the node requires no tokens, all their requests are refused.
  */
 public final class Origins {
   private static final String LOOPBACK = "127.0.0.1";
@@ -29,12 +29,12 @@ public final class Origins {
   private volatile Known known;
 
   /**
-   * @param names under which the node may be addressed, in lower case
+   * @param names the host names by which the node may be addressed, in lower case
    */
   private record Known(Members members, Set<String> all, Set<String> names) {}
 
   /**
-   * @param members the present ones
+   * @param members supplies the current members
    */
   public Origins(NodeConfig config, Supplier<Members> members) {
     this.config = config;
@@ -61,7 +61,7 @@ public final class Origins {
       names.add(node.host().toLowerCase(Locale.ROOT));
       all.add(origin(scheme, node.host(), node.httpPort()));
       if (node.host().equals(LOOPBACK)) {
-        // People may type this instead.
+        // Users may type localhost instead.
         all.add(origin(scheme, "localhost", node.httpPort()));
       }
     }
@@ -77,7 +77,7 @@ public final class Origins {
     return known().all;
   }
 
-  /** The response to a browser's preflight request; empty if this is none. */
+  /** The response to a browser's preflight request; empty for any other request. */
   public Optional<HttpResponse> preflight(HttpRequest request) {
     if (!request.method().equals("OPTIONS")
         || request.getHeader("Access-Control-Request-Method").isEmpty()) {
@@ -111,9 +111,9 @@ public final class Origins {
   }
 
   /**
-   * Refuses requests that another web site may have caused a browser to send: those addressed to a
-   * foreign name (DNS rebinding) and those of foreign pages. Only needed without tokens, since
-   * foreign pages have none.
+   * Refuses requests that another web site may have made a browser send: requests for an unknown
+   * host name (DNS rebinding), and requests from another site's pages. This is needed only if no
+   * token is required, since those pages have no token.
    *
    * @throws Problem that names the setting to change
    */

@@ -6,16 +6,16 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Map;
 
-/** Parses numbers and durations of requests; errors name the parameter. */
+/** Parses numbers and durations in requests. Error messages name the parameter. */
 public final class Parameters {
-  /** Limit on durations, far from any overflow. */
+  /** The maximum duration, which is small enough to rule out overflow. */
   private static final Duration MAX_DURATION = Duration.ofDays(1000);
 
   private Parameters() {}
 
   /**
-   * @param what the parameter's name in messages
-   * @throws Problem if the text isn't a whole number between the two bounds
+   * @param what the parameter's name in error messages
+   * @throws Problem if the text isn't an integer within the bounds
    */
   public static long number(String what, String text, long smallest, long largest) {
     try {

@@ -14,7 +14,7 @@ public final class PercentEncoding {
 
   private PercentEncoding() {}
 
-  /** Decodes a part of a path, where {@code +} is a plus. */
+  /** Decodes a path segment, where {@code +} is a literal plus sign. */
   public static byte[] decodePath(String encoded) {
     return decode(encoded, false);
   }
@@ -24,7 +24,7 @@ public final class PercentEncoding {
     return decode(encoded, true);
   }
 
-  /** Encodes bytes so that both methods above decode them. */
+  /** Encodes bytes in a form that is valid in both paths and query parameters. */
   public static String encode(byte[] bytes) {
     StringBuilder encoded = new StringBuilder(bytes.length + 16);
     for (byte b : bytes) {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Why a request failed, in the form of RFC 9457. Programs should decide by {@code type} and {@code
- * status}, never by the text of {@code detail}. Has no stack trace, because the cause is the client
- * or the cluster's state, not an error in this program.
+ * An error response in the format of RFC 9457. Clients should match on {@code type} and {@code
+ * status}, never on the text of {@code detail}. It has no stack trace, because it is caused by the
+ * client or by the cluster's state, not by a bug.
  */
 public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The types of problems. They are part of the HTTP interface: never rename one. */
+  /** The problem types. They are part of the HTTP API and must never be renamed. */
   public enum Type {
     INVALID_REQUEST(400, "The request is not valid"),
     UNAUTHORIZED(401, "A token is needed"),
@@ -59,7 +59,9 @@ public final class Problem extends RuntimeException {
     }
   }
 
-  /** A detail may quote the request, and no memory is reserved for the response. */
+  /**
+   * Bounds the detail, which may quote the request, since no memory is reserved for the response.
+   */
   private static final int MAX_DETAIL_LENGTH = 2_000;
 
   private final Type type;
@@ -105,7 +107,7 @@ public final class Problem extends RuntimeException {
   }
 
   /**
-   * A problem without a type of its own, because HTTP has a status for it.
+   * A problem without a specific type, because the HTTP status describes it fully.
    *
    * @param status any error status
    */

@@ -10,7 +10,7 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
-/** The problems that tell a client why an operation failed. */
+/** Maps failed operations to the problems that are reported to the client. */
 public final class Problems {
   private Problems() {}
 
@@ -33,9 +33,9 @@ public final class Problems {
   }
 
   /**
-   * The problem for a read without an answer.
+   * The problem for a failed read.
    *
-   * @param revision the one that was to be read
+   * @param revision the requested revision
    */
   public static Problem of(Outcome outcome, long revision) {
     if (outcome instanceof Outcome.Answered answered
@@ -61,9 +61,9 @@ public final class Problems {
   }
 
   /**
-   * The outcome of a write.
+   * Returns the outcome of a completed write.
    *
-   * @throws Problem if that isn't known, or it was refused
+   * @throws Problem if the write was refused or its outcome is unknown
    */
   public static Outcome.Written written(Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
@@ -72,7 +72,7 @@ public final class Problems {
     throw of(outcome);
   }
 
-  /** The problem for a lease that isn't open. */
+  /** The problem for a lease that does not exist or has expired. */
   public static Problem leaseNotFound() {
     return new Problem(Problem.Type.LEASE_NOT_FOUND, "there is no such lease, or it has ended");
   }

@@ -12,16 +12,16 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 
 /**
- * The options of requests for keys: the timeout, the consistency of a read, and a write's place in
- * its client's session. Invalid options are refused with a message that names them.
+ * The options of key requests: the timeout, the consistency of a read, and the session and sequence
+ * number of a write. Invalid options are refused with a message that names them.
  */
 public final class RequestOptions {
   /** The query parameters of every read. */
   static final Set<String> READ = Set.of("consistency", "min-revision", "timeout");
 
   /**
-   * Default limit on the results that a session keeps if its client doesn't acknowledge any: enough
-   * for as many concurrent writes.
+   * Default number of results that a session retains if its client acknowledges none. This allows
+   * the same number of concurrent writes.
    */
   static final int DEFAULT_OUTSTANDING = 16;
 
@@ -37,7 +37,7 @@ public final class RequestOptions {
     return Set.copyOf(all);
   }
 
-  /** Refuses the request if there is a fault; the text tells the client what is wrong. */
+  /** Rejects the request with the given error message, if there is one. */
   public static void check(Optional<String> fault) {
     fault.ifPresent(
         sentence -> {
@@ -50,10 +50,7 @@ public final class RequestOptions {
     return timeout(request, target, timing.requestTimeout());
   }
 
-  /**
-   * Like {@link #timeout}, but by default the longest timeout that is allowed, for requests that
-   * take long.
-   */
+  /** Like {@link #timeout}, but defaults to the maximum timeout, for long-running requests. */
   public Duration longTimeout(HttpRequest request, RequestTarget target) {
     return timeout(request, target, timing.requestTimeoutMax());
   }
@@ -90,7 +87,7 @@ public final class RequestOptions {
         : new Operation.LinearizableRead(query);
   }
 
-  /** The write's place in its client's session; null without a session. */
+  /** The session and sequence number of a write; null if it has no session. */
   public Request.Stamp session(HttpRequest request) {
     String id = header(request, "Synod-Session");
     if (id == null) {
@@ -105,7 +102,7 @@ public final class RequestOptions {
     return session(request, sessionId("header Synod-Session", id));
   }
 
-  /** A command's place in the session with this id. */
+  /** The sequence number of a command in the session with this ID. */
   public Request.Stamp session(HttpRequest request, SessionId id) {
     String text = header(request, "Synod-Sequence");
     if (text == null) {
@@ -124,7 +121,7 @@ public final class RequestOptions {
   }
 
   /**
-   * @param what the parameter's name in messages
+   * @param what the parameter's name in error messages
    */
   public static SessionId sessionId(String what, String text) {
     try {

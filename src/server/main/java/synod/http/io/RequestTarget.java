@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * A request's target: the path, percent-encoded as sent, and the query parameters, decoded to bytes
- * on demand. Unknown and repeated parameters are refused, so that typing errors are noticed.
+ * on demand. Unknown and repeated parameters are refused, so that typos are noticed.
  */
 public final class RequestTarget {
   /** Printable characters that a URL must not contain. */
@@ -32,10 +32,9 @@ public final class RequestTarget {
   }
 
   /**
-   * Refuses a target with characters that a URL doesn't allow, or with another host than the
-   * request's.
+   * Rejects a target that contains illegal characters, or whose host differs from the Host header.
    *
-   * @throws Problem that names the fault
+   * @throws Problem that describes the error
    */
   public static void check(HttpRequest request) {
     String raw = request.target();
@@ -79,7 +78,7 @@ public final class RequestTarget {
   }
 
   /**
-   * @throws Problem if there are other parameters than these
+   * @throws Problem if the request has any other parameter
    */
   public RequestTarget only(Set<String> known) {
     for (String name : parameters.keySet()) {

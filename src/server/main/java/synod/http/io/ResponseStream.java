@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 import synod.server.MemoryBudget;
 
 /**
- * A long response, built piece by piece. The next piece is requested once the client has read the
- * previous one, so a slow client uses no more memory than a fast one.
+ * A long response, built piece by piece. The next piece is requested only after the client has read
+ * the previous piece, so a slow client uses no more memory than a fast client.
  */
 public interface ResponseStream {
   /**
@@ -16,8 +16,8 @@ public interface ResponseStream {
   record Piece(byte[] bytes, MemoryBudget.Reservation reservation) {}
 
   /**
-   * The next piece; null at the end. If it fails, the connection is broken off, so that the client
-   * can't mistake a part for the whole; the implementation logs why.
+   * The next piece; null at the end. On failure the connection is aborted, so that the client can't
+   * mistake a partial response for a complete one. The implementation logs the cause.
    */
   CompletionStage<Piece> next();
 

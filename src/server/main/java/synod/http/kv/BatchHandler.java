@@ -39,23 +39,23 @@ import synod.server.Requirement;
 import synod.store.expiry.Sessions;
 
 /**
- * Many requests of a Java client in one: {@code POST /v1/batch}. Small answers that are ready soon
- * are sent together. The others follow one at a time, each once the client has read the previous
- * one and the memory budget admits the next.
+ * Handles a batch of requests from a Java client: {@code POST /v1/batch}. Small responses that are
+ * ready quickly are sent together. The remaining responses follow one at a time, each after the
+ * client has read the previous response and memory is available.
  */
 public final class BatchHandler {
   /** The client sends more than 256 KiB only if a single value is larger. */
   private static final int MAX_BYTES =
       KvLimits.MAX_TRANSACTION_BYTES + KvLimits.MAX_NESTED_STEPS * ClientCodec.STEP_BYTES + 1024;
 
-  /** Approximate memory for a request while it is served, and for a small reply. */
+  /** Approximate memory for a request in progress and its small reply. */
   private static final int REQUEST_MEMORY = 1024;
 
   private static final Outcome SEQUENCE_REUSED =
       new Outcome.Refused(
           Reason.INVALID, "the session used this sequence for another command: use a new sequence");
 
-  /** A client that sends this header is told the nodes to which it may go. */
+  /** A client sends this header to get the list of nodes that it can use. */
   private static final String NODES = "Synod-Nodes";
 
   private final ClientGateway gateway;
@@ -68,7 +68,7 @@ public final class BatchHandler {
   private final Duration maxTimeout;
 
   /**
-   * @param maxTimeout upper limit on the timeout that a request asks for
+   * @param maxTimeout the longest timeout that a request may ask for
    */
   public BatchHandler(
       ClientGateway gateway,
@@ -246,8 +246,9 @@ public final class BatchHandler {
   }
 
   /**
-   * Whether a result is no larger than the request can have caused. A repeated sequence gets the
-   * result of the first command with that sequence, and no memory is reserved here for a large one.
+   * Whether the result is within the size that this request could produce. A reused sequence number
+   * returns the result of the earlier command, which may be large, and no memory is reserved for
+   * it.
    */
   private static boolean fits(Request request, Outcome outcome) {
     return !(outcome instanceof Outcome.Written written)
@@ -265,15 +266,15 @@ public final class BatchHandler {
   }
 
   /**
-   * The outcome of an operation that failed: users and roles don't allow it, or the memory budget
-   * was used up until the timeout.
+   * The outcome of an operation that failed because permission was denied, or because no memory
+   * became available before the timeout.
    */
   private Outcome refused(HttpRequest request, Request each, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof NotPermittedException refusal) {
       authorization.refused(request, cause.getMessage());
-      // The users have changed while this read waited. The client logs in when it retries, so that
-      // its watches survive.
+      // The users changed while this read was waiting. A retryable error makes the client log in
+      // again, so that its watches survive.
       boolean mayRetry =
           refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
       return new Outcome.Refused(
@@ -290,13 +291,13 @@ public final class BatchHandler {
         .withEntity(HttpResponse.BYTES, encode(List.of(new Reply(request.id(), outcome))));
   }
 
-  /** Sends the first replies, then carries out the remaining requests one by one. */
+  /** Sends the first replies, and then executes the remaining requests one by one. */
   private final class Rest implements ResponseStream {
     private final HttpRequest request;
     private final Queue<Request> later;
     private final long begunAt = System.nanoTime();
 
-    /** Empty once sent. */
+    /** The replies that were ready first; empty once they have been sent. */
     private List<Reply> first;
 
     Rest(HttpRequest request, List<Reply> first, Queue<Request> later) {
@@ -321,8 +322,7 @@ public final class BatchHandler {
     }
 
     private CompletionStage<HttpResponse> answer(Request each) {
-      // All count from the same start: one after the other, they could hold the body's memory for
-      // hours.
+      // All timeouts start together. If they added up, the body's memory could be held for hours.
       long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();
@@ -347,7 +347,7 @@ public final class BatchHandler {
           outcome -> CompletableFuture.completedFuture(response(each, outcome)));
     }
 
-    /** An answer evicted from memory isn't read again: the client retries the request. */
+    /** An evicted response is not rebuilt; the client retries the request instead. */
     @Override
     public CompletionStage<Piece> again() {
       return CompletableFuture.failedFuture(new IllegalStateException("the client was too slow"));

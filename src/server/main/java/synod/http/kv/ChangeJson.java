@@ -5,11 +5,11 @@ import synod.http.io.PercentEncoding;
 import synod.model.KeyChange;
 
 /**
- * A change of a key in JSON. Keys and values are bytes, so they are in base64.
+ * A change of a key, in JSON. Keys and values are bytes, so they are encoded in base64.
  *
  * @param type {@code put} or {@code delete}
  * @param key the key as text; omitted if it isn't UTF-8
- * @param value64 omitted for a delete, as are the two after the revision
+ * @param value64 omitted for a delete, as are {@code createRevision} and {@code version}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ChangeJson(

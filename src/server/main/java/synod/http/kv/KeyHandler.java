@@ -43,7 +43,7 @@ public final class KeyHandler {
   private final ClientGateway gateway;
   private final Reads reads;
 
-  /** For the previous values that writes return. */
+  /** The memory budget for the previous values that writes return. */
   private final MemoryBudget previous;
 
   private final Bodies bodies;
@@ -187,8 +187,8 @@ public final class KeyHandler {
   }
 
   /**
-   * The previous value may be large, and can't be held back once the write is submitted, so memory
-   * is reserved first.
+   * Reserves memory before the write, because the previous value may be large and arrives with the
+   * result whether or not memory is available.
    */
   private CompletionStage<HttpResponse> reserving(
       HttpRequest request,

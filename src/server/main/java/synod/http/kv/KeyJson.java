@@ -5,11 +5,12 @@ import synod.http.io.PercentEncoding;
 import synod.model.KeyValue;
 
 /**
- * A key with its value and metadata in JSON. Keys and values are bytes, so they are in base64.
+ * A key with its value and metadata, in JSON. Keys and values are bytes, so they are encoded in
+ * base64.
  *
  * @param key the key as text; omitted if it isn't UTF-8
- * @param value64 omitted if only keys were asked for
- * @param lease omitted if it belongs to none
+ * @param value64 omitted if only keys were requested
+ * @param lease omitted if the key has no lease
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record KeyJson(

@@ -3,8 +3,8 @@ package synod.http.kv;
 import synod.http.io.Problem;
 
 /**
- * The id of a lease as text: in lower-case hexadecimal, as in the keys of locks and as {@code
- * etcdctl} prints it.
+ * Formats and parses lease IDs as lower-case hexadecimal, the form used in lock keys and by {@code
+ * etcdctl}.
  */
 public final class LeaseId {
   private static final int DIGITS = 16;
@@ -16,8 +16,8 @@ public final class LeaseId {
   }
 
   /**
-   * @param what the parameter's name in messages
-   * @throws Problem if the text is no id
+   * @param what the parameter's name in error messages
+   * @throws Problem if the text is not a lease ID
    */
   public static long parse(String what, String text) {
     if (text.length() <= DIGITS && text.matches("[0-9a-f]+")) {

@@ -23,8 +23,8 @@ import synod.model.request.Request;
 import synod.node.service.ClientGateway;
 
 /**
- * A put that gives its key to a lease. Only transactions can do that, and their result doesn't say
- * everything that a put's does: the rest is read at the transaction's revision.
+ * A put that attaches its key to a lease. This requires a transaction, whose result lacks some
+ * fields of a put's result; those fields are read at the transaction's revision.
  */
 final class LeasedPutHandler {
   private static final byte[] NO_VALUE = {};
@@ -36,7 +36,7 @@ final class LeasedPutHandler {
   private final boolean prev;
 
   /**
-   * @param prev whether the result has the previous value
+   * @param prev whether the result includes the previous value
    */
   LeasedPutHandler(
       ClientGateway gateway, Principal client, byte[] key, Condition condition, boolean prev) {
@@ -47,7 +47,7 @@ final class LeasedPutHandler {
     this.prev = prev;
   }
 
-  /** Completes with what a put without a lease gives. */
+  /** Completes with the same kind of outcome as a put without a lease. */
   CompletionStage<Outcome> submit(
       byte[] value, long lease, Request.Stamp session, Duration timeout) {
     Transaction put =
@@ -108,11 +108,11 @@ final class LeasedPutHandler {
             });
   }
 
-  /** Null if the key doesn't exist, and if the revision can't be read any more. */
+  /** Reads the key; null if it doesn't exist, or if the revision is no longer readable. */
   private CompletionStage<KeyValue> read(
       Query.Range query, Result.Transacted done, Duration timeout) {
     return gateway
-        // Whoever may put the key on this condition may know as much about it.
+        // A caller who may make this conditional put may also see this information about the key.
         .submit(Principal.NODE, new Operation.StaleRead(query, done.revision()), null, timeout)
         .thenApply(
             outcome ->

@@ -28,8 +28,8 @@ import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 
 /**
- * The keys with a prefix or of a range: {@code GET /v1/kv} counts them, or lists them in pages,
- * each of one state of the store, and {@code DELETE} deletes them all in one revision.
+ * Handles the keys with a prefix or in a range. {@code GET /v1/kv} counts them or lists them in
+ * pages, each page from a single revision. {@code DELETE} deletes them all in one revision.
  */
 public final class ListHandler {
   public static final Set<String> PARAMETERS =
@@ -51,7 +51,7 @@ public final class ListHandler {
   private final Executor executor;
 
   /**
-   * @param executor encodes pages, which takes a while for large ones
+   * @param executor encodes pages, which is slow for large pages
    */
   public ListHandler(
       ClientGateway gateway, Reads reads, RequestOptions options, Executor executor) {
@@ -62,8 +62,9 @@ public final class ListHandler {
   }
 
   /**
-   * @param more whether further keys follow
-   * @param next the {@code after} of the next page, percent-encoded; null if there is none
+   * @param more whether more keys follow
+   * @param next the percent-encoded {@code after} parameter for the next page; null on the last
+   *     page
    */
   record Page(List<KeyJson> entries, boolean more, String next, long revision) {
     static Page of(Query.PageAnswer answer, boolean keysOnly) {
@@ -105,7 +106,7 @@ public final class ListHandler {
     throw Problems.of(outcome, revision);
   }
 
-  /** The keys that the request names, by a prefix or by the bounds of a range. */
+  /** The requested keys, given as a prefix or as the bounds of a range. */
   private static KeyRange range(RequestTarget target) {
     if (!target.has("from") && !target.has("to")) {
       return KeyRange.withPrefix(target.bytes("prefix"));
@@ -133,7 +134,7 @@ public final class ListHandler {
   }
 
   /**
-   * @param count how many keys there are
+   * @param count the number of keys
    */
   record Counted(long count, long revision) {}
 
@@ -148,7 +149,7 @@ public final class ListHandler {
         .thenCompose(outcome -> counting.take(outcome, 0));
   }
 
-  /** Counts the keys of a range of any length, part by part at one revision. */
+  /** Counts the keys in a range of any size, in several reads at the same revision. */
   private final class Counting {
     private final Principal client;
     private final Query.Range query;
@@ -186,7 +187,7 @@ public final class ListHandler {
     }
   }
 
-  /** The keys must be named, if only by an empty prefix, so that nobody deletes all by mistake. */
+  /** Requires a prefix or range, even an empty one, to prevent deleting all keys by accident. */
   public CompletionStage<HttpResponse> delete(HttpRequest request, RequestTarget target) {
     if (!target.has("prefix") && !target.has("from") && !target.has("to")) {
       throw Problem.invalid("query parameter prefix is missing: it says which keys to delete");
@@ -206,7 +207,7 @@ public final class ListHandler {
   }
 
   /**
-   * @param deleted how many keys there were
+   * @param deleted the number of deleted keys
    */
   record Deleted(long revision, int deleted) {}
 

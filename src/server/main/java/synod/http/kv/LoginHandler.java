@@ -18,12 +18,12 @@ import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 import synod.server.Authenticator;
 
-/** Tokens for users who show their password: {@code /v1/token}. */
+/** Issues a token to a user who presents the correct password: {@code /v1/token}. */
 public final class LoginHandler {
   public static final String PATH = "/v1/token";
   public static final Set<String> PARAMETERS = Set.of("timeout");
 
-  /** Only tells how far the replica must be. */
+  /** A read whose result is ignored; it only ensures that the replica is up to date. */
   private static final Query ANY = new Query.Get(new byte[] {0}, 0);
 
   private final ClientGateway gateway;
@@ -42,7 +42,7 @@ public final class LoginHandler {
     this.options = options;
   }
 
-  /** Reads first, so that this node knows every user and password that others know. */
+  /** Starts with a linearizable read, so that the login sees the current users and passwords. */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Authorization.Credentials shown = authorization.credentials(request);
     return gateway

@@ -34,13 +34,13 @@ import synod.server.MemoryBudget;
 
 /** Transactions over several keys: {@code POST /v1/txn}. */
 public final class TransactionHandler {
-  /** Base64 in JSON needs a third more than the bytes. */
+  /** Allows for base64, which is a third larger than the bytes that it encodes. */
   private static final int MAX_BYTES = 2 * KvLimits.MAX_TRANSACTION_BYTES;
 
   /** Approximate size of an entry in the response, in addition to its key and value. */
   private static final int ENTRY_BYTES = 100;
 
-  /** For what can't be read any more, though the transaction is applied. */
+  /** The result of a read that could not be completed, although the transaction was applied. */
   private static final Found MISSING = new Found(List.of(), true);
 
   private final ClientGateway gateway;
@@ -75,8 +75,8 @@ public final class TransactionHandler {
   }
 
   /**
-   * Reserves memory if what the transaction has read is large. Without any the client still learns
-   * that it is applied.
+   * Builds the response, reserving memory if the transaction's reads are large. If no memory is
+   * available, the response omits the entries but still reports that the transaction was applied.
    */
   private CompletionStage<HttpResponse> answer(
       HttpRequest request, Transaction transaction, Outcome outcome, Duration timeout) {
@@ -131,8 +131,8 @@ public final class TransactionHandler {
   /**
    * The result of each step.
    *
-   * @param deleted how many keys each delete found
-   * @param read what was read for the steps, in their order
+   * @param deleted the number of keys that each delete removed
+   * @param read the results of the steps' reads, in order
    */
   private static List<Map<String, Object>> results(
       List<Transaction.Step> steps, Iterator<Integer> deleted, Iterator<Found> read) {
@@ -155,7 +155,7 @@ public final class TransactionHandler {
   }
 
   /**
-   * @param more whether keys are missing, as the answer would be too large
+   * @param more whether keys were omitted because the response would be too large
    */
   private record Found(List<KeyValue> entries, boolean more) {
     void show(Map<String, Object> result, String name) {
@@ -164,7 +164,7 @@ public final class TransactionHandler {
     }
   }
 
-  /** Reads what the steps have seen, one after the other, until that is as large as a page. */
+  /** Fetches the results of the steps' reads in order, until they reach the size of a page. */
   private final class Reading {
     private final List<Query.Range> queries;
     private final long revision;
@@ -174,7 +174,7 @@ public final class TransactionHandler {
     private int bytes;
 
     /**
-     * @param isSmall whether to give up as soon as it is more than may be read without reserving
+     * @param isSmall whether to give up when the results exceed what may be read without reserving
      *     memory
      */
     Reading(List<Query.Range> queries, long revision, Duration timeout, boolean isSmall) {
@@ -184,7 +184,9 @@ public final class TransactionHandler {
       this.isSmall = isSmall;
     }
 
-    /** Null if it gave up. */
+    /**
+     * Fetches the remaining results; completes with null if it gave up because they are too large.
+     */
     CompletionStage<List<Found>> next() {
       while (found.size() < queries.size() && bytes > KvLimits.MAX_PAGE_BYTES) {
         found.add(MISSING);
@@ -196,7 +198,7 @@ public final class TransactionHandler {
       int limit = isSmall ? Reads.SMALL - bytes : Integer.MAX_VALUE;
       Query limited = new Query.Range(query.selection(), query.revision(), query.changes(), limit);
       return gateway
-          // The transaction was allowed to read it.
+          // The caller's permissions were checked when the transaction was applied.
           .submit(Principal.NODE, new Operation.StaleRead(limited, revision), null, timeout)
           .thenCompose(this::take);
     }

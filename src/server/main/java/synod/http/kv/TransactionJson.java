@@ -16,14 +16,14 @@ import synod.model.Transaction.Relation;
 import synod.model.Transaction.Target;
 
 /**
- * A transaction in JSON. Keys and values are text, or bytes in base64 in the field whose name ends
- * with 64. A list that is left out is empty.
+ * A transaction in JSON. Keys and values are given as text, or as base64 in the field whose name
+ * ends in 64. An omitted list is empty.
  */
 public record TransactionJson(
     @JsonProperty("if") List<Comparison> comparisons,
     @JsonProperty("then") List<Step> success,
     @JsonProperty("else") List<Step> failure) {
-  /** In comparisons, for keys that belong to no lease. */
+  /** The lease value in a comparison that matches keys without a lease. */
   private static final String NO_LEASE = "";
 
   private static final Map<String, Relation> RELATIONS =
@@ -34,9 +34,9 @@ public record TransactionJson(
           ">", Relation.GREATER);
 
   /**
-   * Compares one thing of a key.
+   * Compares one attribute of a key.
    *
-   * @param is {@code =} if it is left out
+   * @param is the operator; {@code =} by default
    */
   record Comparison(
       String key,
@@ -82,9 +82,9 @@ public record TransactionJson(
 
   /**
    * @param op {@code put}, {@code delete} or {@code get}
-   * @param prefix instead of a key, to delete or get all keys that begin with it
-   * @param lease the lease that a put gives the key to; none if it is left out
-   * @param prev whether to tell what was there before
+   * @param prefix replaces the key, to delete or get all keys with this prefix
+   * @param lease the lease to which a put attaches the key; none by default
+   * @param prev whether to return the previous entries
    */
   record Step(
       String op,

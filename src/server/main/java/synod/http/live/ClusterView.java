@@ -21,16 +21,16 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 
 /**
- * A live view of the whole cluster for the readers at this node: reports this node's events to the
- * others, and merges the reports of all nodes. Nothing is collected, sent or kept while nobody
- * reads, except the latest rare events.
+ * A live view of the whole cluster for this node's readers. It reports this node's events to the
+ * other nodes, and merges the reports of all nodes. While there are no readers, nothing is
+ * collected, sent or kept, except the latest rare events.
  */
 public final class ClusterView implements LiveView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
 
   /**
-   * Time for which events are still collected after the last reader has left; it may return and
-   * resume.
+   * How long events are still collected after the last reader has left, so that it can reconnect
+   * and resume.
    */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -50,7 +50,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Time without a report after which a node is silent: twice the interval of keep-alives. */
+  /** Time without a report after which a node counts as silent: twice the keep-alive interval. */
   private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
 
   private final NodeServices services;
@@ -58,7 +58,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final ClusterFeed feed = new ClusterFeed(PACE_NANOS);
   private final Function<byte[], CompletionStage<byte[]>> orders;
 
-  // Only on the relay's thread
+  // State used only on the relay's thread
 
   private final Map<String, Long> heard = new HashMap<>();
   private final Set<String> silent = new HashSet<>();
@@ -69,14 +69,14 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private long ratesAt;
   private boolean watchedHere;
 
-  // For the readers
+  // State shared with the readers
 
   private int readers;
   private boolean watching;
   private long idleSince;
 
   /**
-   * @param orders carries out other nodes' requests
+   * @param orders executes requests from other nodes
    */
   public ClusterView(NodeServices services, Function<byte[], CompletionStage<byte[]>> orders) {
     this.services = services;
@@ -118,7 +118,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   /**
    * Sends a request to another node.
    *
-   * @return fails if there is no answer within this time
+   * @return fails if there is no answer within {@code millis}
    */
   public CompletionStage<byte[]> ask(String node, byte[] request, long millis) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -248,7 +248,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     return event(name(), "status", json);
   }
 
-  /** An event that this node reports about another. */
+  /** An event that this node reports about another node. */
   private StreamEvent about(String node, String kind) {
     return event(node, kind, EventJson.head(kind, node, EventJson.nowMicros()).put("by", name()));
   }

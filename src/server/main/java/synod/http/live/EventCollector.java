@@ -14,29 +14,27 @@ import synod.node.status.NodeEvents;
 import synod.paxos.ProtocolEvent;
 
 /**
- * Collects this node's events for readers. Rare events are kept even while nobody reads, and sent
- * first to a new reader. Of events that occur for every slot, a sample is sent when there are many,
- * and all are counted. Called on the threads of the node's actors, which it delays only for as long
- * as it takes to append to a bounded queue.
+ * Collects this node's events for readers. Rare events are kept even while there are no readers,
+ * and are sent first to a new reader. Per-slot events are all counted, but only a sample is sent
+ * when there are many. Called on the threads of the node's actors, which it delays only for an
+ * append to a bounded queue.
  */
 final class EventCollector implements AutoCloseable {
-  /**
-   * Limit on slots between two drains up to which all are reported: as many as a person can follow.
-   */
+  /** Up to this many slots between two drains are all reported; a person can follow that many. */
   private static final int FEW_SLOTS = 12;
 
-  /** Approximate number of slots sampled between two drains when there are more. */
+  /** Approximate number of slots sampled between two drains under higher load. */
   private static final int SAMPLED_SLOTS = 2;
 
-  /** Invariant: pending never holds more; further events are counted as left out. */
+  /** Maximum number of pending events. Further events are only counted. */
   private static final int MAX_PENDING = 300;
 
-  /** Invariant: nor more bytes, which keeps a report well below LiveView.MAX_BYTES. */
+  /** Maximum size of the pending events, which keeps a report well below LiveView.MAX_BYTES. */
   private static final int MAX_PENDING_BYTES = 64 << 10;
 
   private static final int RARE_KEPT = 100;
 
-  /** A power of two, far above any store's rate. */
+  /** A power of two that is far above the slot rate of any store. */
   private static final long MAX_SAMPLING = 1 << 20;
 
   private final LatencyCounts chosen = new LatencyCounts();
@@ -50,7 +48,7 @@ final class EventCollector implements AutoCloseable {
   private volatile boolean watched;
   private long number;
 
-  // Slots accepted, chosen and applied: since the last drain, and since the last rates
+  // Slots accepted, chosen and applied: since the last drain, and since the last rates event
 
   private long[] slotsNow = new long[3];
   private final long[] slots = new long[3];

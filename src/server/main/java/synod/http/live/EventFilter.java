@@ -7,8 +7,8 @@ import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 
 /**
- * The events that a reader asks for: those that match all given parameters, and always those about
- * the stream itself.
+ * Selects the events that match all of a reader's parameters. Events about the stream itself are
+ * always sent.
  */
 public final class EventFilter implements Predicate<StreamEvent> {
   public static final Set<String> PARAMETERS = Set.of("kind", "node", "slot", "key");

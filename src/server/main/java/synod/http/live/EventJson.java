@@ -21,10 +21,10 @@ import synod.store.log.SessionCommand;
 
 /** A node's events in the JSON of {@code /v1/events}; docs/http.md lists their fields. */
 final class EventJson {
-  /** Limit on the commands shown of one entry. */
+  /** Maximum number of commands shown per log entry. */
   private static final int COMMANDS_SHOWN = 8;
 
-  /** Limit on the characters shown of a key or value. */
+  /** Maximum number of characters shown of a key or value. */
   private static final int CHARACTERS_SHOWN = 64;
 
   private static final int REASON_SHOWN = 200;

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A histogram of durations: bucket i counts those below 2^((i+1)/4) microseconds, so each is a
- * fifth wider than the one before. Histograms of several nodes can be added, unlike percentiles.
- * Any thread may call.
+ * A histogram of durations. Bucket i counts the durations below 2^((i+1)/4) microseconds, so each
+ * bucket is a fifth wider than the previous one. Unlike percentiles, the histograms of several
+ * nodes can be added. Thread-safe.
  */
 final class LatencyCounts {
   private static final int PER_DOUBLING = 4;

@@ -52,13 +52,13 @@ public final class PageHandler {
 
   private final String policy;
 
-  /** Filled on first use. */
+  /** A cache of the files' contents, filled on first use. */
   private final Map<String, byte[]> read = new ConcurrentHashMap<>();
 
   private final Executor blocking;
 
   /**
-   * @param blocking runs the reading of files
+   * @param blocking the executor that reads the files
    */
   public PageHandler(Origins origins, Executor blocking) {
     this.blocking = blocking;

@@ -23,7 +23,7 @@ public final class RecentSlots implements AutoCloseable {
 
   /**
    * @param acceptedBy the acceptors whose votes made the quorum
-   * @param micros from sending the first accept to the vote that completed the quorum
+   * @param micros the time from sending the first accept to the vote that completed the quorum
    * @param bytes size of the value; 0 for a no-op
    */
   record SlotJson(long slot, String ballot, List<String> acceptedBy, int bytes, long micros) {

@@ -22,14 +22,14 @@ import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
- * A node's status and configuration in JSON, at one moment.
+ * A snapshot of a node's status and configuration, in JSON.
  *
  * @param notReady why linearizable requests can't be served now; null if they can
- * @param leader the last leader heard; null if none
+ * @param leader the last known leader; null if none
  * @param promised the local acceptor's promise; null if none
- * @param differing nodes whose replica differed from this one at the last comparison
- * @param overQuota nodes whose disk quota is used up, so that puts are refused
- * @param elections how often this node became leader
+ * @param differing nodes whose replica differed from this node's at the last comparison
+ * @param overQuota nodes that have exceeded their disk quota, so that puts are refused
+ * @param elections how many times this node became leader
  * @param certificate null without TLS
  * @param recentSlots the last slots that this node's proposer saw chosen, oldest first
  */
@@ -79,8 +79,8 @@ public record StatusJson(
   }
 
   /**
-   * @param compacted changes up to this revision can't be watched any more
-   * @param bytes size of the others, including those about to be deleted
+   * @param compacted changes up to this revision can no longer be watched
+   * @param bytes size of the stored changes, including changes that are about to be deleted
    */
   record History(long compacted, long bytes) {}
 
@@ -95,11 +95,11 @@ public record StatusJson(
   record Version(int program, int cluster, SortedMap<String, Integer> announced) {}
 
   /**
-   * Disk use of the data directory; zeros before the first measurement.
+   * Disk usage of the data directory; all zeros before the first measurement.
    *
-   * @param used bytes by name of the part
+   * @param used the bytes used by each part of the directory
    * @param free bytes that can still be written to the disk
-   * @param quota limit on the total; null for none
+   * @param quota the maximum total size; null for no limit
    */
   record Disk(SortedMap<String, Long> used, long free, Long quota) {
     static Disk of(DiskUse use, long quota) {
@@ -146,9 +146,9 @@ public record StatusJson(
   }
 
   /**
-   * The present members.
+   * The current members.
    *
-   * @param epoch how often they were replaced
+   * @param epoch the number of membership changes so far
    */
   record Config(
       long epoch,
@@ -215,7 +215,7 @@ public record StatusJson(
         configuration(config, members));
   }
 
-  /** Which role has failed for good, and why; null if none. */
+  /** Which role has failed permanently, and why; null if none has. */
   public static String notLive(NodeStatus.View view) {
     return view.roles().entrySet().stream()
         .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)

@@ -14,20 +14,20 @@ import synod.bytes.CodecException;
  * An event that a node reports to the readers of {@code /v1/events}.
  *
  * @param node the node that reports it
- * @param number ascending for each node, to recognise duplicates; 0 for an event that only
- *     describes the present
+ * @param number increases per node, to detect duplicates; 0 for an event that only describes the
+ *     current state
  * @param kind the type of event
- * @param from the first slot concerned; 0 if none
- * @param upTo the last slot concerned
- * @param keys the keys concerned
- * @param json an object with the fields above and more
+ * @param from the first affected slot; 0 if none
+ * @param upTo the last affected slot
+ * @param keys the affected keys
+ * @param json the event as a JSON object, with the fields above and further details
  */
 record StreamEvent(
     String node, long number, String kind, long from, long upTo, Set<String> keys, byte[] json) {
   private static final int VERSION = 1;
   private static final byte[] END = "\n\n".getBytes(UTF_8);
 
-  /** The kinds that occur for every slot, or every second while slots are chosen. */
+  /** The event kinds that occur for every slot, or every second while slots are being chosen. */
   private static final Set<String> FREQUENT =
       Set.of("accepted", "chosen", "applied", "commands", "progress", "rates");
 
