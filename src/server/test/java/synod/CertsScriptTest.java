@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.testkit.Certificates;
 import synod.testkit.Certificates.Ended;
 
-/** {@code scripts/certs}: makes what is missing, keeps what is there, and says what is wrong. */
+/** {@code scripts/certs} creates missing certificates, keeps existing ones, and reports errors. */
 class CertsScriptTest {
   @TempDir private Path directory;
 
@@ -22,7 +22,7 @@ class CertsScriptTest {
   }
 
   @Test
-  void whatIsThereIsKeptAndWhatIsMissingIsMade() throws IOException {
+  void existingFilesAreKeptAndMissingFilesAreCreated() throws IOException {
     assertThat(certs("n1=127.0.0.1").said())
         .contains("ca: made", "n1: made")
         .containsPattern("expires [A-Z][a-z]{2} .* GMT");
@@ -40,7 +40,7 @@ class CertsScriptTest {
   }
 
   @Test
-  void keysAreForTheirUserAlone() throws IOException {
+  void keysAreReadableOnlyByTheirOwner() throws IOException {
     certs("n1=127.0.0.1");
 
     for (String key : new String[] {"ca.key", "n1.key"}) {
@@ -53,7 +53,7 @@ class CertsScriptTest {
   }
 
   @Test
-  void theNodesOfAClusterFileGetTheirs() throws IOException {
+  void everyNodeInAClusterFileGetsACertificate() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("cluster.conf"),
@@ -94,7 +94,7 @@ class CertsScriptTest {
         "--cluster nowhere   | 2 | nowhere: no such file",
         "--quick n1=::1      | 2 | unknown option --quick",
       })
-  void aWrongUseIsOneLineAndDoesNothing(String arguments, int exitCode, String why) {
+  void aUsageErrorPrintsOneLineAndChangesNothing(String arguments, int exitCode, String why) {
     Ended ended = certs(arguments.isEmpty() ? new String[0] : arguments.split(" "));
 
     assertThat(ended.exitCode()).isEqualTo(exitCode);
@@ -103,7 +103,7 @@ class CertsScriptTest {
   }
 
   @Test
-  void aCertificateThatDoesNotFitIsNotTouched() throws IOException {
+  void aMismatchedCertificateIsNotTouched() throws IOException {
     certs("n1=127.0.0.1");
     byte[] before = Files.readAllBytes(directory.resolve("n1.crt"));
 
@@ -131,7 +131,7 @@ class CertsScriptTest {
   }
 
   @Test
-  void anExpiredCertificateIsSaidToBe() throws IOException {
+  void anExpiredCertificateIsReported() throws IOException {
     Certificates.make(directory, "n1=127.0.0.1").expire("n1");
 
     assertThat(certs("n1=127.0.0.1").said()).contains("n1.crt, which EXPIRED");

@@ -25,7 +25,7 @@ import synod.node.config.Ports;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
-/** A node with TLS, whose clients may show by a certificate which user they are. */
+/** On a node with TLS, a client certificate can identify a user. */
 @Timeout(120)
 class ClientCertificateTest {
   @TempDir private static Path directory;
@@ -81,7 +81,7 @@ class ClientCertificateTest {
   }
 
   @Test
-  void theNameInACertificateIsThatOfItsUser() throws Exception {
+  void theNameInACertificateIdentifiesItsUser() throws Exception {
     try (Synod node = start()) {
       assertThat(node.awaitReady()).isTrue();
       manage("user/add", "{\"name\":\"root\",\"options\":{\"no_password\":true}}");

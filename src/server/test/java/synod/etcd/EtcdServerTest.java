@@ -91,7 +91,7 @@ import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.storage.snapshot.SnapshotFile;
 
-/** A node answers programs for etcd: over gRPC, as most of them ask, and over JSON. */
+/** A node serves etcd clients over gRPC, which most of them use, and over JSON. */
 class EtcdServerTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
 
@@ -128,7 +128,7 @@ class EtcdServerTest {
     firstWrite = put("first", "1");
   }
 
-  /** All clients come to one port. */
+  /** Configures one port for all clients. */
   static Config config(Path data, Ports ports) {
     return ConfigFactory.parseString(
             """
@@ -145,9 +145,9 @@ class EtcdServerTest {
         .withFallback(ConfigFiles.DEFAULT.load());
   }
 
-  /** A node serves before its new cluster has revisions. */
+  /** A node of a new cluster accepts requests before the store has its first revision. */
   @Test
-  void revisionsBeginWhereThoseOfEtcdDo() {
+  void revisionsStartAtTheSameNumberAsInEtcd() {
     assertThat(firstWrite.getHeader().getRevision()).isEqualTo(2);
   }
 
@@ -228,9 +228,9 @@ class EtcdServerTest {
     assertThat(range(RangeRequest.newBuilder().setKey(bytes("kv/a"))).getCount()).isZero();
   }
 
-  /** The store answers in pages of a mebibyte. */
+  /** The store returns results in pages of 1 MiB. */
   @Test
-  void aRangeOfSeveralPagesComesWhole() {
+  void aRangeOfSeveralPagesIsReturnedInFull() {
     String large = "x".repeat(300_000);
     for (int i = 0; i < 9; i++) {
       put("page/" + i, large);
@@ -250,9 +250,9 @@ class EtcdServerTest {
     assertListsNameTheRevisionThatTheyShow("page", 20);
   }
 
-  /** The test's JVM has a heap of 1 GiB, so that 40 MiB don't fit into its share for answers. */
+  /** The test's JVM has a 1 GiB heap, so 40 MiB does not fit into the budget for responses. */
   @Test
-  void aRangeThatHasNoRoomInMemoryComesInParts() {
+  void aRangeThatDoesNotFitInMemoryIsSentInParts() {
     String large = "x".repeat(1 << 20);
     for (int i = 10; i < 50; i++) {
       put("large/" + i, large);
@@ -287,7 +287,7 @@ class EtcdServerTest {
     }
   }
 
-  /** The last key is rewritten all the time, so its revision is the one that a list shows. */
+  /** The last key is rewritten continuously, so its revision must match the list's revision. */
   private static void assertListsNameTheRevisionThatTheyShow(String prefix, int times) {
     put(prefix + "/last", "");
     besideWriter(
@@ -338,7 +338,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void aTransactionTellsWhatItHasReadAndReplaced() {
+  void aTransactionReturnsWhatItHasReadAndReplaced() {
     put("txn/a", "1");
     TxnResponse answer =
         call(
@@ -361,7 +361,7 @@ class EtcdServerTest {
         .isEqualTo(bytes("2"));
   }
 
-  /** As "etcdctl defrag" does, if its endpoint has a scheme. */
+  /** "etcdctl defrag" does this if its endpoint has a scheme. */
   @Test
   void aClientMayNameAWholeUrlAsTheAuthority() {
     StatusResponse status =
@@ -374,7 +374,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void membersAreChangedByTheirNumbers() {
+  void membersAreChangedByTheirIds() {
     Member self =
         call(
                 "Cluster/MemberList",
@@ -406,7 +406,7 @@ class EtcdServerTest {
         .isEqualTo("NOT_FOUND: etcdserver: member not found");
   }
 
-  /** Without a name, since it hasn't started. */
+  /** The new member has no name, since it hasn't started. */
   @Test
   void aMemberIsAddedByItsPeerUrl() {
     MemberAddRequest request =
@@ -441,7 +441,7 @@ class EtcdServerTest {
         .hasSize(1);
   }
 
-  /** {@code etcdctl} refuses a snapshot of which the length or the end is another. */
+  /** {@code etcdctl} rejects a snapshot whose length or trailer differs from etcd's format. */
   @Test
   void aSnapshotIsABackupInEtcdsFrame() throws Exception {
     put("snapshot", "x");
@@ -489,7 +489,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void fieldsOfALaterEtcdAreIgnored() throws Exception {
+  void fieldsOfANewerEtcdAreIgnored() throws Exception {
     UnknownFieldSet later =
         UnknownFieldSet.newBuilder()
             .addField(999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
@@ -504,7 +504,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void garbageEndsItsOwnConnectionAlone() throws IOException {
+  void garbageClosesOnlyItsOwnConnection() throws IOException {
     for (String beginning : List.of("", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")) {
       try (Socket socket = new Socket("127.0.0.1", ports.etcd())) {
         socket.setSoTimeout(10_000);
@@ -520,7 +520,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void aRefusalHasEtcdsCodeAndText() {
+  void anErrorHasEtcdsCodeAndText() {
     StatusRuntimeException refused =
         catchThrowableOfType(StatusRuntimeException.class, () -> put("", "x"));
     assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
@@ -528,7 +528,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void allWatchesOfACallTellChangesAsTheyCome() throws InterruptedException {
+  void allWatchesOfACallReportChangesAsTheyHappen() throws InterruptedException {
     BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
     StreamObserver<WatchRequest> requests =
         ClientCalls.asyncBidiStreamingCall(
@@ -599,7 +599,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void jsonIsUnderstoodAtTheSamePort() throws Exception {
+  void jsonIsServedOnTheSamePort() throws Exception {
     assertThat(post("/v3/kv/put", "{\"key\":\"anNvbg==\",\"value\":\"MQ==\"}").statusCode())
         .isEqualTo(200);
     assertThat(post("/v3/kv/range", "{\"key\":\"anNvbg==\"}").body())
@@ -629,7 +629,6 @@ class EtcdServerTest {
     assertThat(found.body()).isEqualTo("1");
   }
 
-  /** With etcd a request has at most 1.5 MiB, and each has more than its value. */
   @Test
   void smallAnswersWaitForNoMemory() {
     MemoryBudget answers = resources.answers();
@@ -652,6 +651,7 @@ class EtcdServerTest {
     }
   }
 
+  /** etcd limits the whole request to 1.5 MiB, so the largest value is slightly smaller. */
   @Test
   void valuesAreAsLargeAsInEtcd() {
     int largest = 3 * 512 * 1024;
@@ -667,7 +667,7 @@ class EtcdServerTest {
 
   @Test
   @Tag("long")
-  void answersOverJsonAreThoseOfEtcd() throws Exception {
+  void jsonResponsesMatchEtcd() throws Exception {
     Process suite;
     try {
       suite =
@@ -679,8 +679,8 @@ class EtcdServerTest {
       assumeTrue(false, "there is no python3 here: " + e.getMessage());
       return;
     }
-    String told = new String(suite.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(suite.waitFor()).as(told).isZero();
+    String output = new String(suite.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(suite.waitFor()).as(output).isZero();
   }
 
   private static JsonNode ask(String path, String body) {
@@ -720,7 +720,7 @@ class EtcdServerTest {
     return WEB.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
   }
 
-  /** At both interfaces. */
+  /** Checks both the etcd API and the HTTP API. */
   @Test
   void usersMayDoWhatTheirRolesAllow() throws Exception {
     String key = "{\"key\":\"dXNlcg==\"}"; // user
@@ -763,7 +763,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void aJavaClientLogsInAndDoesSoAgainWhenItsTokenEnds() {
+  void aJavaClientLogsInAgainWhenItsTokenBecomesInvalid() {
     for (String name : List.of("root", "bob")) {
       ask("auth/user/add", "{\"name\":\"" + name + "\",\"password\":\"secret\"}");
       ask("auth/user/grant", "{\"user\":\"" + name + "\",\"role\":\"root\"}");
@@ -817,7 +817,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void theNextInLineGetsTheLockWhenItIsFree() throws Exception {
+  void theNextWaiterGetsTheLockWhenItIsReleased() throws Exception {
     String lock = "{\"name\":\"bG9jaw==\"}";
     String first = ask("lock/lock", lock).path("key").asText();
     CompletableFuture<JsonNode> second =
@@ -841,7 +841,7 @@ class EtcdServerTest {
   }
 
   @Test
-  void aClientThatLeavesTheLineGivesItsPlaceUp() {
+  void aClientThatDisconnectsLeavesTheLockQueue() {
     String lock = "{\"name\":\"bGluZQ==\"}";
     ask("lock/lock", lock);
     HttpRequest waiting =

@@ -39,7 +39,7 @@ import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
-/** No client of etcd's port can use up the node's memory or displace authenticated clients. */
+/** No client of the etcd port can exhaust the node's memory or evict authenticated clients. */
 class HostileClientsTest {
   private static final String TOKEN = "token-0123456789abcdef";
   private static final String OK = "0 ";
@@ -111,7 +111,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void aStrangerIsRefusedBeforeItSendsABody() throws Exception {
+  void anUnauthenticatedClientIsRefusedBeforeItSendsABody() throws Exception {
     RawHttp2 stranger = connect(WINDOW);
     assertThat(stranger.ending(stranger.call("KV/Txn", "guessed")))
         .isEqualTo("16 etcdserver: invalid auth token");
@@ -126,7 +126,7 @@ class HostileClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/version", "/health", "/v3/none", "/v3/kv/range", "/v1/kv/k", "/"})
-  void streamsOfStrangersCountWhateverTheirPathAndDisplaceNoClient(String path) throws Exception {
+  void unauthenticatedStreamsCountOnEveryPathAndEvictNoClient(String path) throws Exception {
     RawHttp2 watcher = connect(WINDOW);
     watch(watcher);
     RawHttp2 stranger = connect(0);
@@ -164,7 +164,7 @@ class HostileClientsTest {
     assertThat(greedy.endings()).containsExactly(Map.entry(oldest, RawHttp2.REFUSED));
   }
 
-  /** gRPC repeats a refused call by itself. */
+  /** gRPC retries a refused call automatically. */
   @Test
   void aWriteThatWasAppliedIsNeverResetAsRefused() throws Exception {
     RawHttp2 greedy = connect(1);
@@ -206,7 +206,7 @@ class HostileClientsTest {
     assertThat(client.endings()).isEmpty();
   }
 
-  /** Leaves this address the given number of bytes; returns the task that undoes it. */
+  /** Leaves only this many bytes available to this address; returns a task that undoes that. */
   private static Runnable leaveRequestMemory(long bytes) throws Exception {
     RequestMemory memory = resources.requests();
     long taken =
@@ -240,7 +240,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void aWatchThatFindsNoRoomCanResume() throws Exception {
+  void aWatchThatGetsNoMemoryCanResume() throws Exception {
     Runnable undo = leaveRequestMemory(0);
     try {
       RawHttp2 client = connect(WINDOW);

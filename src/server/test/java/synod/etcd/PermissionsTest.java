@@ -52,7 +52,10 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
 import synod.server.SharedResources;
 
-/** Who may make which call while users are enabled. The expectations are those of etcd 3.5.30. */
+/**
+ * Which callers may make which calls while users are enabled. The expected results are those of
+ * etcd 3.5.30.
+ */
 @Timeout(60)
 class PermissionsTest {
   private static final String OPERATOR = "operator-0123456789";
@@ -69,7 +72,9 @@ class PermissionsTest {
   /** The watch stream refuses each watch separately, which another test checks. */
   private static final Set<String> FOR_STRANGERS = Set.of("Check", "Authenticate", "Watch");
 
-  /** Roles decide about the keys of these calls. Every call not listed here is for root only. */
+  /**
+   * Roles control access to the keys of these calls. Every call not listed here is for root only.
+   */
   private static final Set<String> FOR_USERS =
       Set.of(
           ("Range Put DeleteRange Txn LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive"
@@ -138,7 +143,7 @@ class PermissionsTest {
     return ask("auth/authenticate", request, "").path("token").asText();
   }
 
-  /** A GET without a body, or else a POST of JSON that is written with single quotes. */
+  /** Sends a GET if the body is empty, and otherwise a POST of JSON written with single quotes. */
   private static <T> HttpResponse<T> send(
       String path, String body, String token, HttpResponse.BodyHandler<T> handler) {
     HttpRequest.Builder request =
@@ -223,7 +228,7 @@ class PermissionsTest {
   }
 
   @Test
-  void refusalsAreWordedAsByEtcd() {
+  void authErrorsHaveTheSameTextAsInEtcd() {
     assertThat(grpcError("etcdserverpb.KV/Compact", ""))
         .isEqualTo("INVALID_ARGUMENT: etcdserver: user name is empty");
     assertThat(grpcError("etcdserverpb.Maintenance/HashKV", ""))
@@ -273,7 +278,7 @@ class PermissionsTest {
     assertThat(error("maintenance/transfer-leadership", "{}", WRITER)).isEqualTo(DENIED);
   }
 
-  /** Opens a stream about the keys below app/, and returns its lines. */
+  /** Opens a stream for the keys under app/, and returns its lines. */
   private static Iterator<String> open(String path, String token) {
     String body =
         switch (path) {

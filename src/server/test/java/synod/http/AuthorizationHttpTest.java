@@ -119,7 +119,7 @@ class AuthorizationHttpTest {
   }
 
   @Test
-  void withoutATokenTheAnswerSaysHowToShowOne() {
+  void withoutATokenTheResponseExplainsHowToSendOne() {
     Answer answer = send(server, "GET", "/v1/status");
 
     assertThat(answer.problem()).isEqualTo("unauthorized");

@@ -24,8 +24,8 @@ import synod.http.io.Bodies;
 import synod.model.KvLimits;
 
 /**
- * Invalid input gets one clear answer; nothing is proposed or logged, and the next request is
- * served.
+ * Invalid input gets one clear error response. Nothing is proposed or logged, and the next request
+ * is served.
  */
 class BadInputHttpTest {
   private static ServerFixture server;
@@ -49,7 +49,7 @@ class BadInputHttpTest {
   }
 
   @AfterEach
-  void nothingWasProposedNorLoggedAndTheServerIsWell() {
+  void nothingWasProposedOrLoggedAndTheServerIsHealthy() {
     log.close();
     assertThat(log.warnings()).isEmpty();
     assertThat(server.gateway.requests).isEqualTo(requestsBefore);
@@ -110,7 +110,7 @@ class BadInputHttpTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/snapshot", "/v1/watch", "/v1/events"})
-  void noStreamIsMadeForItsHeadersAlone(String target) {
+  void aHeadRequestOpensNoStream(String target) {
     Answer answer = server.send("HEAD", target, BodyPublishers.noBody());
 
     assertThat(answer.status()).isEqualTo(405);
@@ -152,7 +152,7 @@ class BadInputHttpTest {
   }
 
   @Test
-  void aBodyWithoutEndIsAnsweredAndCutOff() throws IOException {
+  void anEndlessBodyIsAnsweredAndCutOff() throws IOException {
     try (Socket socket = server.connect()) {
       OutputStream out = socket.getOutputStream();
       out.write(

@@ -18,10 +18,7 @@ import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus.RoleState;
 import synod.paxos.Role;
 
-/**
- * With a gateway that is stopped, silent or broken, every request still ends, with a correct
- * answer.
- */
+/** Every request gets a correct response even if the gateway is stopped, silent or broken. */
 class BrokenGatewayHttpTest {
   private final ServerFixture server = new ServerFixture();
   private final HttpClient client = HttpClient.newHttpClient();

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Connections to a port that can be broken in two ways. */
+/** A TCP proxy whose connections can be broken in two ways. */
 final class Cable implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final ExecutorService threads =
@@ -34,12 +34,12 @@ final class Cable implements AutoCloseable {
     return socket.getLocalPort();
   }
 
-  /** What is sent from now on disappears, and neither end notices. */
+  /** Silently drops all data from now on, so that neither end notices. */
   void cut() {
     isCut = true;
   }
 
-  /** Both ends notice, as when the node dies. */
+  /** Closes all connections, so that both ends notice, as they do when a node dies. */
   void unplug() throws IOException {
     isPlugged = false;
     for (Socket each : sockets) {

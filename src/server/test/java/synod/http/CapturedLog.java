@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures what a logger and its children log at WARN or above while this is open, and keeps it
- * from the console.
+ * Captures what a logger and its children log at WARN or above until it is closed, and keeps those
+ * messages off the console.
  */
 public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;

@@ -52,7 +52,7 @@ import synod.model.Selection.Order;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** The whole Java client with a real node. Each test has keys of its own. */
+/** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {
   @TempDir static Path directory;
   private static OneNode node;
@@ -79,7 +79,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void rangesAreReadInAnyOrderAndAsTheyWere() {
+  void rangesAreReadInAnyOrderAndAtPastRevisions() {
     long first = revision(client.put("fruit/apple", "1").await());
     client.put("fruit/pear", "2").await();
     client.put("fruit/apple", "3").await();
@@ -122,7 +122,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void aTransactionTakesAllStepsOrTheOthers() {
+  void aTransactionRunsExactlyOneOfItsBranches() {
     client.put("txn/stock", "four").await();
     TxnResult sold = sell().await();
     assertThat(sold.succeeded()).isTrue();
@@ -147,7 +147,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void aLeaseLivesUntilItIsRevokedAndTakesItsKeysWithIt() throws Exception {
+  void aLeaseLivesUntilItIsRevokedAndThenItsKeysAreDeleted() throws Exception {
     Lease lease = client.grantLease(Duration.ofSeconds(30)).await();
     WriteOptions leased = WriteOptions.DEFAULT.withLease(lease);
     assertThat(client.put("lease/a", "1", leased.ifAbsent()).await())
@@ -175,14 +175,14 @@ class ClientHttpTest {
     assertThat(lease.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("has ended");
   }
 
-  private record Told(List<KeyChange> changes, long revision) {}
+  private record Notification(List<KeyChange> changes, long revision) {}
 
   @Test
-  void aWatchTellsPastAndPresentOnceAndEndsWhenItsChangesAreCompacted() throws Exception {
+  void aWatchReportsEachChangeOnceAndEndsWhenItsChangesAreCompacted() throws Exception {
     long first = revision(client.put("watch/a", "1").await());
     client.put("elsewhere", "1").await();
     client.put("watch/a", "2").await();
-    BlockingQueue<Told> told = new LinkedBlockingQueue<>();
+    BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
     try (Watch watch =
         client.watch(
             "watch/",
@@ -190,15 +190,15 @@ class ClientHttpTest {
             (changes, revision) -> {
               // A listener may wait for the store.
               client.get("watch/a").await();
-              told.add(new Told(changes, revision));
+              reported.add(new Notification(changes, revision));
             })) {
-      assertThat(told.poll(10, TimeUnit.SECONDS).changes())
+      assertThat(reported.poll(10, TimeUnit.SECONDS).changes())
           .extracting(change -> new String(change.value(), UTF_8))
           .containsExactly("1", "2");
       long last = revision(client.delete("watch/a").await());
-      Told next = told.poll(10, TimeUnit.SECONDS);
+      Notification next = reported.poll(10, TimeUnit.SECONDS);
       while (next.changes().isEmpty()) {
-        next = told.poll(10, TimeUnit.SECONDS);
+        next = reported.poll(10, TimeUnit.SECONDS);
       }
       assertThat(next.changes()).singleElement().matches(KeyChange::isDelete);
       assertThat(next.revision()).isGreaterThanOrEqualTo(last);
@@ -256,7 +256,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void aLockWithoutOthersTakesTwoRequests() {
+  void anUncontendedLockTakesTwoRequests() {
     AtomicInteger requests = new AtomicInteger();
     SynodClient counted = new SynodClient(new CountingWorker(client, requests));
     Lock lock = new Lock(counted, "locks/quick");
@@ -267,11 +267,11 @@ class ClientHttpTest {
   }
 
   /** Counts the operations of another client. */
-  private record CountingWorker(SynodClient behind, AtomicInteger requests) implements Worker {
+  private record CountingWorker(SynodClient delegate, AtomicInteger requests) implements Worker {
     @Override
     public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       requests.incrementAndGet();
-      behind.execute(operation, timeout, whenDone);
+      delegate.execute(operation, timeout, whenDone);
     }
 
     @Override
@@ -284,7 +284,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void whoIsCutOffKnowsThatHisLockIsLostBeforeTheNextOneHasIt() throws Exception {
+  void aPartitionedHolderNoticesItsLostLockBeforeTheNextHolderGetsIt() throws Exception {
     try (Cable cable = new Cable(node.uri("/").getPort());
         SynodClient cutOff =
             SynodClient.connect(
@@ -310,7 +310,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void anElectionTellsWhoLeads() throws Exception {
+  void anElectionReportsItsLeader() throws Exception {
     LeaderElection election = new LeaderElection(client, "office");
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     try (Cache observer =
@@ -339,7 +339,8 @@ class ClientHttpTest {
   void aCacheShowsOneRevisionAfterTheOther() throws Exception {
     client.put("cache/a", "1").await();
     BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
-    try (Cache cache = Cache.of(client, "cache/", (now, told) -> changes.addAll(told)).await()) {
+    try (Cache cache =
+        Cache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
       long put = revision(client.put("cache/b", "2").await());
       cache.await(put).get(10, TimeUnit.SECONDS);
@@ -355,7 +356,7 @@ class ClientHttpTest {
   }
 
   @Test
-  void whatIsCountedTogetherIsCountedOnce() {
+  void concurrentIncrementsAreEachCountedOnce() {
     Counter counter = new Counter(client, "counter");
     List<Pending<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -365,9 +366,9 @@ class ClientHttpTest {
   }
 
   @Test
-  void aWatchGoesOnAtAnotherNodeWhenItsOwnDies() throws Exception {
+  void aWatchFailsOverWhenItsNodeDies() throws Exception {
     int port = node.uri("/").getPort();
-    // The client goes to n1, since the node says that it leads.
+    // The client connects to n1, since the node reports that n1 leads.
     try (Cable dies = new Cable(port);
         Cable lives = new Cable(port);
         SynodClient watching =
@@ -377,14 +378,14 @@ class ClientHttpTest {
                     .node("n2", "127.0.0.1", lives.port())
                     .build())) {
       long first = revision(client.put("survivor/a", "1").await());
-      BlockingQueue<KeyChange> told = new LinkedBlockingQueue<>();
-      watching.watch("survivor/", first, (changes, revision) -> told.addAll(changes));
-      assertThat(take(told).value()).asString().isEqualTo("1");
+      BlockingQueue<KeyChange> reported = new LinkedBlockingQueue<>();
+      watching.watch("survivor/", first, (changes, revision) -> reported.addAll(changes));
+      assertThat(take(reported).value()).asString().isEqualTo("1");
       dies.unplug();
       client.put("survivor/a", "2").await();
       client.put("survivor/a", "3").await();
-      assertThat(take(told).value()).asString().isEqualTo("2");
-      assertThat(take(told).value()).asString().isEqualTo("3");
+      assertThat(take(reported).value()).asString().isEqualTo("2");
+      assertThat(take(reported).value()).asString().isEqualTo("3");
     }
   }
 
@@ -408,7 +409,7 @@ class ClientHttpTest {
     }
   }
 
-  /** docs/java.md shows parts of programs that run. */
+  /** The examples in docs/java.md are excerpts from programs that run. */
   @Test
   void theGuidesExamplesWork() throws Exception {
     Path source = Path.of("examples/client/src/main/java/example/Tour.java");

@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is taken out of Akka's cluster, as a former member is while it is out of reach. */
+/** A node that is downed in Akka's cluster, as happens to an unreachable former member. */
 class DownedNodeTest {
   @Test
-  void itGoesOnTellingItsStatus(@TempDir Path directory) throws Exception {
+  void itKeepsReportingItsStatus(@TempDir Path directory) throws Exception {
     OneNode node = new OneNode(directory);
     try {
       Cluster cluster = Cluster.get(node.system());

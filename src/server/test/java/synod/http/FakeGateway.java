@@ -23,11 +23,11 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * A gateway with a single replica in memory: every write is chosen at once. Tests may answer
- * instead, or make it silent. The state machine belongs to the actor.
+ * A gateway with a single in-memory replica, where every write is chosen immediately. Tests can
+ * override its answers or make it silent. The state machine is confined to the actor.
  */
 public final class FakeGateway {
-  /** Answers instead of the state machine; null for the state machine. */
+  /** Overrides the state machine's answers; null to use the state machine. */
   public volatile Function<Request, Outcome> answer;
 
   /** Whether it gives no answers, like a stopped gateway. */
@@ -36,7 +36,7 @@ public final class FakeGateway {
   /** Number of messages that contained requests. */
   volatile int messages;
 
-  /** Number of requests in them. */
+  /** Number of requests in those messages. */
   public volatile int requests;
 
   private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
@@ -59,7 +59,7 @@ public final class FakeGateway {
         });
   }
 
-  @SuppressWarnings("NonAtomicOperationOnVolatileField") // one writer, the actor
+  @SuppressWarnings("NonAtomicOperationOnVolatileField") // the actor is the only writer
   private void take(GatewayMessage.Requests message) {
     messages++;
     requests += message.requests().size();
@@ -75,7 +75,7 @@ public final class FakeGateway {
     message.replyTo().tell(new GatewayMessage.Replies(replies));
   }
 
-  /** Carries out a request on the state machine. */
+  /** Executes a request on the state machine. */
   public Outcome serve(Request request) {
     if (request.operation() instanceof Operation.LinearizableRead read) {
       return new Outcome.Answered(machine.read(read.query()), machine.applied());

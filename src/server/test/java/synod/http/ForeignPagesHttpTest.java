@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
 
-/** Without tokens, foreign web sites can't use a node through a browser on the same machine. */
+/** Without tokens, other web sites can't use a node through a browser on the same machine. */
 class ForeignPagesHttpTest {
   private static ServerFixture server;
 

@@ -25,7 +25,7 @@ import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
-/** TLS at the ports for clients, and files that change while the server runs. */
+/** TLS on the client ports, including certificate files that change while the server runs. */
 class HttpsTest {
   @TempDir private Path directory;
 

@@ -49,7 +49,7 @@ class NodeHttpTest {
   }
 
   @Test
-  void aNodeThatIsNoMemberAnyMoreServesNobody() {
+  void aRemovedNodeServesNoRequests() {
     NodeControls.update(server.status, NodeControls::removed);
 
     Answer stale = server.get("/v1/kv/a?consistency=stale");
@@ -125,7 +125,7 @@ class NodeHttpTest {
   }
 
   @Test
-  void aNodeIsLiveUntilARoleHasFailedForGood() {
+  void aNodeIsLiveUntilARoleHasFailedPermanently() {
     set(Role.ACCEPTOR, NodeControls.role(RoleState.DOWN));
     assertThat(server.get("/health/live").status()).isEqualTo(200);
 
@@ -151,7 +151,7 @@ class NodeHttpTest {
   }
 
   @Test
-  void theDigestIsTheLearners() {
+  void theDigestComesFromTheLearner() {
     assertThat(server.get("/v1/digest").text())
         .isEqualTo("{\"slot\":10,\"revision\":9,\"sha256\":\"01fe\"}");
   }
@@ -347,7 +347,7 @@ class NodeHttpTest {
   }
 
   @Test
-  void membersAreOnlyReplacedByWhoeverKnowsThem() {
+  void replacingMembersRequiresTheCurrentEpoch() {
     assertThat(server.json("PUT", "/v1/members", "{}").detail())
         .startsWith("the header If-Match is missing: it names the epoch");
     Answer empty =

@@ -22,10 +22,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.NodeConfig;
 
-/**
- * A real node that is a cluster of its own, with its HTTP interface; ready when the constructor
- * returns.
- */
+/** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
 public final class OneNode {
   public static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -59,7 +56,7 @@ public final class OneNode {
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();
     node = Node.start(read, ConfigReader.akkaConfig(config, read), metrics::count);
-    // Tests begin with a node that is ready, not with one that starts.
+    // Wait until the node is ready, so that tests do not race with its startup.
     ServerFixture.await(() -> node.services().status().view().ready());
     binding =
         HttpServer.start(node.services(), metrics, heap)

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import synod.model.KvLimits;
 import synod.paxos.Role;
 
-/** HTTP with a real node that is a cluster of its own: disk, actors and sockets. */
+/** Tests the HTTP API of a real single-node cluster, with disk, actors and sockets. */
 class OneNodeHttpTest {
   @TempDir static Path directory;
   private static OneNode node;

@@ -44,7 +44,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
-/** An HTTP server on a free port, with a node whose actors the test plays. */
+/** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -204,7 +204,7 @@ public final class ServerFixture implements AutoCloseable {
     return send("DELETE", target, BodyPublishers.noBody(), headers);
   }
 
-  /** The JSON form of {@link #send}. */
+  /** Like {@link #send}, with a JSON body. */
   public Answer json(String method, String target, String body) {
     return send(method, target, body, "Content-Type", "application/json");
   }

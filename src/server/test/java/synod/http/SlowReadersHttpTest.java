@@ -67,7 +67,7 @@ class SlowReadersHttpTest {
   }
 
   /**
-   * @param version with 1.0 no response is chunked
+   * @param version the HTTP version; with 1.0, responses are never chunked
    */
   private Socket ask(String target, String version) throws IOException {
     Socket socket = new Socket();
@@ -123,7 +123,7 @@ class SlowReadersHttpTest {
     for (int i = 0; i < 6; i++) {
       watchers.add(ask("/v1/watch?from=1&prefix=big/", "1.0"));
     }
-    // Gets its memory only once other responses have lost theirs.
+    // This request gets memory only after other responses have been evicted.
     assertThat(node.send("GET", "/v1/kv?prefix=big/&timeout=60s", "").statusCode()).isEqualTo(200);
 
     for (Socket watcher : watchers) {

@@ -32,7 +32,7 @@ import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
 
-/** What users and roles decide at a node that learns late of them. */
+/** Permission checks on a node that learns about users and roles late. */
 class UsersHttpTest {
   private final ServerFixture server = new ServerFixture();
 
@@ -53,7 +53,7 @@ class UsersHttpTest {
   }
 
   @Test
-  void aSnapshotWithUsersIsNotForStrangersWhoAskedBefore() {
+  void anAnonymousSnapshotRequestIsRefusedIfUsersAreEnabledMeanwhile() {
     server.snapshotAnswer =
         new RoleMessage.SnapshotReply(new Snapshot(17, "ab".repeat(32), 1), null);
     server.snapshot = (offset, length) -> Optional.of(new byte[1]);
@@ -145,7 +145,7 @@ class UsersHttpTest {
     assertThat(status("GET /v1/status")).isEqualTo(200);
   }
 
-  /** Users may be enabled between two looks at them. */
+  /** Users may be enabled between two reads of the access state. */
   @Test
   void aClientsWriteIsNeverSentInTheNodesName() throws Exception {
     CompletableFuture<Operation> sent = new CompletableFuture<>();

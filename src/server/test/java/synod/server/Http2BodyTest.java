@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 
-/** Over HTTP/2, which a port shared with etcd's interface speaks, a body ends with its stream. */
+/** Over HTTP/2, which a port shared with the etcd API supports, a body ends with its stream. */
 class Http2BodyTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
@@ -155,7 +155,7 @@ class Http2BodyTest {
     return server.get(KEY).text();
   }
 
-  /** Sends headers as literals of HPACK; names and values alternate. */
+  /** Sends headers as HPACK literals; names and values alternate. */
   private void begin(String method, String path, int flags, String... headers) throws IOException {
     List<String> all =
         new ArrayList<>(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
 
-/** Large responses share a limited memory, and slow readers can't keep it from others. */
+/** Large responses share a memory budget, and slow readers can't monopolize it. */
 class MemoryBudgetTest {
   private static final EventLoop LOOP = new EventLoop();
 
@@ -59,7 +59,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aStalledClientLosesItsReservationToThoseThatWait() throws Exception {
+  void aStalledClientLosesItsReservationToWaitingRequests() throws Exception {
     AtomicBoolean evicted = new AtomicBoolean();
     MemoryBudget.Reservation stalled = budget.reserve(60).get(10, TimeUnit.SECONDS);
     LOOP.execute(() -> stalled.evictBy(() -> evicted.set(true)));

@@ -21,13 +21,13 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 import synod.model.Principal;
 
 class PasswordsTest {
-  /** Of "annpw", as an etcd 3.4 has stored it. */
+  /** The hash of "annpw", as stored by etcd 3.4. */
   private static final String BY_ETCD =
       "$2a$10$2FiNJO8RgbExHSq9ZWPBkewa.kcis9fLeT.ZIAy/LKC48HzicnKka";
 
   private static final Principal ANN = new Principal("ann", 1);
 
-  /** Of the same password, at the lowest cost. */
+  /** A hash of the same password, at the lowest cost. */
   private static final String QUICK = BCrypt.hashpw("annpw", BCrypt.gensalt(4));
 
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
@@ -63,7 +63,7 @@ class PasswordsTest {
   }
 
   @Test
-  void hashesOfEtcdAreUnderstood() {
+  void hashesFromEtcdAreAccepted() {
     assertThat(Passwords.isHash(BY_ETCD)).isTrue();
     assertThat(matches("annpw", BY_ETCD)).hasValue(true);
     assertThat(matches("other", BY_ETCD)).hasValue(false);
@@ -71,7 +71,7 @@ class PasswordsTest {
   }
 
   @Test
-  void aPasswordMatchesItsHashAlone() {
+  void aPasswordMatchesOnlyItsOwnHash() {
     String hash =
         get(onLoop(() -> passwords.hash("secret", "client")).toCompletableFuture()).orElseThrow();
     assertThat(Passwords.isHash(hash)).isTrue();
@@ -99,7 +99,7 @@ class PasswordsTest {
     assertThat(guesses.subList(0, 18)).allMatch(CompletableFuture::isDone);
   }
 
-  /** As when a node restarts and all clients of a host log in again. */
+  /** This happens when a node restarts and all clients on a host log in again. */
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
   void clientsThatConnectTogetherAllGetIn(int users) {
@@ -123,7 +123,7 @@ class PasswordsTest {
   }
 
   @Test
-  void hashesThatTakeTooLongToCompareAreNone() {
+  void hashesWithAnExcessiveCostAreRejected() {
     assertThat(Passwords.isHash(BY_ETCD.replace("$10$", "$31$"))).isFalse();
     assertThat(Passwords.isHash("secret")).isFalse();
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the HTTP libraries buffer for all connections together is limited. */
+/** The total memory that the HTTP libraries buffer for all connections is limited. */
 class SocketsTest {
   private static final String REQUEST = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
   private static final String UNANSWERED = "GET /wait HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -70,7 +70,7 @@ class SocketsTest {
     }
   }
 
-  /** Each of these has 8 KB and takes some 300 KB of heap. */
+  /** Each request is 8 KB long and takes about 300 KB of heap. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -100,7 +100,7 @@ class SocketsTest {
   }
 
   @Test
-  void answeredRequestsCountNoLonger() throws IOException {
+  void answeredRequestsNoLongerCount() throws IOException {
     Socket client = send("");
     String large = "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(2_000);
     for (int i = 0; i < 50; i++) {

@@ -32,22 +32,22 @@ class UserTokensTest {
   }
 
   @Test
-  void everyNodeAcceptsATokenUntilItEnds() {
+  void everyNodeAcceptsATokenUntilItExpires() {
     pass(TTL);
     assertThat(other.of(token, access)).isEqualTo(ANN);
     assertThat(new UserTokens(TTL, () -> now + 1, () -> "c1").of(token, access))
         .isEqualTo(Principal.NOBODY);
   }
 
-  /** It has the same key. */
+  /** The restored cluster has the same signing key. */
   @Test
-  void aClusterRestoredFromABackupTakesNoTokenOfItsOrigin() {
+  void aRestoredClusterRejectsTheTokensOfTheOriginalCluster() {
     assertThat(new UserTokens(TTL, () -> now, () -> "c2").of(token, access))
         .isEqualTo(Principal.NOBODY);
   }
 
   @Test
-  void aTokenThatIsUsedGoesOn() {
+  void usingATokenExtendsItsLifetime() {
     for (int i = 0; i < 5; i++) {
       pass(TTL);
       assertThat(one.of(token, access)).isEqualTo(ANN);
@@ -58,10 +58,10 @@ class UserTokensTest {
   }
 
   @Test
-  void nobodyMakesATokenWithoutTheKey() {
+  void aTokenCannotBeForgedWithoutTheKey() {
     assertThat(one.of(token, access)).isEqualTo(ANN);
     assertThat(one.of(token, access(2))).isEqualTo(Principal.NOBODY);
-    // Not all bits of the last character count.
+    // Skip the last character, because not all of its bits are significant.
     for (int i = 0; i < token.length() - 1; i++) {
       char changed = token.charAt(i) == 'A' ? 'Q' : 'A';
       String forged = token.substring(0, i) + changed + token.substring(i + 1);

@@ -10,7 +10,7 @@ import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.KeyRange;
 
-/** Clients decide by these texts. */
+/** Clients match on these error texts. */
 class AuthDraftTest {
   private static final KeyRange KEY = KeyRange.of(new byte[] {'a'});
 
@@ -27,7 +27,7 @@ class AuthDraftTest {
   }
 
   @Test
-  void whatDoesNotExistIsNamed() {
+  void missingAndDuplicateUsersAndRolesAreReported() {
     refuses("etcdserver: user name is empty", draft -> draft.addUser("", ""));
     refuses("etcdserver: role name is empty", draft -> draft.addRole(""));
     refuses("etcdserver: user name not found", draft -> draft.deleteUser("ann"));
@@ -59,7 +59,7 @@ class AuthDraftTest {
   }
 
   @Test
-  void aRoleThatIsDeletedIsTakenFromItsUsers() {
+  void aDeletedRoleIsRevokedFromItsUsers() {
     change(draft -> draft.addRole("app"));
     change(draft -> draft.addUser("ann", "hash"));
     change(draft -> draft.grantRole("ann", "app"));

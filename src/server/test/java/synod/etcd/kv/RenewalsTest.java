@@ -14,7 +14,7 @@ import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
 
-/** Renewals share commands, and wait for that only when there are many. */
+/** Renewals are batched into commands, and are delayed only when there are many. */
 class RenewalsTest {
   /** The leases of each command. */
   private final List<List<Long>> sent = new ArrayList<>();
@@ -22,7 +22,7 @@ class RenewalsTest {
   private final Deque<Runnable> timers = new ArrayDeque<>();
   private final Renewals renewals = new Renewals(this::apply, (delay, task) -> timers.add(task));
 
-  /** A lease's ttl is its id in seconds. */
+  /** In this fake, a lease's TTL in seconds equals its ID. */
   private CompletionStage<Result> apply(Command command) {
     List<Long> leases = ((Command.RenewLeases) command).ids();
     sent.add(leases);
@@ -40,7 +40,7 @@ class RenewalsTest {
   }
 
   @Test
-  void thoseThatFollowShareACommand() {
+  void laterRenewalsShareACommand() {
     renewals.renew(1);
     CompletionStage<Long> third = renewals.renew(3);
     CompletionStage<Long> second = renewals.renew(2);
@@ -55,7 +55,7 @@ class RenewalsTest {
   }
 
   @Test
-  void aFullCommandWaitsNoLonger() {
+  void aFullCommandIsSentImmediately() {
     for (long lease = 1; lease <= KvLimits.MAX_RENEWALS + 2; lease++) {
       renewals.renew(lease);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
 
-/** Calls share the bytes of their answers only where these are the same. */
+/** Calls share encoded responses only if the responses are identical. */
 class CommonFieldsTest {
   private final CommonFields<WatchResponse> common =
       new CommonFields<>(

@@ -11,7 +11,7 @@ import synod.etcd.messages.LocksFile;
 import synod.etcd.messages.StoreFile;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz targets of etcd's interface. The first byte of an input selects the method. */
+/** The fuzz targets of the etcd API. The first byte of an input selects the method. */
 public final class EtcdFuzzTargets {
   private static final List<Message> REQUESTS =
       Stream.of(

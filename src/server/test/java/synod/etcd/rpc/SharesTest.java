@@ -8,14 +8,14 @@ class SharesTest {
   private final Shares<String> shares = new Shares<>();
 
   @Test
-  void whoeverHasTheMostGivesToThoseWithLess() {
+  void theLargestHolderYieldsToSmallerHolders() {
     shares.add("greedy", 3);
     shares.add("other", 1);
     assertThat(shares.giverTo("new")).contains("greedy");
     assertThat(shares.giverTo("other")).contains("greedy");
     assertThat(shares.giverTo("greedy")).isEmpty();
 
-    // With two and one, a change would only turn them round.
+    // With shares of two and one, a transfer would only swap them.
     shares.add("greedy", -1);
     assertThat(shares.giverTo("other")).isEmpty();
     assertThat(shares.giverTo("new")).contains("greedy");

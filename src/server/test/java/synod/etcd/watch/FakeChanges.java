@@ -23,7 +23,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** A replica in memory whose answers come when the test says so. */
+/** An in-memory replica that answers only when the test asks it to. */
 final class FakeChanges implements ChangeSource {
   private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
   private final SessionId session;
@@ -32,12 +32,12 @@ final class FakeChanges implements ChangeSource {
   private final List<String> puts = new ArrayList<>();
   private long sequence;
 
-  /** Whether reads fail, as while a learner restarts. */
+  /** Whether reads fail, as they do while a learner restarts. */
   boolean isAway;
 
   int reads;
 
-  /** Runs what is due when the progress interval ends. */
+  /** The task that runs when the progress interval ends. */
   Runnable progressTimer;
 
   FakeChanges() {
@@ -69,12 +69,12 @@ final class FakeChanges implements ChangeSource {
     return machine.revision();
   }
 
-  /** The key that a revision has changed, if there were only puts. */
+  /** The key that was changed at a revision, assuming that there were only puts. */
   byte[] keyAt(long revision) {
     return puts.get((int) revision - 2).getBytes(UTF_8);
   }
 
-  /** Gives the next answer; false if nobody waits for one. */
+  /** Completes the next pending request; returns false if there is none. */
   boolean answerNext() {
     awaited.forEach(
         (future, revision) -> {
@@ -92,7 +92,7 @@ final class FakeChanges implements ChangeSource {
 
   void answerAll() {
     while (answerNext()) {
-      // the next one
+      // Continue until nothing is pending.
     }
   }
 

@@ -36,7 +36,7 @@ import synod.model.Transaction;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 
-/** Each watch gets all changes that it wants, once and in their order, however slow its client. */
+/** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {
   private static final EventLoop LOOP = new EventLoop();
 
@@ -51,7 +51,7 @@ class WatchesTest {
 
   private AccessControl access = AccessControl.NONE;
 
-  /** A client that takes its answers at once, or when it is told to. */
+  /** A client that reads its responses either immediately or when the test asks it to. */
   private final class Client implements Answers<WatchResponse> {
     private final WatchCall call =
         new WatchCall(
@@ -159,7 +159,7 @@ class WatchesTest {
             : "=" + event.getKv().getValue().toStringUtf8());
   }
 
-  /** Runs a test on the event loop, where nothing happens in between. */
+  /** Runs a test on the event loop, so that no other task interleaves with it. */
   private static void onLoop(Runnable test) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     LOOP.execute(
@@ -175,7 +175,7 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchGetsWhatComesAfterItsAnswer() {
+  void aWatchGetsTheChangesAfterItsCreation() {
     onLoop(
         () -> {
           changes.put("a", "0");
@@ -347,7 +347,7 @@ class WatchesTest {
   }
 
   @Test
-  void theChangesOfARevisionComeTogetherWithWhatWasThereBefore() {
+  void theChangesOfARevisionArriveTogetherWithTheirPreviousValues() {
     onLoop(
         () -> {
           changes.put("a", "1");
@@ -391,7 +391,7 @@ class WatchesTest {
   }
 
   @Test
-  void aLargeRevisionComesInFragmentsForThoseWhoAskForThem() {
+  void aLargeRevisionIsFragmentedOnRequest() {
     onLoop(
         () -> {
           byte[] value = new byte[500_000];
@@ -422,7 +422,7 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchThatBeginsBeforeWhatIsKeptIsToldSo() {
+  void aWatchFromACompactedRevisionIsCancelled() {
     onLoop(
         () -> {
           for (int i = 0; i < 5; i++) {
@@ -442,7 +442,7 @@ class WatchesTest {
   }
 
   @Test
-  void progressIsToldOnlyWhenEverythingWasSent() {
+  void progressIsReportedOnlyWhenEverythingWasSent() {
     onLoop(
         () -> {
           changes.put("a", "1");
@@ -481,7 +481,7 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchOfTheFutureGetsNoProgressBelowItsStart() {
+  void aWatchFromAFutureRevisionGetsNoProgressBelowItsStart() {
     onLoop(
         () -> {
           Client client = new Client();
@@ -540,9 +540,9 @@ class WatchesTest {
         });
   }
 
-  /** Clients are slow at random, answers come late, and the replica is away now and then. */
+  /** Clients are slow at random, reads complete late, and the replica is sometimes unavailable. */
   @Test
-  void nothingIsLostOrDoubledWhateverIsSlow() {
+  void noEventIsLostOrDuplicatedUnderRandomDelays() {
     LongStream.rangeClosed(1, 50).forEach(seed -> onLoop(() -> new WatchesTest().run(seed)));
   }
 

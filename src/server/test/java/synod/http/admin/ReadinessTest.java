@@ -65,7 +65,7 @@ class ReadinessTest {
   }
 
   @Test
-  void noSecondReadIsSentWhileTheFirstIsUnderWay() {
+  void noSecondReadIsSentWhileTheFirstIsInFlight() {
     ask();
     now += Readiness.FRESH.toNanos() + 1;
     ask();

@@ -27,7 +27,7 @@ import synod.model.request.Outcome;
 import synod.node.message.RoleMessage;
 import synod.paxos.Snapshot;
 
-/** Snapshots over HTTP arrive complete or the connection breaks, at the client's pace. */
+/** A snapshot is sent at the client's pace, and either arrives whole or breaks the connection. */
 class SnapshotHttpTest {
   private static final String NAME = "ab".repeat(32);
 

@@ -21,7 +21,7 @@ import synod.model.Query;
 import synod.server.UserTokens;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz targets of the HTTP interface. The first byte of an input selects the parser. */
+/** The fuzz targets of the HTTP API. The first byte of an input selects the parser. */
 public final class HttpFuzzTargets {
   private static final RequestOptions OPTIONS =
       new RequestOptions(ServerFixture.config(0).timing());

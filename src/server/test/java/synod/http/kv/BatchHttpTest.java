@@ -47,7 +47,7 @@ import synod.node.NodeControls;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 
-/** The Java client with a node's HTTP server. */
+/** Tests the Java client against a node's HTTP server. */
 class BatchHttpTest {
   private final ServerFixture server = new ServerFixture();
   private SynodClient client;
@@ -106,7 +106,7 @@ class BatchHttpTest {
   }
 
   @Test
-  void aBatchOfPagesGivesAllItsMemoryBack() throws Exception {
+  void aBatchOfPagesReleasesAllItsMemory() throws Exception {
     Operation page =
         new Operation.LinearizableRead(new Query.ListKeys(new byte[0], new byte[0], 1));
     List<Request> pages =

@@ -119,7 +119,7 @@ class KeyHttpTest {
   }
 
   @Test
-  void dotsInAKeyLeadNowhereElse() {
+  void dotsInAKeyAreNotResolvedAsAPath() {
     assertThat(server.raw("GET /v1/kv/../status HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
         .startsWith("HTTP/1.1 404 ")
         .contains("key-not-found");
@@ -305,7 +305,7 @@ class KeyHttpTest {
   }
 
   @Test
-  void anUnknownOutcomeSaysWhatKeepsTheNodeFromServing() {
+  void anUnknownOutcomeExplainsWhyTheNodeIsNotReady() {
     NodeControls.update(server.status, NodeControls::unheard);
     try {
       server.gateway.answer = request -> new Outcome.Unknown("who knows");
@@ -346,8 +346,8 @@ class KeyHttpTest {
   }
 
   /**
-   * Fails on machines with two cores if a future has no executor, since each task starts a thread
-   * there.
+   * Guards against futures without an executor: on a machine with two cores, each of their tasks
+   * starts a thread.
    */
   @Test
   void requestsStartNoThreads() {

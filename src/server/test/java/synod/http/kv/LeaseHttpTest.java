@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 
-/** Leases over HTTP, and keys that belong to one. */
+/** Leases over HTTP, and the keys attached to them. */
 class LeaseHttpTest {
   private static ServerFixture server;
 
@@ -63,7 +63,7 @@ class LeaseHttpTest {
   }
 
   @Test
-  void theListGoesOnBehindItsLastLease() {
+  void theListContinuesAfterItsLastLease() {
     grant();
     grant();
     JsonNode first = server.get("/v1/leases?limit=1").json();
@@ -77,7 +77,7 @@ class LeaseHttpTest {
   }
 
   @Test
-  void aPutWithALeaseAnswersAsOneWithout() {
+  void aPutRespondsTheSameWithAndWithoutALease() {
     String lease = "&lease=" + grant();
     Answer first = server.put("/v1/kv/both?prev=true" + lease, "one", "If-None-Match", "*");
     assertThat(first.status()).isEqualTo(201);

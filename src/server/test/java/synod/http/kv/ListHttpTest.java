@@ -16,7 +16,7 @@ import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.model.KvLimits;
 
-/** Lists over HTTP: all keys with a prefix, in the order of their bytes, page by page. */
+/** Listing over HTTP: all keys with a prefix, in byte order, page by page. */
 class ListHttpTest {
   private static final String VALUE = "x".repeat(1000);
 
@@ -39,7 +39,7 @@ class ListHttpTest {
   }
 
   @Test
-  void pagesFollowEachOtherByNext() {
+  void theNextFieldLeadsToTheNextPage() {
     List<String> keys = new ArrayList<>();
     String next = "";
     int pages = 0;
@@ -86,7 +86,7 @@ class ListHttpTest {
   }
 
   @Test
-  void withoutAPrefixAllKeysComeAtMostAHundred() {
+  void withoutAPrefixUpToAHundredOfAllKeysAreListed() {
     for (int i = 0; i < 100; i++) {
       server.put("/v1/kv/zz/" + i, "");
     }
@@ -102,7 +102,7 @@ class ListHttpTest {
   }
 
   @Test
-  void aRangeHasItsFirstKeyAndNotItsEnd() {
+  void aRangeIncludesItsStartAndExcludesItsEnd() {
     JsonNode page = server.get("/v1/kv?from=user/03&to=user/06&limit=2").json();
     assertThat(page.path("entries").findValuesAsText("key")).containsExactly("user/03", "user/04");
     JsonNode rest =
@@ -139,7 +139,7 @@ class ListHttpTest {
     JsonNode past = server.get("/v1/kv?prefix=user/&count=true&revision=11").json();
     assertThat(past.path("count").asInt()).isEqualTo(10);
     assertThat(past.path("revision").asLong()).isEqualTo(11);
-    // More than a replica reads at once.
+    // More keys than a replica reads at once.
     for (int i = 0; i < 32; i++) {
       server.json("POST", "/v1/txn", "{\"then\":[" + puts(i) + "]}");
     }

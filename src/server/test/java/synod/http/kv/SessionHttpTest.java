@@ -53,7 +53,7 @@ class SessionHttpTest {
   }
 
   @Test
-  void aSessionLivesAsLongAsItIsAskedTo() {
+  void aSessionGetsTheRequestedTtl() {
     assertThat(server.json("POST", "/v1/sessions", "{\"ttl\":\"90s\"}").json().path("ttlMillis"))
         .hasToString("90000");
     assertThat(server.send("POST", "/v1/sessions?ttl=PT1H", "").json().path("ttlMillis"))
@@ -64,7 +64,7 @@ class SessionHttpTest {
   }
 
   @Test
-  void theListTellsWhoHoldsASession() {
+  void theListShowsWhoHoldsASession() {
     String first = open();
     String second = open();
 
@@ -184,7 +184,7 @@ class SessionHttpTest {
   }
 
   @Test
-  void aBodyOfAnotherKindIsNotGuessedAt() {
+  void aBodyOfAnotherContentTypeIsRefused() {
     Answer answer = server.send("POST", "/v1/sessions", "ttl=10m", "Content-Type", "text/plain");
 
     assertThat(answer.status()).isEqualTo(415);

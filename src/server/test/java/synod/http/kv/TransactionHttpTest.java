@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 
-/** Transactions, reads of the past and deletes by prefix over HTTP. */
+/** Transactions, reads at past revisions and deletes by prefix over HTTP. */
 class TransactionHttpTest {
   private static ServerFixture server;
 
@@ -101,7 +101,7 @@ class TransactionHttpTest {
   }
 
   @Test
-  void aTransactionTellsLargeValuesToo() {
+  void aTransactionReturnsLargeValuesToo() {
     String large = "x".repeat(20_000);
     put("/v1/kv/large/a", large);
     put("/v1/kv/large/b", large);
@@ -116,7 +116,7 @@ class TransactionHttpTest {
   }
 
   @Test
-  void thePastCanBeReadUntilItIsCompacted() {
+  void pastRevisionsCanBeReadUntilTheyAreCompacted() {
     long first = put("/v1/kv/past/a", "one");
     long second = put("/v1/kv/past/a", "two");
     put("/v1/kv/past/b", "three");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
 import synod.http.io.Json;
 
-/** Watching a real node that is a cluster of its own. */
+/** Tests watches on a real single-node cluster. */
 class WatchHttpTest {
   @TempDir static Path directory;
   private static OneNode node;
@@ -43,7 +43,7 @@ class WatchHttpTest {
   }
 
   @Test
-  void aQuietPrefixIsToldItsProgressWhileOtherKeysChange() throws Exception {
+  void anIdleWatchGetsProgressWhileOtherKeysChange() throws Exception {
     ScheduledExecutorService others = Executors.newSingleThreadScheduledExecutor();
     try (BufferedReader events = watch("/v1/watch?prefix=quiet/")) {
       next(events);

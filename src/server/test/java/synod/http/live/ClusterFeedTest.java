@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Readers get events in order, and a slow one costs nothing and misses some. */
+/** Readers get events in order. A slow reader costs nothing but misses some events. */
 class ClusterFeedTest {
   private final ClusterFeed feed = new ClusterFeed(0);
 
@@ -40,7 +40,7 @@ class ClusterFeedTest {
   }
 
   @Test
-  void afterThePaceAReaderGetsAllAvailableEvents() {
+  void afterTheMinimumIntervalAReaderGetsAllAvailableEvents() {
     CompletableFuture<ClusterFeed.Chunk> chunk = read(1, "accepted");
     feed.answerDue();
     assertThat(chunk).isNotDone();

@@ -109,7 +109,7 @@ class EventsHttpTest {
   }
 
   @Test
-  void chaosForAnotherNodeIsRefusedIfThereIsNoneOfThatName() {
+  void chaosForAnUnknownNodeIsRefused() {
     assertThat(server.get("/v1/chaos?node=n9").detail()).contains("n9");
     assertThat(server.get("/v1/chaos?node=n1").status()).isEqualTo(200);
   }

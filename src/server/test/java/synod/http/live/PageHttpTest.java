@@ -43,7 +43,7 @@ class PageHttpTest {
   }
 
   @Test
-  void requestsOfOtherSitesArentLetIn() {
+  void requestsFromOtherSitesAreRefused() {
     assertThat(preflight("/v1/kv/a").status()).isEqualTo(405);
     assertThat(server.get("/v1/status").header("Access-Control-Allow-Origin")).isNull();
   }

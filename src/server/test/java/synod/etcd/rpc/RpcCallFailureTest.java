@@ -6,9 +6,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** The status with which a failed call ends. */
-class ExchangeFailureTest {
+class RpcCallFailureTest {
   @Test
-  void aRefusalKeepsItsStatusWhenSeveralStagesHaveWrappedIt() {
+  void anErrorKeepsItsStatusWhenSeveralStagesHaveWrappedIt() {
     Throwable failure = new CompletionException(new CompletionException(EtcdError.NO_LEADER));
 
     assertThat(RpcCall.refusal(failure)).isSameAs(EtcdError.NO_LEADER);
