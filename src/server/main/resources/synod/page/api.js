@@ -1,9 +1,9 @@
-// Requests to the node that the page is connected to. A token is stored for as long as the browser's tab exists, and is sent only to nodes
+// Sends requests to the node that the page is connected to. The token is stored for the lifetime of the browser tab, and is sent only to nodes
 // of the cluster.
 
 const TOKEN = 'synod-token';
 
-/** An answered request that failed. */
+/** A request that got an error response. */
 export class Refusal extends Error {
   constructor(status, problem) {
     super(problem.detail ?? problem.title ?? `status ${status}`);
@@ -31,7 +31,7 @@ export class Api {
     }
   }
 
-  /** Returns a successful response; throws a Refusal for any other, or a TypeError if the node can't be reached. */
+  /** Returns a successful response. Throws a Refusal for an error response, or a TypeError if the node can't be reached. */
   async request(method, path, { body, headers = {}, signal, base = this.base } = {}) {
     const all = { ...headers };
     if (this.token) {
@@ -59,7 +59,7 @@ export class Api {
 
 export const keyPath = (bytes) => `/v1/kv/${Array.from(bytes, percent).join('')}`;
 
-/** Encodes all bytes except letters and digits, also slashes and dots. */
+/** Percent-encodes every byte except letters, digits, _ and -. Slashes and dots are encoded too. */
 function percent(byte) {
   const char = String.fromCharCode(byte);
   return /[A-Za-z0-9_-]/.test(char) ? char : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;

@@ -14,14 +14,11 @@ import { Votes } from './votes.js';
 /** Interval at which changes that may show a failure are drawn. The DOM is touched only where something changed. */
 const DRAW_MILLIS = 250;
 
-/**
- * Figures that change all the time under load are drawn at every fourth interval, because drawing a frame costs the browser as much as many
- * events.
- */
+/** Figures that change constantly under load are drawn only every fourth interval, because a frame costs the browser as much as many events. */
 const BUSY_EVERY = 4;
 
 export class Board {
-  /** @param onRole called with a node and a role when somebody who may stop roles chooses one */
+  /** @param onRole called with a node and a role when a user who may stop roles selects a role */
   constructor(model, onRole) {
     this.model = model;
     this.plots = new Plots(model);
@@ -34,7 +31,7 @@ export class Board {
     this.drawings = 0;
   }
 
-  /** Draws from now on, while the page is visible; calls beforeDrawing each time. */
+  /** Starts drawing periodically while the page is visible; calls beforeDrawing each time. */
   start(beforeDrawing) {
     const draw = () => {
       if (!document.hidden) {
@@ -54,7 +51,7 @@ export class Board {
     setInterval(draw, DRAW_MILLIS);
   }
 
-  /** Takes a node's answer to /v1/status. */
+  /** Applies a node's response to /v1/status. */
   configure(status) {
     this.model.configure(status);
     setText(byId('cluster'), `cluster “${status.cluster.name}”`);

@@ -2,7 +2,7 @@
 
 import { byId, el, list, setHidden, setText } from './dom.js';
 
-/** Describes the nodes' schedules, and groups nodes with the same one. */
+/** Describes the nodes' schedules, and groups nodes that have the same schedule. */
 function describeSchedules(nodes, answers) {
   const words = answers.map(({ value, reason }) => (reason ? reason.message : value.roles.length === 0 ? 'off'
     : `${list(value.roles)}, each every ${value.meanTimeBetweenFailures} for ${value.downtimeMin} to ${value.downtimeMax}`));

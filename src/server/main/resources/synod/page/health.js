@@ -1,4 +1,4 @@
-// What an operator looks for: what there is to do, and a row for each node. What is well is said in grey.
+// The operator's view: a list of alarms, and a row for each node. Healthy values are shown in grey.
 
 import { byId, bytes, el, list, number, setAttribute, setHidden, setText } from './dom.js';
 
@@ -7,7 +7,7 @@ const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 /** Nodes that lag behind by fewer slots serve all reads. */
 const BEHIND = 32;
 
-/** What needs somebody's attention and isn't in the sentence at the top, as text. */
+/** Descriptions of the problems that need attention and that the summary at the top doesn't mention. */
 export function alarms(model) {
   const found = [];
   const told = model.config.nodes.map(({ name }) => model.node(name).status).filter(Boolean);
@@ -39,7 +39,7 @@ export function alarms(model) {
   return found;
 }
 
-/** A node's state in words, and whether it is as it should be. */
+/** A node's state as text, and whether the node is healthy. */
 function stateOf(model, name) {
   const contact = model.contact(name);
   if (contact !== 'heard') {
@@ -86,7 +86,7 @@ export class Health {
     const chosen = Math.max(0, ...this.rows.map(({ name }) => this.model.node(name).status?.slots.chosen ?? 0));
     for (const { name, row, state, behind, used, free, version } of this.rows) {
       const { text, isWell } = stateOf(this.model, name);
-      // An unreachable node's last figures would pass for its present ones.
+      // Hide an unreachable node's last figures, which would be mistaken for current figures.
       const status = this.model.contact(name) === 'unreachable' ? null : this.model.node(name).status;
       const lag = status ? Math.max(0, chosen - status.slots.applied) : null;
       setText(state, text);

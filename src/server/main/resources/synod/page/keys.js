@@ -1,5 +1,5 @@
-// The keys, as folders: what the keys that begin alike have up to their next slash is one row. Beside them the chosen key with its earlier
-// values, and the form that changes it.
+// The key browser. Keys that share a prefix up to the next slash are grouped into one folder row. A side panel shows the selected key, its
+// earlier values, and a form to edit it.
 
 import { bytesOf, fromBase64, keyPath, textOf } from './api.js';
 import { byId, el, number, setHidden, setText } from './dom.js';
@@ -8,18 +8,18 @@ import { isSeen } from './seen.js';
 const ROWS = 50;
 const SHOWN = 200;
 
-/** Values above this length are cut also when they are shown alone. */
+/** Values longer than this are truncated even in the detail view. */
 const SHOWN_ALONE = 20000;
 
 const EARLIER = 10;
 
-/** Minimum interval between updates of the table, for each request that the last one needed. */
+/** Minimum interval between updates of the table, multiplied by the number of requests that the last update needed. */
 const REFRESH_MILLIS = 2000;
 
-/** The time without a further letter after which the keys are read. */
+/** Delay after the last keystroke before the keys are read. */
 const TYPED_MILLIS = 150;
 
-/** A key or value as text, cut if it is long. */
+/** A key or value as text, truncated if it is long. */
 export const shown = (bytes, length = SHOWN) => {
   const text = textOf(bytes);
   if (text === null) {
@@ -28,16 +28,16 @@ export const shown = (bytes, length = SHOWN) => {
   return text.length > length ? `${text.slice(0, length)}…` : text;
 };
 
-/** A value for reading: JSON with a line for each field. */
+/** Formats a value for display; JSON is pretty-printed. */
 function readable(bytes) {
   const text = textOf(bytes);
   if (text !== null && /^\s*[[{]/.test(text) && text.length <= SHOWN_ALONE) {
     try {
-      // Numbers keep their digits where the browser can do that: an id of 64 bits would be rounded otherwise.
+      // Preserve the digits of numbers if the browser supports it; a 64-bit ID would otherwise be rounded.
       const exact = (name, value, context) => (typeof value === 'number' && context ? JSON.rawJSON(context.source) : value);
       return JSON.stringify(JSON.parse(text, exact), null, 2);
     } catch {
-      // It only looks like JSON.
+      // The text looked like JSON but is invalid.
     }
   }
   return shown(bytes, SHOWN_ALONE);
@@ -52,7 +52,7 @@ export class Keys {
     this.after = '';
     this.next = '';
     this.slots = new Map();
-    /** The key on the right: { key, value, revision, created, version, lease } */
+    /** The selected key: { key, value, revision, created, version, lease } */
     this.chosen = null;
     this.edited = null;
     this.revision = 0;
@@ -75,7 +75,7 @@ export class Keys {
     });
   }
 
-  /** Shows what this page's user may do. */
+  /** Shows the controls that the user has permission to use. */
   offer() {
     ['put-open', 'entry-edit', 'entry-delete', 'follow'].forEach((id) => setHidden(byId(id), !this.model.may('write')));
   }
@@ -85,9 +85,7 @@ export class Keys {
     this.show('');
   }
 
-  /**
-   * @param after where the page before ended; already percent-encoded
-   */
+  /** @param after the last key of the previous page, already percent-encoded */
   async show(after = this.after, note = '', consistency = 'linearizable') {
     const prefix = byId('prefix').value;
     this.readAt = Date.now();
@@ -114,7 +112,7 @@ export class Keys {
     }
   }
 
-  /** Reads a page of { folder } and { entry }; the keys in a folder are passed over. */
+  /** Reads a page of { folder } and { entry } rows, skipping the keys inside folders. */
   async read(prefix, after, consistency) {
     const rows = [];
     let next = after;
@@ -134,14 +132,14 @@ export class Keys {
       }
       const last = rows.at(-1)?.folder;
       if (next !== null && last && page.entries.at(-1).key?.startsWith(last)) {
-        // No text has this byte, so all keys in the folder are before it.
+        // UTF-8 text never contains this byte, so all keys in the folder sort before it.
         next = `${encodeURIComponent(last)}%FF`;
       }
     }
     return { rows, next, revision };
   }
 
-  /** Shows changes, read from the node's own replica; not while somebody uses the table. */
+  /** Refreshes the table from the node's local replica, unless the user is interacting with it. */
   refresh() {
     const isBusy = byId('put-dialog').open || byId('keys').contains(document.activeElement) || document.activeElement === byId('prefix');
     const isDue = Date.now() - this.readAt > REFRESH_MILLIS * this.requests;
@@ -165,7 +163,7 @@ export class Keys {
     }
   }
 
-  /** Shows a key with all that is known of it. */
+  /** Shows the details of a key. */
   choose(entry) {
     this.chosen = entry;
     this.markChosen();
@@ -184,7 +182,7 @@ export class Keys {
     byId('entry').scrollIntoView({ block: 'nearest' });
   }
 
-  /** Reads the key as it was before each of its last changes. */
+  /** Reads the key's most recent earlier versions. */
   async showPast(entry, key) {
     const found = [];
     let note = '';
@@ -255,11 +253,7 @@ export class Keys {
     }
   }
 
-  /**
-   * Returns { revision, slot } of the write.
-   *
-   * @param lease to which the key belongs from now on; undefined for none
-   */
+  /** Returns { revision, slot } of the write. The key is attached to the lease, unless that is undefined. */
   async write(method, key, headers = {}, body = undefined, lease = undefined) {
     const response = await this.api.request(method, keyPath(key) + (lease ? `?lease=${lease}` : ''), { headers, body });
     const revision = Number(response.headers.get('Synod-Revision'));

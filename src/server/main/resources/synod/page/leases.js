@@ -1,4 +1,4 @@
-// The table of leases, with their keys. It is there only while the store has leases.
+// The table of leases and their keys. It is shown only while the store has leases.
 
 import { fromBase64 } from './api.js';
 import { byId, duration, el, setHidden, setText } from './dom.js';
@@ -8,11 +8,11 @@ import { isSeen } from './seen.js';
 const PAGE = 10;
 const KEYS = 3;
 
-/** Minimum interval between updates of the table, and between those of a lease's keys while it stays open. */
+/** Minimum interval between updates of the table, and between updates of a lease's keys. */
 const REFRESH_MILLIS = 3000;
 const KEYS_MILLIS = 15000;
 
-/** Up to three minutes, seconds matter. */
+/** Shows times below three minutes in seconds. */
 const time = (millis) => (millis < 180000 ? `${Math.round(millis / 1000)} s` : duration(millis));
 
 export class Leases {
@@ -22,7 +22,7 @@ export class Leases {
     this.keys = new Map();
   }
 
-  /** Shows the first leases as the node's own replica has them. */
+  /** Shows the first leases, read from the node's local replica. */
   async refresh() {
     const isNear = isSeen(byId('leases').closest('section')) || isSeen(byId('keys').closest('section'));
     if (!isNear || Date.now() - this.readAt < REFRESH_MILLIS) {

@@ -46,7 +46,7 @@ function drawConnection() {
 
 const urlOf = ({ host, httpPort }) => `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${httpPort}`;
 
-/** Requests the configuration, which events don't contain: from each node that serves the page, and when the members have changed. */
+/** Requests the configuration, which events don't contain. Called whenever the page connects to a node, and when the members change. */
 async function configure() {
   asking = true;
   try {

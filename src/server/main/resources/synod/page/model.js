@@ -10,7 +10,7 @@ const MOMENTS_KEPT = 8;
 const UNREACHABLE_MILLIS = 3000;
 
 export class Model {
-  /** @param now returns the time in milliseconds since 1970; a playback has its own */
+  /** @param now returns the time in milliseconds since 1970; a playback supplies its own clock */
   constructor(now = Date.now) {
     this.now = now;
     this.reset();
@@ -24,7 +24,7 @@ export class Model {
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
-    /** What the node allows this page's user, as in the tokens file. */
+    /** The user's permissions, named as in the tokens file. */
     this.permissions = [];
     /**
      * Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands }, and over all ballots
@@ -41,7 +41,7 @@ export class Model {
     this.version = 0;
   }
 
-  /** Takes the configuration. It stays the same object while nothing in it changes. */
+  /** Stores the configuration. The object is replaced only if its content has changed. */
   configure(status) {
     if (JSON.stringify(this.config) !== JSON.stringify(status.config)) {
       this.config = status.config;
@@ -82,7 +82,7 @@ export class Model {
     }
   }
 
-  /** Whether this event is a duplicate: another node sends the same ones again, also after a reconnect. */
+  /** Whether this event is a duplicate. Events are sent again after a reconnect or a switch to another node. */
   isDuplicate(event) {
     const last = this.lastSeen.get(event.node);
     if (last && event.n <= last.n && event.atMicros <= last.at) {
@@ -93,7 +93,7 @@ export class Model {
   }
 
   addNews(event) {
-    // Without a quorum, proposers miss the leader several times a second, which would push out all other news.
+    // Without a quorum, proposers report a missing leader several times a second, which would push out all other news.
     const isMissed = (each) => each.kind === 'leader-missed';
     if (isMissed(event) && this.news.slice(this.news.findLastIndex((each) => !isMissed(each)) + 1).some(({ node }) => node === event.node)) {
       return;
@@ -127,7 +127,7 @@ export class Model {
     return [...this.slots.values()].sort((a, b) => a.slot - b.slot).slice(-count);
   }
 
-  /** Whether every learner has applied a slot, by its event or, if the page missed that, by its progress. */
+  /** Whether every learner has applied a slot, judging by its event or, if the page missed the event, by its progress. */
   isAppliedEverywhere({ slot, applied }) {
     return this.config.nodes.every(({ name, roles }) => !roles.includes('learner') || applied.has(name) || this.node(name).status?.slots.applied >= slot);
   }
@@ -217,7 +217,7 @@ function forgetMoments(model, count) {
 const HANDLERS = {
   hello(model, event) {
     model.servedBy = event.node;
-    // The node that serves the page from now on reports silent nodes itself.
+    // The newly connected node reports silent nodes itself.
     model.nodes.forEach((node) => { node.silentSince = null; });
   },
   lost(model, event) {
@@ -340,7 +340,7 @@ function add(to, counts) {
   }
 }
 
-/** The duration in milliseconds below which this share of the counted requests lies; null if there were none. */
+/** The latency in milliseconds at the given quantile; null if no requests were counted. */
 export function percentile(counts, share) {
   const buckets = Object.keys(counts).map(Number).sort((a, b) => a - b);
   const total = buckets.reduce((sum, bucket) => sum + counts[bucket], 0);

@@ -1,5 +1,5 @@
-// Records a run as a file for `synod playback`. The file has a line of JSON each: the header, then { at, status } for a configuration or
-// { at, event }, with the browser's time of arrival in milliseconds.
+// Records a run as a file for `synod playback`. Each line is a JSON object: first the header, then { at, status } for a configuration or { at,
+// event }, where `at` is the browser's arrival time in milliseconds.
 
 import { Api } from './api.js';
 import { byId, clock, el, setHidden, setText } from './dom.js';
@@ -7,12 +7,12 @@ import { Stream } from './stream.js';
 
 const HEADER = '{"synodRecording":1}\n';
 
-/** Limit on a recording, which is held in memory: at this size it is saved and ends. */
+/** Maximum size of a recording, which is held in memory. At this size the recording is stopped and saved. */
 const CHARACTERS_MAX = 20e6;
 
 export class Recorder {
   constructor() {
-    /** Null unless a recording runs. */
+    /** Null unless a recording is in progress. */
     this.stream = null;
     byId('record').addEventListener('click', () => (this.stream ? this.save() : this.start()));
     addEventListener('hashchange', () => {
@@ -22,7 +22,7 @@ export class Recorder {
     });
   }
 
-  /** Takes a node's answer to /v1/status, and the nodes' addresses. */
+  /** Stores a node's response to /v1/status, and the nodes' addresses. */
   configure({ cluster, config }, bases) {
     this.status = { cluster, config };
     this.bases = bases;
@@ -35,7 +35,7 @@ export class Recorder {
     this.lines = [HEADER];
     this.characters = 0;
     this.counts = new Map();
-    // A stream of its own begins with the events that the node has kept, and goes on while the tab is hidden.
+    // A separate stream starts with the events that the node has retained, and continues while the tab is hidden.
     this.stream = new Stream(new Api(), (event) => this.add({ event }), () => {});
     this.stream.nodes(this.bases);
     this.add({ status: this.status });
@@ -57,7 +57,7 @@ export class Recorder {
     }
   }
 
-  /** Counts an event, and tells the counts once the recording can be played. */
+  /** Counts an event, and shows the counts once the recording is playable. */
   count(kind) {
     const of = (each) => this.counts.get(each) ?? 0;
     this.counts.set(kind, of(kind) + 1);

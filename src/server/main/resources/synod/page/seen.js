@@ -14,7 +14,7 @@ const watcher = new IntersectionObserver((entries) => {
   }
 }, { rootMargin: `${MARGIN}px` });
 
-/** Call this before every drawing; the first answer is false. */
+/** Whether the element is on the screen. Call it before every drawing; the first call returns false. */
 export function isSeen(element) {
   watcher.observe(element);
   return parts.has(element);

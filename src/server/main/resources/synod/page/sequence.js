@@ -4,7 +4,7 @@ import { byId, duration, el, list, setText, svg } from './dom.js';
 
 const STEP_MILLIS = 700;
 
-/** Limit on the votes that are named of one promise. */
+/** Maximum number of votes listed for one promise. */
 const VOTES_NAMED = 3;
 
 /**
@@ -40,11 +40,11 @@ function report(model, { promised, elected: { ballot, fromSlot, recoverUpTo, atM
   return `reports its vote for ${list(votes.length > VOTES_NAMED ? [...named, 'more'] : named)}`;
 }
 
-/** Why a new leader misses nothing: an acceptor that promised has voted for the last slot chosen under an earlier leader. */
+/** Explains why a new leader misses nothing: an acceptor that promised has voted for the last slot chosen under an earlier leader. */
 function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMicros }) {
   const before = model.lastSlots(Infinity).map((slot) => slot.firstChosen)
     .findLast((chosen) => chosen && chosen.ballot !== ballot && (chosen.slot < fromSlot || (chosen.slot <= recoverUpTo && chosen.atMicros < atMicros)));
-  // Empty also if the members were replaced in between.
+  // Also empty if the members changed in between.
   const shared = before?.acceptedBy.filter((name) => promisedBy.includes(name)) ?? [];
   if (shared.length === 0) {
     return [];
@@ -72,7 +72,7 @@ function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
   ].filter(Boolean);
 }
 
-/** Draws a step's row of the diagram. Horizontal places are percentages, so that it fits every width. */
+/** Draws a step's row of the diagram. Horizontal positions are percentages, so that the row fits any width. */
 function picture({ from, to, label, kind }, lanes) {
   const x = (name) => `${(100 * (Math.max(0, lanes.indexOf(name)) + 0.5)) / lanes.length}%`;
   const dot = (name) => svg('circle', { cx: x(name), cy: 22, r: 4 });

@@ -1,4 +1,4 @@
-// Reads the stream of events, resumes it after a break, and switches to another node when its node is gone.
+// Reads the event stream, resumes it after an interruption, and fails over to another node when its node is unreachable.
 
 import { Refusal } from './api.js';
 
@@ -48,7 +48,7 @@ export class Stream {
     }
   }
 
-  /** Ends the stream for good. */
+  /** Closes the stream permanently. */
   close() {
     this.isClosed = true;
     this.stop();

@@ -54,8 +54,7 @@ export class Strip {
     if (!this.model.config) {
       return;
     }
-    // The strip stands still while somebody points at a slot or moves through the slots by keyboard. A click leaves the focus too, but not
-    // visibly.
+    // Freeze the strip while the pointer is over it or it has keyboard focus. A click also sets the focus, but not :focus-visible.
     if (this.isPointedAt || strip.querySelector(':focus-visible')) {
       setText(byId('sampling'), 'Stands still while you are in it.');
       return;

@@ -1,4 +1,4 @@
-// A sentence that says whether the store serves, why, and what it bears.
+// A sentence that says whether the cluster is available, why, and how many failures it can tolerate.
 
 import { list, number } from './dom.js';
 
@@ -28,13 +28,13 @@ export function summarize(model) {
   if (overQuota.length > 0) {
     return { text: `Puts are refused: the disk quota of ${list(overQuota)} is used up. Reads and deletes go on.`, tone: 'degraded' };
   }
-  // If the leader's node is the next to fail, another one needs a quorum of promises.
+  // If the leader's node fails next, its successor needs a quorum of promises.
   const spare = up.length - Math.max(phase1, phase2);
   const bears = spare <= 0 ? 'one more failure stops writes' : `${spare}${down.length > 0 ? ' more' : ''} may fail`;
   return { text: `The store serves. ${leader.node} leads, ${state}, and ${bears}.`, tone: down.length === 0 ? 'good' : 'degraded' };
 }
 
-/** Names who wants to lead, in the first moments. */
+/** Names the node that has just started a campaign, if any. */
 function candidate(model) {
   const last = model.news.findLast((event) => event.kind === 'prepare');
   return last && model.now() - last.at < 2000 ? `, ${last.node} asks for promises` : '';

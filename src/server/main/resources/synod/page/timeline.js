@@ -52,7 +52,7 @@ export function bars(news, now) {
     const role = `${event.node} ${event.role}`;
     if (event.kind === 'elected') {
       const ballot = ballotOf(event.ballot);
-      // The loser of a duel may count its promises later than the winner.
+      // The loser of an election may collect its promises later than the winner does.
       if (!open.has('leader') || isAbove(ballot, open.get('leader').ballot)) {
         begin('leader', { lane: 'leader', from: event.at, label: `${event.node}, ballot ${event.ballot.split('.')[0]}`, kind: 'reign', node: event.node, ballot });
       }

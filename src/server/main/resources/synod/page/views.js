@@ -1,4 +1,4 @@
-// The page's views. The address names the one that is shown, so that it can be linked to and the browser's buttons work.
+// The page's views. The URL names the current view, so that links and the browser's history buttons work.
 
 import { byId, setHidden } from './dom.js';
 

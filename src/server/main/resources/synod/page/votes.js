@@ -1,4 +1,4 @@
-// The acceptors in a row, with those that can vote now and the votes needed for a quorum.
+// A row of the acceptors, which shows the acceptors that can vote now and the number of votes needed for a quorum.
 
 import { byId, el, setAttribute, setHidden, setText } from './dom.js';
 

@@ -220,7 +220,7 @@ public final class AuthService {
     if (!Passwords.isHash(hash)) {
       throw EtcdError.of(
           EtcdError.Code.INVALID_ARGUMENT,
-          "hashedPassword isn't a hash by bcrypt with a cost of 4 to 14");
+          "hashedPassword is not a bcrypt hash with a cost of 4 to 14");
     }
     return CompletableFuture.completedFuture(hash);
   }

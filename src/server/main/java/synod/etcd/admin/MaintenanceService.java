@@ -84,7 +84,7 @@ public final class MaintenanceService {
   /** Lists alarms. An alarm clears itself once space is available, so disarming it does nothing. */
   public AlarmResponse alarm(AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be set by hand here");
+      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
     AlarmResponse.Builder answer =
         AlarmResponse.newBuilder().setHeader(identity.header(services.status().view().revision()));

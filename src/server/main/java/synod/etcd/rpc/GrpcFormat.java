@@ -35,7 +35,7 @@ public final class GrpcFormat implements Format {
     }
     if (arrived.getByte(0) != 0) {
       throw new EtcdError(
-          EtcdError.Code.UNIMPLEMENTED, "grpc: compressed requests aren't understood here");
+          EtcdError.Code.UNIMPLEMENTED, "grpc: compressed requests are not supported");
     }
     long length = arrived.getUnsignedInt(1);
     if (length > MAX_REQUEST_BYTES) {

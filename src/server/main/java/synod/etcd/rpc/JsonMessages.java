@@ -135,7 +135,7 @@ public final class JsonMessages {
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new EtcdError(
-          EtcdError.Code.INVALID_ARGUMENT, "the request is no valid JSON: " + shown(e));
+          EtcdError.Code.INVALID_ARGUMENT, "the request is not valid JSON: " + shown(e));
     }
     return (Q) message.build();
   }

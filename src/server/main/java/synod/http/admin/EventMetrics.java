@@ -52,13 +52,13 @@ final class EventMetrics {
 
   EventMetrics(MeterRegistry registry) {
     this.registry = registry;
-    stops = byRole("synod.role.stops", "Stopped by chaos");
-    failures = byRole("synod.role.failures", "Failed without being asked to");
-    resumes = byRole("synod.role.resumes", "Came back");
+    stops = byRole("synod.role.stops", "Times that chaos stopped the role");
+    failures = byRole("synod.role.failures", "Unexpected failures of the role");
+    resumes = byRole("synod.role.resumes", "Restarts of the role");
     repeated =
         counters(
             "synod.messages.repeated",
-            "Sent again, for want of an answer in time",
+            "Messages resent because no answer arrived in time",
             "role",
             List.of(Role.GATEWAY, Role.PROPOSER),
             Role::label);
@@ -70,29 +70,29 @@ final class EventMetrics {
             List.of(Outcome.Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
     unknown =
-        counter("synod.requests.unknown", "Writes whose outcome the gateway couldn't tell in time");
+        counter("synod.requests.unknown", "Writes whose outcome was unknown at their timeout");
     foreign =
         counter(
             "synod.messages.refused",
-            "Messages of nodes of another cluster, or that are configured otherwise");
+            "Messages from nodes of another cluster or with a different configuration");
     writes = batches("write");
     reads = batches("read");
     preCampaigns = counter("synod.precampaigns", "Times that this node missed the leader");
     campaigns = counter("synod.campaigns", "Ballots prepared by this node");
-    elections = counter("synod.elections", "Won by this node");
+    elections = counter("synod.elections", "Elections won by this node");
     stepDowns = counter("synod.step.downs", "Leaderships and campaigns that this node gave up");
     rejected = counter("synod.ballots.rejected", "Lower ballots refused by the local acceptor");
     accepted = counter("synod.entries.accepted", "Entries made durable by the local acceptor");
     catchUps = counter("synod.catch.ups", "Times that the learner asked others for missing slots");
-    snapshotsTaken = counter("synod.snapshots.taken", "Snapshots of its own that the learner made");
+    snapshotsTaken = counter("synod.snapshots.taken", "Snapshots taken by the learner");
     snapshotsFailed =
-        counter("synod.snapshots.failed", "Times that the learner could make none of its own");
+        counter("synod.snapshots.failed", "Snapshots that the learner failed to take");
     snapshotsFetched =
-        counter("synod.snapshots.fetched", "Snapshots of others that the learner began to fetch");
+        counter("synod.snapshots.fetched", "Snapshot downloads that the learner started");
     snapshotsDropped =
-        counter("synod.snapshots.dropped", "Those of them that it gave up, to begin again");
+        counter("synod.snapshots.dropped", "Snapshot downloads that the learner abandoned");
     snapshotsInstalled =
-        counter("synod.snapshots.installed", "Those of them that took the place of its state");
+        counter("synod.snapshots.installed", "Downloaded snapshots that the learner installed");
     chosen =
         Timer.builder("synod.slots.chosen")
             .description("Slots chosen while this node led: first accept sent to quorum reached")
@@ -100,7 +100,7 @@ final class EventMetrics {
             .register(registry);
     slotBytes =
         DistributionSummary.builder("synod.slot.bytes")
-            .description("Sizes of those slots' values: each is a batch of requests")
+            .description("Sizes of the values chosen while this node led")
             .serviceLevelObjectives(0x1p8, 0x1p10, 0x1p12, 0x1p14, 0x1p16, 0x1p18, 0x1p20)
             .register(registry);
     flushes =
@@ -112,7 +112,7 @@ final class EventMetrics {
         counter("synod.turns.long", "Times that the roles' thread was busy for 100 ms or more");
     flushRecords =
         DistributionSummary.builder("synod.log.flush.records")
-            .description("Records that one of them made durable")
+            .description("Records made durable per write of the acceptor's log")
             .serviceLevelObjectives(1, 2, 4, 8, 16, 32, 64)
             .register(registry);
   }

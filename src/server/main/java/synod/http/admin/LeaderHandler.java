@@ -44,7 +44,7 @@ public final class LeaderHandler {
     Duration timeout = options.timeout(request, target);
     return Actors.<LeaderMessage, LeaderMessage.Moved>ask(
             services.system(),
-            "mover of leadership",
+            "leadership actor",
             services.leadership(),
             timeout.plus(GRACE),
             replyTo -> new LeaderMessage.Move(node, timeout, replyTo))
@@ -53,7 +53,7 @@ public final class LeaderHandler {
 
   private String candidate(String name) {
     if (name == null) {
-      throw Problem.invalid("query parameter node is missing: which one shall lead?");
+      throw Problem.invalid("query parameter node is missing: it names the new leader");
     }
     Optional<NodeConfig.Node> node = services.members().get().node(name);
     if (node.isEmpty()) {
@@ -78,7 +78,7 @@ public final class LeaderHandler {
       case NO_LEADER ->
           throw new Problem(
               Problem.Type.UNAVAILABLE,
-              "no leader with a quorum is heard: there is nobody who could hand over");
+              "no leader with a quorum is heard, so leadership can't be transferred");
       case NOT_IN_TIME ->
           throw new Problem(
               Problem.Type.OUTCOME_UNKNOWN,

@@ -211,7 +211,7 @@ public final class MembersHandler {
                   () ->
                       Problem.invalid(
                           label
-                              + " is no role: the roles are "
+                              + " is not a role: the roles are "
                               + Stream.of(Role.values())
                                   .map(Role::label)
                                   .collect(Collectors.joining(", ")))));

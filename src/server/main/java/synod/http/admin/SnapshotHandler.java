@@ -131,7 +131,7 @@ public final class SnapshotHandler {
       Optional<byte[]> part = services.snapshots().read(snapshot, offset, PART_BYTES);
       if (part.isEmpty()) {
         LOG.warn(
-            "a download of {} is broken off after {} bytes: newer snapshots have replaced it, or"
+            "a download of {} was aborted after {} bytes: newer snapshots have replaced it, or"
                 + " it can't be read",
             snapshot,
             offset);

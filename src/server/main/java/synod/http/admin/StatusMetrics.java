@@ -32,17 +32,16 @@ final class StatusMetrics {
   StatusMetrics(MeterRegistry registry, NodeStatus status, NodeConfig config) {
     this.registry = registry;
     this.status = status;
-    used =
-        multi("synod.disk.used", "In files of the data directory, by what they are for", "bytes");
+    used = multi("synod.disk.used", "Disk space used in the data directory, by part", "bytes");
     behind =
         multi(
             "synod.acceptor.behind",
-            "How far each acceptor's votes are behind the last chosen slot; the leader tells",
+            "How far each acceptor lags behind the last chosen slot; reported by the leader",
             "slots");
     silent =
         multi(
             "synod.acceptor.silent",
-            "Since each acceptor last answered the leader, which tells",
+            "Time since each acceptor last answered; reported by the leader",
             "seconds");
     slots();
     leadership();
@@ -85,7 +84,7 @@ final class StatusMetrics {
     view("synod.revision", "The store's revision here", now -> now.revision());
     of(
         "synod.history.bytes",
-        "What the changes take that can be watched, or wait to be deleted",
+        "Size of the stored changes, including changes that await deletion",
         status::replica,
         replica -> replica.historyBytes());
   }
@@ -109,10 +108,10 @@ final class StatusMetrics {
 
   private void health() {
     of("synod.ready", "1 if linearizable requests are served", () -> ready, now -> flag(now));
-    view("synod.live", "1 unless a role has stopped for good", now -> flag(now.live()));
+    view("synod.live", "1 unless a role has failed permanently", now -> flag(now.live()));
     view(
         "synod.removed",
-        "1 for a node whose place others have taken",
+        "1 if this node has been removed from the cluster",
         now -> flag(now.membership() == Membership.REMOVED));
     view(
         "synod.forgotten",
@@ -121,7 +120,7 @@ final class StatusMetrics {
     view("synod.unreachable", "Members that can't be reached", now -> now.unreachable().size());
     of(
         "synod.replicas.differing",
-        "Nodes whose replica was found to hold another state than this one",
+        "Nodes whose replica was found to differ from this node's",
         status::replica,
         replica -> replica.differing().size());
   }
@@ -145,7 +144,7 @@ final class StatusMetrics {
         NodeLoad::requestsInFlight);
     load(
         "synod.requests.waiting",
-        "Those of them that have not left for the leader",
+        "Requests that the gateway has not sent to the leader yet",
         NodeLoad::requestsWaiting);
     load(
         "synod.proposer.queue",
@@ -169,22 +168,22 @@ final class StatusMetrics {
     view("synod.space.low", "1 while the disk is nearly full", now -> flag(now.lowSpace()));
     of(
         "synod.disk.free.bytes",
-        "What may still be written to the data directory's disk",
+        "Free space on the data directory's disk",
         status::diskUse,
         use -> use.freeBytes());
     of(
         "synod.disk.quota.bytes",
-        "What there may be in the data directory; 0 for any number",
+        "Maximum size of the data directory; 0 for no limit",
         () -> quotaBytes,
         quota -> quota);
     of(
         "synod.quota.exceeded",
-        "1 while there is more than that",
+        "1 while the data directory exceeds its quota",
         status::diskUse,
         use -> flag(use.overQuota()));
     of(
         "synod.puts.refused.for",
-        "Nodes whose quota is used up, as far as this one knows: its gateway refuses puts",
+        "Nodes known to exceed their quota, for which this gateway refuses puts",
         status::overQuota,
         nodes -> nodes.size());
   }

@@ -102,13 +102,14 @@ public final class Problems {
           "the session has acknowledged this sequence number before; nothing was changed now");
     }
     if (result instanceof Result.OutsideWindow) {
-      return Problem.invalid("the sequence number does not fit the acknowledged one");
+      return Problem.invalid(
+          "the sequence number is outside the window after the acknowledged number");
     }
     if (result instanceof Result.TooManySessions) {
       return new Problem(
           Problem.Type.TOO_MANY_SESSIONS,
           "as many sessions are open as one client, or all together, may have: close some, or wait"
-              + " until they have expired; GET /v1/sessions tells whose they are");
+              + " until they have expired; GET /v1/sessions lists their owners");
     }
     if (result instanceof Result.FutureRevision future) {
       return future(future.revision());
@@ -160,7 +161,7 @@ public final class Problems {
     }
     return new Problem(
         Problem.Type.CONFLICT,
-        "the session used this sequence number for another command, whose result stands");
+        "the session used this sequence number for another command, whose result is unchanged");
   }
 
   /** Why the node can't serve linearizable requests; null if it can. */

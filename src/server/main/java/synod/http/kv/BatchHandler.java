@@ -112,7 +112,7 @@ public final class BatchHandler {
     try {
       return ClientCodec.decodeRequests(body);
     } catch (CodecException e) {
-      throw Problem.invalid("the body is no batch of requests: " + e.getMessage());
+      throw Problem.invalid("the body is not a batch of requests: " + e.getMessage());
     }
   }
 
@@ -139,7 +139,7 @@ public final class BatchHandler {
       if (each.operation() instanceof Operation.Write write
           && (write.command() instanceof Command.Internal
               || write.command() instanceof Command.Authorized)) {
-        String why = "this command is for the cluster's nodes alone";
+        String why = "only the cluster's nodes may send this command";
         replies.add(new Reply(each.id(), new Outcome.Refused(Reason.INVALID, why)));
         continue;
       }

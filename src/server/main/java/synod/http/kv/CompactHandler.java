@@ -34,7 +34,8 @@ public final class CompactHandler {
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     if (!target.has("revision")) {
-      throw Problem.invalid("query parameter revision is missing: compact up to which one?");
+      throw Problem.invalid(
+          "query parameter revision is missing: it is the last revision to compact");
     }
     Command compact = new Command.Compact(target.number("revision", 1, Long.MAX_VALUE, 0));
     return gateway

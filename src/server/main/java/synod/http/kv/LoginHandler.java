@@ -71,7 +71,7 @@ public final class LoginHandler {
           throw Authorization.wrongPassword("there is no such user, or the password is wrong");
       case BUSY ->
           throw new Problem(
-              Problem.Type.OVERLOADED, "too many passwords are being compared at this node");
+              Problem.Type.OVERLOADED, "too many password checks are queued on this node");
       case NO_USERS ->
           throw new Problem(
               Problem.Type.CONFLICT, "users and roles are not enabled: see etcdctl auth");

@@ -189,7 +189,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     } catch (CodecException e) {
       if (unreadable.add(from)) {
         LOG.warn(
-            "what {} shows of itself can't be read, so the live page lacks it; the store isn't affected: {}",
+            "the event report from {} can't be read, so the live page omits it; the store isn't affected: {}",
             from,
             e.getMessage());
       }

@@ -55,7 +55,7 @@ class LeaderHttpTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "''           | query parameter node is missing: which one shall lead?",
+        "''           | query parameter node is missing: it names the new leader",
         "?node=n9     | query parameter node: no node is named n9; nodes that may lead are n1",
         "?node=n2     | query parameter node: n2 runs no proposer and can't lead",
         "?node=n1&x=1 | unknown query parameter x; known here are [node, timeout]",

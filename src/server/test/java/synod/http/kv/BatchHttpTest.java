@@ -176,7 +176,7 @@ class BatchHttpTest {
       assertThat(outcomes(List.of(write(command, null))))
           .containsExactly(
               new Outcome.Refused(
-                  Outcome.Reason.INVALID, "this command is for the cluster's nodes alone"));
+                  Outcome.Reason.INVALID, "only the cluster's nodes may send this command"));
     }
   }
 
@@ -250,7 +250,7 @@ class BatchHttpTest {
   void anInvalidBatchIsRefusedWithAReason() {
     ServerFixture.Answer answer = post(new byte[] {9, 9, 9});
     assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.detail()).contains("no batch of requests");
+    assertThat(answer.detail()).contains("not a batch of requests");
   }
 
   private ServerFixture.Answer post(byte[] body) {
