@@ -4,15 +4,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/** TLS of the connections between nodes. May be used by any thread. */
+/** TLS for peer connections. Thread-safe. */
 public interface Encryption {
-  /** For one new connection, with the certificates that are in use now. */
+  /** Creates an engine for a new connection, using the current certificates. */
   SSLEngine engine(String host, int port, boolean isClient);
 
   /**
-   * Checks the other side of a connection, whose certificate is valid.
+   * Verifies the peer's identity after its certificate has been validated.
    *
-   * @throws SSLException if it is no node of this cluster
+   * @throws SSLException if the peer is not a node of this cluster
    */
   void check(SSLSession session) throws SSLException;
 }

@@ -2,17 +2,17 @@ package synod.wire;
 
 import synod.bytes.ByteWriter;
 
-/** The first byte of a frame: its kind. The numbers are part of the format. */
+/** Frame kinds, stored in a frame's first byte. The numbers are part of the wire format. */
 final class Frame {
   static final int HELLO = 1;
 
-  /** The answer to {@link #HELLO}: messages may follow. */
+  /** Accepts a {@link #HELLO}; messages may follow. */
   static final int WELCOME = 2;
 
-  /** The answer to {@link #HELLO}, with the reason as text; the connection ends. */
+  /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */
   static final int REFUSED = 3;
 
-  /** A message of the protocol: see {@link MessageCodec}. */
+  /** A Paxos message; see {@link MessageCodec}. */
   static final int MESSAGE = 4;
 
   /** Asks for a {@link #PONG}, so that a dead connection is noticed. */

@@ -6,7 +6,7 @@ import io.netty.handler.codec.ByteToMessageCodec;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
-/** Frames of a connection: four bytes with the length, then as many bytes. */
+/** Encodes and decodes frames, each prefixed with its length in four bytes. */
 final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private static final int LENGTH_BYTES = 4;
 
@@ -14,8 +14,8 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private boolean isIncomplete;
 
   /**
-   * @param maxBytes limit on a received frame's length; a longer one ends the connection before
-   *     anything of it is buffered
+   * @param maxBytes maximum length of a received frame; a longer frame closes the connection before
+   *     its content is buffered
    */
   FrameCodec(int maxBytes) {
     super(byte[].class);
@@ -26,7 +26,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
     maxBytes = limit;
   }
 
-  /** Whether a frame has begun to arrive, and its end is missing. */
+  /** Whether a frame has been partially received. */
   boolean isIncomplete() {
     return isIncomplete;
   }

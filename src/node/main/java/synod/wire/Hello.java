@@ -4,17 +4,17 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /**
- * The first frame of a connection, from the node that opened it. The answer is a {@link
+ * The first frame of a connection, sent by the node that opened it. The reply is a {@link
  * Frame#WELCOME} or a {@link Frame#REFUSED}.
  *
- * @param fingerprint of the configuration on which all nodes agree
- * @param clusterId of the cluster that the sender belongs to
+ * @param fingerprint the hash of the configuration that all nodes must share
+ * @param clusterId the id of the sender's cluster
  * @param from the sender's name
- * @param to the name of the node that it means to reach: another process may listen there by now
- * @param port at which the sender listens itself
+ * @param to the intended receiver's name, since another process may have taken over the port
+ * @param port the port on which the sender listens
  */
 record Hello(String fingerprint, String clusterId, String from, String to, int port) {
-  /** Raised when older programs couldn't read what newer ones send. */
+  /** Incremented for incompatible changes to the wire format. */
   private static final int VERSION = 1;
 
   byte[] toBytes() {
@@ -29,7 +29,7 @@ record Hello(String fingerprint, String clusterId, String from, String to, int p
         .toBytes();
   }
 
-  /** Reads it behind the frame's kind. */
+  /** Reads a hello whose frame kind has already been consumed. */
   static Hello read(ByteReader from) {
     from.version(VERSION, "the channel of another node");
     return new Hello(from.string(), from.string(), from.string(), from.string(), from.intVarint());

@@ -14,22 +14,22 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * A connection that another node opened. Until its hello has arrived, it may send little and only
- * for a short time, since without TLS anybody can connect.
+ * A connection that a peer opened. Until its hello arrives, strict size and time limits apply,
+ * because without TLS anyone can connect.
  */
 final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
   private static final int MAX_HELLO_BYTES = 1 << 10;
   private static final long HELLO_SECONDS = 3;
 
-  /** Several intervals of the other side's pings. */
+  /** The read timeout, which spans several of the peer's ping intervals. */
   private static final long SILENCE_SECONDS = 3;
 
   private final PeerChannels channels;
   private final FrameCodec frames;
   private String from;
 
-  /** The latest for this node's proposer; null if there was none. */
+  /** The last heartbeat received for this node's proposer, or null. */
   private Message.Heartbeat heartbeat;
 
   private long heartbeatAt;
@@ -71,9 +71,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   }
 
   /**
-   * A leader's heartbeats wait behind a large value. While that arrives, the last one is delivered
-   * again, as the network may do with any message, so that the leader isn't deposed for sending it.
-   * Not for long: its sender may have stepped down since.
+   * Redelivers the last heartbeat while a large frame is arriving. The leader's newer heartbeats
+   * are queued after that frame, and it must not be deposed for sending a large value. Duplicates
+   * are safe because the protocol tolerates them. Redelivery is time-limited, since the sender may
+   * have stepped down.
    */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
@@ -101,7 +102,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     channels.known(hello, context.channel());
   }
 
-  /** A newer program may send messages of unknown kinds, which are dropped. */
+  /** Drops messages of unknown kinds, which a newer version may send. */
   private void onMessage(ByteReader reader) {
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
@@ -112,7 +113,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       channels.local().receive(from, message.role(), message.message());
     } catch (CodecException e) {
       LOG.warn(
-          "a message from {} can't be read and is dropped, which delays its sender like a lost one: {}",
+          "a message from {} can't be decoded and is dropped as if it were lost: {}",
           from,
           e.getMessage());
     }

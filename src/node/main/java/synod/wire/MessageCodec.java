@@ -14,24 +14,24 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 
 /**
- * The binary form of the protocol's messages, with the role that a message is for. Strict: bytes
- * that are no such message are refused with a {@link synod.bytes.CodecException} and nothing else.
+ * The binary encoding of a Paxos message and its destination role. Decoding is strict: malformed
+ * input always causes a {@link synod.bytes.CodecException}, never another exception.
  */
 public final class MessageCodec {
-  /** At least the bytes that a message or an entry takes beside its values, with usual names. */
+  /** Upper bound on the size of a message or entry without its values, given typical node names. */
   private static final int NUMBERS_BYTES = 64;
 
-  /** A role's place is its number on the wire. */
+  /** A role's index in this list is its number on the wire. */
   private static final List<Role> ROLES =
       List.of(Role.ACCEPTOR, Role.PROPOSER, Role.LEARNER, Role.GATEWAY);
 
-  /** A message and the role of the receiving node that it is for. */
+  /** A message and its destination role on the receiving node. */
   record Addressed(Role role, Message message) {}
 
   /**
    * How one kind of message is written and read.
    *
-   * @param number part of the format: never give one a new meaning
+   * @param number part of the wire format; never reuse a number
    */
   private record Kind(
       int number,
@@ -214,14 +214,14 @@ public final class MessageCodec {
     BY_NUMBER.put(number, kind);
   }
 
-  /** Writes a message behind what the writer holds already. */
+  /** Appends a message to the writer. */
   static void write(ByteWriter to, Role role, Message message) {
     Kind kind = BY_TYPE.get(message.getClass());
     to.oneByte(ROLES.indexOf(role)).oneByte(kind.number());
     kind.write().accept(to, message);
   }
 
-  /** Reads a message up to the end of the bytes. */
+  /** Reads a message, which must consume all remaining bytes. */
   static Addressed read(ByteReader from) {
     int role = from.oneByte();
     int number = from.oneByte();
@@ -266,8 +266,9 @@ public final class MessageCodec {
   }
 
   /**
-   * A ballot of epoch 0 keeps the form that it always had. In front of another one stands a 0,
-   * which is nobody's round, and the epoch, which can't be {@link Ballot#NONE}'s empty name.
+   * Writes a ballot. Epoch 0 is omitted. Any other epoch is written as a prefix: a 0, which no real
+   * ballot has as its round, and then the epoch. Being nonzero, the epoch cannot be mistaken for
+   * the empty proposer name of {@link Ballot#NONE}.
    */
   private static ByteWriter ballot(ByteWriter to, Ballot ballot) {
     if (ballot.epoch() > 0) {
@@ -287,7 +288,7 @@ public final class MessageCodec {
         : new Ballot(epoch, from.varint(), from.string(), from.varint());
   }
 
-  /** At the end of a message; epoch 0 is left out, as programs without epochs expect it. */
+  /** Writes an epoch as the last field of a message. Epoch 0 is omitted. */
   private static void epoch(ByteWriter to, long epoch) {
     if (epoch > 0) {
       to.varint(epoch);

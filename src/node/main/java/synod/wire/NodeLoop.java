@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * The single thread of a node's roles, which also handles the network: a message is received,
- * processed and answered without waking another thread. Nothing on it may block.
+ * The event loop that runs a node's roles and its peer I/O, so that a message is received,
+ * processed and answered without a thread switch. Tasks must not block.
  *
- * <p>Writes to a connection are flushed together at the end of a turn of the loop. A turn that
- * takes long delays every role and every heartbeat, so it is reported.
+ * <p>Writes to a connection are flushed together at the end of each turn (loop iteration). A slow
+ * turn delays every role and every heartbeat, so it is reported.
  */
 public final class NodeLoop extends SingleThreadIoEventLoop {
-  /** How long tasks may run before the loop looks at the network again. */
+  /** How long tasks may run before the loop polls the network again. */
   private static final long TURN_MILLIS = 2;
 
-  /** The time from which on a turn is long: heartbeats are more frequent than that. */
+  /** Threshold for reporting a slow turn. It is longer than the heartbeat interval. */
   private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long NO_QUIET_PERIOD = 0;
@@ -33,7 +33,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
 
   private volatile LongConsumer onLongTurn = nanos -> {};
 
-  /** When the roles' share of this turn began. */
+  /** When this turn finished its I/O and started running tasks. */
   private long turnBegan = System.nanoTime();
 
   public NodeLoop(String name) {
@@ -47,14 +47,14 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * @param listener called on the loop's thread with the nanoseconds for which the roles kept it,
-   *     each time that this was long; must not block
+   * @param listener called on the loop's thread with the duration, in nanoseconds, of each slow
+   *     turn; must not block
    */
   public void onLongTurn(LongConsumer listener) {
     onLongTurn = listener;
   }
 
-  /** Writes to a connection at the end of this turn. Only on the loop's thread. */
+  /** Writes to a connection and flushes at the end of this turn. Call only on the loop's thread. */
   void write(Channel channel, Object message) {
     channel.write(message, channel.voidPromise());
     written.add(channel);
@@ -79,7 +79,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     }
   }
 
-  /** Ends the thread once what is queued has run; doesn't wait for that. */
+  /** Stops the thread after the queued tasks have run. Does not block. */
   public void stop() {
     shutdownGracefully(NO_QUIET_PERIOD, STOP_SECONDS, TimeUnit.SECONDS);
   }

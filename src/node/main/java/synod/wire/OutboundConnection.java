@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
 
 /**
- * The connection over which this node sends to another. It is reopened whenever it breaks, as long
- * as something listens at the port. All state changes on the loop's thread.
+ * The connection on which this node sends to one peer. It reconnects after a failure as long as the
+ * peer's port is open. All state changes happen on the loop's thread.
  */
 final class OutboundConnection {
   private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
@@ -28,25 +28,25 @@ final class OutboundConnection {
   private static final int CONNECT_MILLIS = 1_000;
   private static final long RETRY_MILLIS = 250;
 
-  /** Longer delay after a refusal, since the other node has to change first. */
+  /** A longer delay after a refusal, which persists until the peer's state changes. */
   private static final long REFUSED_RETRY_MILLIS = 2_000;
 
   private static final long PING_MILLIS = 500;
 
-  /** A connection that is silent for this long is dead: TCP itself would try for minutes. */
+  /** The read timeout. TCP alone would take minutes to detect a dead connection. */
   private static final long SILENCE_MILLIS = 1_500;
 
   private final PeerChannels channels;
   private final String name;
   private final String host;
 
-  /** 0 if unknown, or if nothing listens there any more. */
+  /** The peer's port; 0 if it is unknown or no longer open. */
   private volatile int port;
 
-  /** Null until the other node has accepted this one. */
+  /** Null until the peer has accepted the hello. */
   private volatile Channel channel;
 
-  /** Whether a connection is up, is being opened, or will be soon. */
+  /** Whether a connection is open, opening or scheduled for a retry. */
   private boolean busy;
 
   OutboundConnection(PeerChannels channels, String name, String host) {
@@ -72,12 +72,12 @@ final class OutboundConnection {
   }
 
   /**
-   * @param newPort 0 to end the connection
+   * @param newPort the peer's port; 0 to disconnect
    */
   void listensAt(int newPort) {
     port = newPort;
     if (channel != null) {
-      // The connection leads to an earlier process.
+      // The open connection belongs to the peer's previous process.
       channel.close();
     }
     connect();
@@ -176,7 +176,7 @@ final class OutboundConnection {
         LOG.debug("the channel to {} is up", name);
         channel = context.channel();
       } else if (kind == Frame.REFUSED) {
-        LOG.info("{} takes no messages over the channel: {}", name, reader.string());
+        LOG.info("{} refused the channel: {}", name, reader.string());
         retryMillis = REFUSED_RETRY_MILLIS;
         context.close();
       }

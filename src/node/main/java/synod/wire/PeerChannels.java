@@ -22,26 +22,34 @@ import synod.bytes.ByteWriter;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
-/** Registers a node's connection, in place of its previous one. */
+/**
+ * A node's peer connections for Paxos messages. Each node connects to every peer as soon as it
+ * learns the peer's port, and sends only on that connection. It receives on the connections that
+ * its peers opened.
+ *
+ * <p>A message may be lost, but it never arrives truncated, twice, or at a process other than the
+ * connected peer. Messages to a slow peer are dropped above a buffer limit, so that it delays no
+ * other peer. Thread-safe.
+ */
 public final class PeerChannels {
-  /** Limit on a frame between nodes that know each other. */
+  /** Maximum frame size after the hello has been accepted. */
   static final int MAX_FRAME_BYTES = 4 << 20;
 
-  /** Limit on a message that is sent as a frame; the largest entry of the log has some 2 MiB. */
+  /** Maximum size of a message that is sent as a frame. The largest log entry is about 2 MiB. */
   private static final int MAX_MESSAGE_BYTES = 3 << 20;
 
-  /** Bytes waiting for a peer from which on messages to it are dropped, until half have left. */
+  /** Queued bytes above which messages to a peer are dropped, until the queue has halved. */
   private static final int MAX_WAITING_BYTES = 4 << 20;
 
-  /** Limit on connections without a hello: beyond it the oldest is closed. */
+  /** Maximum number of connections without a hello. Beyond it, the oldest connection is closed. */
   private static final int MAX_UNKNOWN = 64;
 
   /** This node's side of the connections. */
   public interface Local {
-    /** The cluster that this node belongs to; empty while it doesn't know yet. */
+    /** Returns this node's cluster id, or an empty string while it is unknown. */
     String clusterId();
 
-    /** Takes a message from a role of another node. Called on the loop's thread. */
+    /** Delivers a peer's message to a local role. Called on the loop's thread. */
     void receive(String from, Role role, Message message);
   }
 
@@ -54,19 +62,19 @@ public final class PeerChannels {
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
   private final Channel server;
 
-  /** By the peer's name; only on the loop's thread. */
+  /** Inbound connections by peer name. Confined to the loop's thread. */
   private final Map<String, Channel> inbound = new HashMap<>();
 
-  /** Connections without a hello yet, oldest first; only on the loop's thread. */
+  /** Connections without a hello yet, oldest first. Confined to the loop's thread. */
   private final Set<Channel> unknown = new LinkedHashSet<>();
 
   /**
-   * Listens at once.
+   * Binds the address and starts listening.
    *
-   * @param address at which to listen; port 0 for any that is free
-   * @param hosts of the other nodes, by name
-   * @param blocking for name servers and the arithmetic of TLS handshakes
-   * @throws IOException if it can't listen there
+   * @param address the bind address; port 0 for any free port
+   * @param hosts the peers' hosts by node name
+   * @param blocking runs DNS lookups and the computations of TLS handshakes
+   * @throws IOException if the address cannot be bound
    */
   public PeerChannels(
       NodeLoop loop,
@@ -107,9 +115,10 @@ public final class PeerChannels {
   }
 
   /**
-   * Sets the other nodes. A channel begins when its node has announced its port.
+   * Sets the peers. A connection is opened once its peer has announced a port.
    *
-   * @param hosts by name. Channels to nodes that aren't among them, or have moved, end
+   * @param hosts the hosts by node name. Connections to peers that are absent or have moved are
+   *     closed
    */
   public void connectTo(Map<String, String> hosts) {
     for (OutboundConnection link : links.values()) {
@@ -122,7 +131,7 @@ public final class PeerChannels {
             links.computeIfAbsent(name, same -> new OutboundConnection(this, same, host)));
   }
 
-  /** The port at which this node listens, to be told to the others. */
+  /** Returns the port on which this node listens, to be announced to its peers. */
   public int port() {
     return ((InetSocketAddress) server.localAddress()).getPort();
   }
@@ -142,7 +151,7 @@ public final class PeerChannels {
   /**
    * Sends a message, which may be lost.
    *
-   * @return false if no connection is up or the message is too large for it: nothing was done
+   * @return false, without sending, if there is no connection or the message is too large
    */
   public boolean send(String to, Role role, Message message) {
     OutboundConnection link = links.get(to);
@@ -207,7 +216,7 @@ public final class PeerChannels {
     }
   }
 
-  /** A node's connection takes the place of the one that it had. */
+  /** Registers a peer's connection after its hello, and closes the peer's previous connection. */
   void known(Hello hello, Channel channel) {
     unknown.remove(channel);
     Channel before = inbound.put(hello.from(), channel);

@@ -1,5 +1,6 @@
 /**
- * The channel between nodes: binary messages over TCP connections of its own, and the event loop
- * that serves them. Akka carries what is rare, and everything while no channel is up.
+ * The peer transport: binary Paxos messages over dedicated TCP connections, and the event loop that
+ * serves them. Akka remoting carries infrequent messages, and all messages while no such connection
+ * is open.
  */
 package synod.wire;

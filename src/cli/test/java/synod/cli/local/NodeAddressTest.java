@@ -108,7 +108,8 @@ class NodeAddressTest {
         create(List.of("a.lab", "b.lab"), "synod.security.allow-insecure = on\n", launcher);
     try {
       cluster.nodes().forEach(LocalNode::start);
-      await(() -> log(cluster, "n2").contains("waits until its host b.lab is known"), cluster);
+      await(
+          () -> log(cluster, "n2").contains("waiting for its host name b.lab to resolve"), cluster);
       Files.writeString(hosts, "127.0.0.1 a.lab\n127.0.0.1 b.lab\n");
       for (LocalNode node : cluster.nodes()) {
         String ready = "http://127.0.0.1:" + node.config().httpPort() + "/health/ready";

@@ -11,18 +11,20 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks whether a node can listen at its addresses. */
+/** Checks whether a node can bind its addresses. */
 public final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
 
-  /** Java itself caches for 10 s that a name is unknown. */
-  private static final Duration NAME_PATIENCE = Duration.ofSeconds(30);
+  /** Longer than the 10 s for which the JVM caches a failed DNS lookup. */
+  private static final Duration DNS_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration NAME_POLL = Duration.ofMillis(500);
+  private static final Duration DNS_POLL = Duration.ofMillis(500);
 
   private Addresses() {}
 
-  /** Detects the most common mistake, a node that runs already, before anything is started. */
+  /**
+   * Fails before anything is started if a port is in use, usually because the node already runs.
+   */
   public static void check(NodeConfig.Node self, boolean servesHttp) {
     awaitName(self);
     whyTaken(self.host(), self.akkaPort())
@@ -45,24 +47,23 @@ public final class Addresses {
   }
 
   /**
-   * Waits until the host's name can be resolved: right after a machine has started, its own name
-   * may not be known yet.
+   * Waits until the host name resolves. Right after boot, a machine's own name may not resolve yet.
    */
   private static void awaitName(NodeConfig.Node self) {
-    long deadline = System.nanoTime() + NAME_PATIENCE.toNanos();
-    for (boolean said = false; !isKnown(self.host()); said = true) {
+    long deadline = System.nanoTime() + DNS_TIMEOUT.toNanos();
+    for (boolean logged = false; !isKnown(self.host()); logged = true) {
       if (System.nanoTime() - deadline > 0) {
         throw new StartException(
             self.name()
                 + " can't listen on "
                 + self.host()
-                + ": no name server knows this host, nor does this machine; synod.listen.host may"
-                + " name another, as 0.0.0.0");
+                + ": the host name does not resolve; synod.listen.host can"
+                + " set another address, such as 0.0.0.0");
       }
-      if (!said) {
-        LOG.warn("waits until its host {} is known, and serves nobody until then", self.host());
+      if (!logged) {
+        LOG.warn("waiting for its host name {} to resolve before it starts", self.host());
       }
-      LockSupport.parkNanos(NAME_POLL.toNanos());
+      LockSupport.parkNanos(DNS_POLL.toNanos());
     }
   }
 
@@ -70,7 +71,7 @@ public final class Addresses {
     return !new InetSocketAddress(host, 0).isUnresolved();
   }
 
-  /** The reason why this address can't be listened on; empty if it can. */
+  /** Returns why this address cannot be bound, or empty if it can. */
   public static Optional<String> whyTaken(String host, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);

@@ -31,7 +31,7 @@ final class ClientTlsReader {
   private final ClientTls.Sources files;
 
   /**
-   * @param file gives the path in a setting, or null if the setting is empty
+   * @param file maps a setting to the path that it contains, or to null if the setting is empty
    */
   ClientTlsReader(Settings settings, Function<String, Path> file) {
     this.settings = settings;
@@ -44,7 +44,7 @@ final class ClientTlsReader {
   }
 
   /**
-   * @param node the TLS between nodes
+   * @param node the peer TLS configuration
    */
   Optional<ClientTls> read(Optional<Tls> node) {
     ClientTls.Policy policy = policy();

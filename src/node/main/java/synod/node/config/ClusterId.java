@@ -4,15 +4,15 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * The id of a cluster: a UUID of version 7 (RFC 9562), which tells when the cluster formed and is
- * random otherwise.
+ * Cluster ids. An id is a version 7 UUID (RFC 9562): the time at which the cluster formed, followed
+ * by random bits.
  */
 public final class ClusterId {
   private static final int VERSION = 7;
 
   private ClusterId() {}
 
-  /** A new id. */
+  /** Generates a new id. */
   public static String draw(long wallMillis, RandomGenerator random) {
     long high = wallMillis << 16 | VERSION << 12 | random.nextLong() & 0xfff;
     long low = random.nextLong() >>> 2 | Long.MIN_VALUE;
@@ -20,8 +20,8 @@ public final class ClusterId {
   }
 
   /**
-   * When the cluster formed, in milliseconds since 1970; 0 if the id doesn't hold it, such as one
-   * chosen by an operator or an earlier program.
+   * Returns when the cluster formed, in milliseconds since the Unix epoch, or 0 if the id is not a
+   * version 7 UUID, such as an id chosen by an operator.
    */
   public static long formedAtMillis(String id) {
     try {

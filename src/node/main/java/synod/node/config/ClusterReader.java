@@ -76,7 +76,7 @@ public final class ClusterReader {
     return seedNodes;
   }
 
-  /** Null if they aren't valid. */
+  /** Returns the quorums, or null if their settings are invalid. */
   Quorums quorums() {
     return quorums;
   }
@@ -106,7 +106,7 @@ public final class ClusterReader {
     return read;
   }
 
-  /** The default is etcd's own port; further nodes of a host have those that follow it. */
+  /** Defaults to etcd's standard port, plus one for each earlier node on the same host. */
   private NodeConfig.EtcdPort etcdPort(Settings node, String host) {
     int before = nodesByHost.merge(host, 1, Integer::sum) - 1;
     return node.has("etcd-port")
@@ -157,7 +157,7 @@ public final class ClusterReader {
     for (String acceptor : acceptors) {
       NodeConfig.Node node = byName.get(acceptor);
       if (node == null) {
-        settings.problem(ACCEPTORS, acceptor + " is no node: the nodes are " + known());
+        settings.problem(ACCEPTORS, acceptor + " is not a node: the nodes are " + known());
       } else if (!node.roles().contains(Role.ACCEPTOR)) {
         settings.problem(ACCEPTORS, "node " + acceptor + " lacks the role acceptor");
       }
@@ -180,7 +180,7 @@ public final class ClusterReader {
     }
     for (String seed : seedNodes) {
       if (!byName().containsKey(seed)) {
-        settings.problem(SEEDS, seed + " is no node: the nodes are " + known());
+        settings.problem(SEEDS, seed + " is not a node: the nodes are " + known());
       }
     }
   }

@@ -13,18 +13,18 @@ import java.util.Map;
 /**
  * The sources of a node's configuration, highest priority first: settings given by the caller (the
  * command line), JVM system properties, the cluster file, the configuration file, the {@code
- * application.conf} in Synod's jar, the libraries' defaults.
+ * application.conf} in Synod's jar, and the libraries' defaults.
  *
- * <p>A cluster file replaces the whole of {@code synod.cluster}; a configuration file needs to hold
- * only the settings that differ.
+ * <p>A cluster file replaces all of {@code synod.cluster}. A configuration file only needs to
+ * contain the settings that differ from the defaults.
  *
  * @param configFile null for none
  * @param clusterFile null for none
- * @param settings values by their path, written as in a file; a value that can't be parsed is plain
- *     text
+ * @param settings values by path, in configuration file syntax; a value that can't be parsed is
+ *     treated as a string
  */
 public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String> settings) {
-  /** The defaults and the system properties alone. */
+  /** Only the defaults and the system properties. */
   public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
 
   private static final String COMMAND_LINE = "command line";
@@ -35,9 +35,10 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
   }
 
   /**
-   * The effective configuration, resolved, with the libraries' defaults in it. Reads files.
+   * Reads the files and returns the resolved configuration, including the libraries' defaults.
    *
-   * @throws ConfigurationException if a file is missing or can't be parsed; names file and line
+   * @throws ConfigurationException if a file is missing or can't be parsed; the message names the
+   *     file and line
    */
   public Config load() {
     try {
@@ -53,9 +54,9 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
   }
 
   /**
-   * The effective configuration of a replica inside an application, resolved. Only the
-   * application's settings below {@code synod} are used: those for its own Akka are not meant for
-   * Synod's.
+   * Returns the resolved configuration of a replica that is embedded in an application. Only the
+   * application's settings under {@code synod} are used, because its Akka settings are meant for
+   * its own actor system.
    */
   public static Config embedded(Config settings) {
     try {
@@ -75,16 +76,19 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
         .withFallback(ConfigFactory.defaultReferenceUnresolved());
   }
 
-  /** An application's properties for its own Akka are not meant for Synod's. */
+  /**
+   * Only {@code synod} properties: an application's Akka properties are for its own actor system.
+   */
   private static Config systemProperties() {
     return ConfigFactory.defaultOverrides().withOnlyPath("synod");
   }
 
   /**
-   * Only the list of nodes, for programs that start none: this is fast without the settings and the
-   * libraries' defaults.
+   * Loads only the cluster settings, for tools that start no node. Skipping the other settings and
+   * the libraries' defaults makes this fast.
    *
-   * @throws ConfigurationException if the file is missing or can't be parsed; names file and line
+   * @throws ConfigurationException if the file is missing or can't be parsed; the message names the
+   *     file and line
    */
   public Config loadCluster() {
     try {
@@ -130,8 +134,8 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
   }
 
   /**
-   * A value that is no object hides all fallbacks below it, so that no setting of another cluster
-   * is merged in.
+   * Prevents the default cluster's settings from being merged in. In HOCON, a non-object value
+   * hides all later fallbacks.
    */
   private static Config alone(Config cluster) {
     return cluster.withFallback(ConfigFactory.parseString(CLUSTER + " = replaced"));

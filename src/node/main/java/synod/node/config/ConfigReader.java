@@ -43,13 +43,13 @@ public final class ConfigReader {
   private static final String DOWN_MIN = "synod.chaos.downtime-min";
   private static final String DOWN_MAX = "synod.chaos.downtime-max";
 
-  /** Limit on a message's size beyond the part that it carries. */
+  /** Maximum size of a message, excluding the fragment that it carries. */
   private static final long FRAME_OVERHEAD = 16 << 10;
 
-  /** A data directory exceeds a smaller quota before anything is stored. */
+  /** Even an empty data directory would exceed a smaller quota. */
   private static final long MIN_QUOTA_BYTES = 128 << 20;
 
-  /** Process supervisors don't wait for a node's end much longer than this. */
+  /** Process supervisors don't wait much longer than this for a process to exit. */
   private static final Duration DRAIN_TIME_MAX = Duration.ofMinutes(1);
 
   private static final Pattern ANYTHING = Pattern.compile(".+");
@@ -63,19 +63,19 @@ public final class ConfigReader {
   }
 
   /**
-   * The configuration of one node.
+   * Reads the configuration of one node.
    *
    * @param config resolved, as {@link ConfigFiles#load} returns it
-   * @throws ConfigurationException with everything that is wrong
+   * @throws ConfigurationException listing all problems
    */
   public static NodeConfig read(Config config, String nodeName) {
     return new ConfigReader(config).read(nodeName);
   }
 
   /**
-   * All nodes of a configuration, for programs that aren't one of them.
+   * Reads the list of nodes, for tools that are not nodes themselves.
    *
-   * @throws ConfigurationException with everything that is wrong
+   * @throws ConfigurationException listing all problems
    */
   public static List<NodeConfig.Node> nodes(Config config) {
     ConfigReader reader = new ConfigReader(config);
@@ -85,10 +85,10 @@ public final class ConfigReader {
   }
 
   /**
-   * The certificate and token files for talking to the nodes over HTTP, for programs that aren't
-   * one of them.
+   * Reads the locations of the CA and token files that local tools need to call the nodes over
+   * HTTP.
    *
-   * @throws ConfigurationException with everything that is wrong
+   * @throws ConfigurationException listing all problems
    */
   public static LocalAccess localAccess(Config config) {
     ConfigReader reader = new ConfigReader(config);
@@ -100,10 +100,10 @@ public final class ConfigReader {
   }
 
   /**
-   * The configuration of the node's actor system: Akka's address, seed nodes, roles and TLS are
-   * derived from the node's own configuration.
+   * Returns the configuration of the node's actor system. Akka's address, seed nodes, roles and TLS
+   * settings are derived from the node's configuration.
    *
-   * @param config what {@code node} was read from
+   * @param config the configuration that {@code node} was read from
    */
   public static Config akkaConfig(Config config, NodeConfig node) {
     List<String> seeds =
@@ -186,7 +186,7 @@ public final class ConfigReader {
     return cluster.nodes().get(index);
   }
 
-  /** Settings that are missing are taken from {@code self}. Null if that is. */
+  /** Applies the {@code synod.listen} overrides to {@code self}. Returns null if it is null. */
   private NodeConfig.Node listening(NodeConfig.Node self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";
@@ -255,7 +255,8 @@ public final class ConfigReader {
             (int) settings.bytes(PART, 1 << 10, 16 << 20),
             settings.bytes("synod.limits.low-space-bytes", 0, Long.MAX_VALUE),
             settings.bytesOrOff("synod.storage.quota", MIN_QUOTA_BYTES, Long.MAX_VALUE),
-            // A commit shall be small against the state's write buffer, which is rolled by hand.
+            // A commit must be small relative to the state's write buffer, which is rotated
+            // manually.
             settings.bytes("synod.limits.commit-bytes", 0, 4 << 20),
             settings.bytes("synod.snapshots.after-bytes", 64 << 10, 1L << 40),
             settings.bytes("synod.snapshots.fetch-rate", 1 << 20, 1L << 40));
@@ -280,7 +281,7 @@ public final class ConfigReader {
   }
 
   private void refuseUnknown() {
-    // Akka's own settings, and system properties of the log that share our name.
+    // Akka's dispatcher settings and the logging system properties share the synod prefix.
     settings.acceptElsewhere("synod.storage-dispatcher.");
     settings.acceptElsewhere("synod.loop-dispatcher.");
     settings.acceptElsewhere("synod.log.");
@@ -306,7 +307,7 @@ public final class ConfigReader {
     return duration.toMillis() + " ms";
   }
 
-  /** A list of roles by their labels. */
+  /** Reads a list of roles by their labels. */
   static Set<Role> roles(Settings settings, String path) {
     Map<String, Role> known =
         Stream.of(Role.values()).collect(Collectors.toMap(Role::label, role -> role));
@@ -316,7 +317,7 @@ public final class ConfigReader {
         roles.add(known.get(label));
       } else {
         settings.problem(
-            path, label + " is no role: the roles are acceptor, proposer, learner, gateway");
+            path, label + " is not a role: the roles are acceptor, proposer, learner, gateway");
       }
     }
     return Set.copyOf(roles);

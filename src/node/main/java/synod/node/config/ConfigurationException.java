@@ -2,21 +2,21 @@ package synod.node.config;
 
 import java.util.List;
 
-/** An invalid configuration. Lists all of its problems, not only the first. */
+/** Thrown for an invalid configuration. Lists all problems, not only the first. */
 public final class ConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient List<String> problems;
 
   /**
-   * @param problems one sentence each, naming the setting or the file; at least one
+   * @param problems at least one message, each naming the setting or file
    */
   public ConfigurationException(List<String> problems) {
     super(String.join("; ", problems));
     this.problems = List.copyOf(problems);
   }
 
-  /** One sentence each, naming the setting or the file. */
+  /** Returns one message per problem, each naming the setting or file. */
   public List<String> problems() {
     return problems;
   }

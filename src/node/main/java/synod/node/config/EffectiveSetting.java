@@ -6,14 +6,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One of Synod's settings with its effective value, to be shown.
+ * A Synod setting with its effective value, for display.
  *
- * @param value as it would be written in a file
- * @param from the file with the line, {@code command line} or {@code system properties}
+ * @param value the value in configuration file syntax
+ * @param from the value's origin: a file and line, {@code command line} or {@code system
+ *     properties}
  */
 public record EffectiveSetting(String path, String value, String from) {
   /**
-   * All settings by path, including invalid and unknown ones.
+   * Returns all settings sorted by path, including invalid and unknown settings.
    *
    * @param config resolved, as {@link ConfigFiles#load} returns it
    */

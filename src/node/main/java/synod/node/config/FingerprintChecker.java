@@ -10,9 +10,10 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Keeps nodes whose cluster name, acceptors, quorums or formats differ from joining the Akka
- * cluster. Called by Akka on both sides; named in {@code application.conf}. It doesn't see a node
- * that never tries to join, so the protocol's messages carry the fingerprint too.
+ * Prevents a node with a different cluster name, acceptors, quorums or format from joining the Akka
+ * cluster. It is registered in {@code application.conf}, and Akka calls it on both sides of a join.
+ * A node that never tries to join bypasses this check, so protocol messages also carry the
+ * fingerprint.
  */
 public final class FingerprintChecker extends JoinConfigCompatChecker {
   @Override

@@ -4,25 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports of this machine for nodes that start beside each other. Any thread may use this. */
+/** Finds free ports for nodes that run on this machine. Thread-safe. */
 public final class FreePorts {
   /**
-   * Lower bound, below the range for outgoing connections, so that none of those takes a port
-   * before its node does.
+   * The range lies below the ephemeral ports, so that an outgoing connection cannot take a port
+   * before its node binds it.
    */
   private static final int FROM = 20_000;
 
   private static final int TO = 32_000;
 
   /**
-   * Goes up from a random beginning: the ports of this process are never given twice while others
-   * are left, and those of two processes that start nodes at the same moment rarely meet.
+   * Counts up from a random start, so that this process repeats a port only after wrapping around,
+   * and concurrent processes rarely collide.
    */
   private static int next = ThreadLocalRandom.current().nextInt(FROM, TO);
 
   private FreePorts() {}
 
-  /** This many different ports at which nobody listens now. */
+  /** Returns {@code count} distinct ports that are currently free. */
   public static synchronized List<Integer> find(int count) {
     List<Integer> found = new ArrayList<>();
     while (found.size() < count) {

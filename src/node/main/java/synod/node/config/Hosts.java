@@ -4,8 +4,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /**
- * The notation of hosts. An IPv6 address has no brackets by itself, as {@code java.net} wants it,
- * and has them before a port.
+ * Formats hosts. An IPv6 address has no brackets on its own, as {@code java.net} expects, and has
+ * brackets when a port follows.
  */
 public final class Hosts {
   private Hosts() {}
@@ -25,7 +25,7 @@ public final class Hosts {
     return bracketed(host) + ":" + port;
   }
 
-  /** Whether it is a name or an address that URLs and Akka can hold. Asks no name server. */
+  /** Whether the host name or address is valid in URLs and Akka addresses. Does no DNS lookup. */
   public static boolean isValid(String host) {
     try {
       URI uri = new URI("akka://synod@" + withPort(host, 1));

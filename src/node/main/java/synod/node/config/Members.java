@@ -19,20 +19,21 @@ import synod.paxos.Role;
 import synod.store.Epoch;
 
 /**
- * The members of the cluster in one epoch: who takes part, in which roles, and at which addresses.
+ * The members of the cluster in one epoch, with their roles and addresses.
  *
- * <p>In epoch 0 they are those of {@code cluster.conf}. From then on the log says who they are, and
- * a node's file only helps it to find others while its own state is old.
+ * <p>In epoch 0 the members come from {@code cluster.conf}. In later epochs the log defines them,
+ * and a node's file only helps it find peers while its own state is outdated.
  *
- * @param epoch its number
- * @param from the first slot that these members decide on
- * @param nodes those that take part, each with its roles
- * @param former the latest that have left. They are answered, so that they hear that they are out
- * @param strangers nodes that only this node's file names. If it was away for long, they may be the
- *     ones that can tell it who takes part
- * @param disks the ids of the acceptors' disks. Another disk under the same name has no vote. Those
- *     of acceptors from the beginning may be missing: there {@link synod.paxos.acceptor.Formation}
- *     says whether a disk has one
+ * @param epoch the epoch's number
+ * @param from the first slot that these members decide
+ * @param nodes the current members
+ * @param former the most recently removed members. They still get replies, so that they learn of
+ *     their removal
+ * @param strangers nodes that appear only in this node's file. After a long outage, they may be the
+ *     only nodes from which it can learn the current members
+ * @param disks the ids of the acceptors' disks. A different disk under the same node name cannot
+ *     vote. Founding acceptors may have no entry; for them, {@link synod.paxos.acceptor.Formation}
+ *     decides whether a disk can vote
  */
 public record Members(
     long epoch,
@@ -53,7 +54,8 @@ public record Members(
   }
 
   /**
-   * Those that a cluster is formed with. A node that joins later doesn't know them: it can't lead.
+   * Returns the founding members. A node that joins later does not know the real founders, so its
+   * result has no proposers and it cannot lead.
    */
   public static Members of(NodeConfig config) {
     Members first = of(config, 0, 1);
@@ -81,10 +83,10 @@ public record Members(
   }
 
   /**
-   * Those of an epoch.
+   * Returns the members of an epoch.
    *
-   * @param clusterId this node's, null if it knows none. The members of another cluster, from which
-   *     the state was restored, are void: this one begins with those that its file names
+   * @param clusterId this node's cluster id, or null if unknown. If the state was restored from
+   *     another cluster, that cluster's members are ignored and the configured members are used
    */
   public static Members of(Epoch epoch, NodeConfig config, String clusterId) {
     if (epoch.members().length == 0) {
@@ -111,7 +113,7 @@ public record Members(
     return new Members(epoch.number(), epoch.from(), nodes, former, strangers, quorums, disks);
   }
 
-  /** For {@link synod.model.Command.Configure}. */
+  /** Encodes the members for {@link synod.model.Command.Configure}. */
   public byte[] encode(String clusterId) {
     ByteWriter to = new ByteWriter();
     to.oneByte(VERSION).string(clusterId).varint(quorums.phase1()).varint(quorums.phase2());
@@ -146,7 +148,9 @@ public record Members(
     return new NodeConfig.Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(held));
   }
 
-  /** The differences between a cluster file and these members: one phrase for each node. */
+  /**
+   * Describes how a cluster file differs from these members, with one phrase per differing node.
+   */
   public List<String> differencesOf(List<NodeConfig.Node> file) {
     List<String> differences = new ArrayList<>();
     for (NodeConfig.Node member : nodes) {
@@ -160,11 +164,11 @@ public record Members(
     }
     file.stream()
         .filter(named -> node(named.name()).isEmpty())
-        .forEach(named -> differences.add(named.name() + " is no member"));
+        .forEach(named -> differences.add(named.name() + " is not a member"));
     return differences;
   }
 
-  /** As the cores see them. */
+  /** Converts the members to the form that the Paxos cores use. */
   public Configuration configuration() {
     return new Configuration(
         epoch,
@@ -188,17 +192,17 @@ public record Members(
         .toList();
   }
 
-  /** The member of this name. */
+  /** Returns the current member with this name. */
   public Optional<NodeConfig.Node> node(String name) {
     return find(nodes, name);
   }
 
-  /** The node of this name, whether or not it takes part. */
+  /** Returns the node with this name, whether or not it is a current member. */
   public Optional<NodeConfig.Node> known(String name) {
     return find(allKnown(), name);
   }
 
-  /** All nodes, whether or not they take part. */
+  /** Returns all known nodes, whether or not they are current members. */
   public List<NodeConfig.Node> allKnown() {
     return Stream.of(nodes, former, strangers).flatMap(List::stream).toList();
   }
@@ -208,7 +212,7 @@ public record Members(
   }
 
   /**
-   * Whether an acceptor has a vote with the disk that its node has.
+   * Whether an acceptor may vote with the given disk.
    *
    * @param isFounder whether the cluster was formed with that disk, or the disk was admitted later
    */
@@ -217,12 +221,15 @@ public record Members(
         && (disks.containsKey(node) ? disks.get(node).equals(disk) : isFounder);
   }
 
-  /** The name under which the marks of an acceptor's disk are kept: another disk has other ones. */
+  /**
+   * Returns the name under which an acceptor's marks are stored: its disk id if known, so that a
+   * replacement disk does not inherit them.
+   */
   public String markedAs(String acceptor) {
     return disks.getOrDefault(acceptor, acceptor);
   }
 
-  /** The quorums, with acceptors by {@link #markedAs}. */
+  /** Returns the quorums with each acceptor named by {@link #markedAs}. */
   public Quorums quorumsOfDisks() {
     return new Quorums(
         quorums.acceptors().stream().map(this::markedAs).toList(),

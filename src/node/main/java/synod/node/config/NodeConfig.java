@@ -21,20 +21,19 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * A node's whole configuration, validated: the reader refuses invalid settings with a message that
- * names them.
+ * A node's complete, validated configuration, as produced by {@link ConfigReader}.
  *
- * @param clusterName the actor system's and the cluster's name
- * @param self this node, at the address that others use
- * @param listening the same node at the address that it listens on itself
- * @param channelPort the port at which the node takes other nodes' messages; 0 for any that is free
+ * @param clusterName the name of the cluster and of the actor system
+ * @param self this node with its advertised address
+ * @param listening this node with its bind address
+ * @param channelPort the port for peer messages; 0 for any free port
  * @param nodes all nodes, including this one
  * @param joins the fingerprint of the running cluster that the node joins; empty if the cluster is
  *     formed with these acceptors
  * @param seedNodes names of the nodes through which a node joins the Akka cluster
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the data directory
- * @param learnsAfterDiskLoss whether an acceptor that has lost its data goes on as a learner, or
- *     refuses to start
+ * @param learnsAfterDiskLoss whether an acceptor that has lost its data continues as a learner
+ *     instead of refusing to start
  */
 public record NodeConfig(
     String clusterName,
@@ -60,17 +59,19 @@ public record NodeConfig(
   private static final int FORMAT = 1;
 
   /**
-   * @param etcdPort for clients of etcd
+   * A node's name, addresses and roles.
+   *
+   * @param etcdPort the port for etcd clients
    * @param roles the node's roles; a proposer or a gateway needs a learner on the same node
    */
   public record Node(
       String name, String host, int akkaPort, int httpPort, EtcdPort etcdPort, Set<Role> roles) {
-    /** Whether clients of etcd and all others come to the same port. */
+    /** Whether etcd's API and the HTTP API share a port. */
     public boolean hasOnePort() {
       return etcdPort.number() == httpPort;
     }
 
-    /** The same node without a role. */
+    /** Returns a copy of this node without the given role. */
     Node without(Role role) {
       Set<Role> left = EnumSet.noneOf(Role.class);
       left.addAll(roles);
@@ -78,22 +79,22 @@ public record NodeConfig(
       return new Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(left));
     }
 
-    /** The node's actor system in a cluster of this name. */
+    /** Returns the address of the node's actor system in the named cluster. */
     public String akkaAddress(String clusterName) {
       return "akka://" + clusterName + "@" + Hosts.withPort(host, akkaPort);
     }
 
-    /** The base URL for clients, without a slash at the end. */
+    /** The base URL for clients, without a trailing slash. */
     public String url(boolean tls) {
       return url(tls, httpPort);
     }
 
-    /** The base URL for clients of etcd, without a slash at the end. */
+    /** The base URL for etcd clients, without a trailing slash. */
     public String etcdUrl(boolean tls) {
       return url(tls, etcdPort.number());
     }
 
-    /** The address for other nodes, in the form of the other URLs. */
+    /** The peer address, formatted as a URL. */
     public String peerUrl(boolean tls) {
       return url(tls, akkaPort);
     }
@@ -104,23 +105,23 @@ public record NodeConfig(
   }
 
   /**
-   * The port at which a node serves clients of etcd.
+   * The port on which a node serves etcd clients.
    *
-   * @param isNamed whether the configuration names it; the default may be taken by another program,
-   *     without which the node serves all the same
+   * @param isNamed whether the port is configured explicitly. If the default port is in use, the
+   *     node runs without it
    */
   public record EtcdPort(int number, boolean isNamed) {}
 
   /**
    * The protocol's timeouts and intervals.
    *
-   * @param heartbeatInterval the leader's; well below the minimum election timeout
+   * @param heartbeatInterval time between the leader's heartbeats; well below the minimum election
+   *     timeout
    * @param electionTimeoutMin a leader that is silent for this long is suspected to be down
-   * @param electionTimeoutMax each wait is drawn between the minimum and this
-   * @param retransmitInterval the first repeat of an unanswered message; doubles up to ten times
-   *     that
-   * @param drainTime how long a node that is stopping still serves requests, though it isn't ready
-   *     any more
+   * @param electionTimeoutMax upper bound of the randomized election timeout
+   * @param retransmitInterval delay before an unanswered message is first resent; doubles up to ten
+   *     times this value
+   * @param drainTime how long a stopping node keeps serving requests after it reports not ready
    */
   public record Timing(
       Duration heartbeatInterval,
@@ -134,16 +135,14 @@ public record NodeConfig(
   /**
    * Limits on memory, messages and disk space.
    *
-   * @param pipelineDepth slots in flight at once
+   * @param pipelineDepth maximum number of slots in flight
    * @param maxBatchBytes the size at which a batch for a slot is full
-   * @param maxRequestsInFlight limit on the requests in flight at a gateway
-   * @param lowSpaceBytes with less free space than this on the data directory's disk, the acceptor
-   *     refuses accepts
-   * @param quotaBytes with more than this in a data directory, the gateways of all nodes refuse
-   *     puts; 0 for no quota
-   * @param commitBytes size of the state's write buffer in front of the disk
+   * @param maxRequestsInFlight maximum number of requests in flight at a gateway
+   * @param lowSpaceBytes free disk space below which the acceptor refuses accepts
+   * @param quotaBytes data directory size above which all gateways refuse puts; 0 for no quota
+   * @param commitBytes how much the state buffers before it commits to disk
    * @param snapshotAfterBytes bytes of the log that are applied between two snapshots
-   * @param snapshotFetchRate limit on the bytes per second when a peer's snapshot is fetched
+   * @param snapshotFetchRate maximum bytes per second when fetching a peer's snapshot
    */
   public record Limits(
       int pipelineDepth,
@@ -157,11 +156,11 @@ public record NodeConfig(
       long snapshotFetchRate) {}
 
   /**
-   * The chaos scheduler's settings at start.
+   * The chaos scheduler's initial settings.
    *
-   * @param roles the roles that are stopped; none at all means off
+   * @param roles the roles that may be stopped; empty disables chaos
    * @param meanTimeBetweenFailures per role
-   * @param seed of this node's schedule, the same for all nodes: each mixes in its name
+   * @param seed the schedule's random seed. All nodes share it, and each mixes in its own name
    */
   public record Chaos(
       Set<Role> roles,
@@ -173,13 +172,13 @@ public record NodeConfig(
   /**
    * Access control and encryption.
    *
-   * @param tls between nodes; empty if they use none
-   * @param clientTls at the ports for clients; empty if these use none
-   * @param tokens of the HTTP interface; without them, everybody who reaches it may do everything
+   * @param tls peer TLS; empty if disabled
+   * @param clientTls TLS on the client ports; empty if disabled
+   * @param tokens the HTTP API's tokens; if empty, no token is required
    * @param chaosOverHttp whether the chaos scheduler can be controlled over HTTP
-   * @param hostNames by which clients may address a node without tokens, beside the hosts in the
-   *     cluster's configuration
-   * @param userTokenTtl time after its last use at which a user's token ends
+   * @param hostNames host names by which clients may address a node that has no tokens, in addition
+   *     to the hosts in the cluster's configuration
+   * @param userTokenTtl how long after its last use a user's token expires
    */
   public record Security(
       Optional<Tls> tls,
@@ -204,16 +203,16 @@ public record NodeConfig(
           .min(Comparator.comparing(OwnCertificate::expires));
     }
 
-    /** Everything at its default, which is for nodes on the loopback interface alone. */
+    /** The defaults, which are suitable only for nodes on the loopback interface. */
     public static final Security NONE = new Security(Optional.empty(), Optional.empty(), false);
   }
 
   /**
-   * Settings of the cluster's own housekeeping.
+   * Settings of the cluster's background maintenance.
    *
-   * @param historyRevisions limit on the changes in the history
-   * @param historyBytes limit on the size of the history in bytes
-   * @param compareInterval how often each replica reports its state to the others
+   * @param historyRevisions maximum number of revisions in the history
+   * @param historyBytes maximum size of the history in bytes
+   * @param compareInterval how often each replica reports its state to its peers
    */
   public record Housekeeping(long historyRevisions, long historyBytes, Duration compareInterval) {
     /** The default configuration. */
@@ -222,9 +221,10 @@ public record NodeConfig(
   }
 
   /**
-   * A hash of the settings that a cluster was formed with, in 16 hexadecimal digits, by which its
-   * nodes know each other: the cluster's name, the acceptors (in any order), the sizes of the
-   * quorums and the format of messages and storage. It stays the same when members are replaced.
+   * Returns a hash, in 16 hexadecimal digits, by which the nodes of a cluster recognize each other.
+   * It covers the settings that the cluster was formed with: its name, the acceptors (in any
+   * order), the quorum sizes, and the message and storage format. It does not change when members
+   * are replaced.
    */
   public String fingerprint() {
     return joins.orElseGet(this::ownFingerprint);
@@ -248,7 +248,11 @@ public record NodeConfig(
     }
   }
 
-  /** The node of this name. @throws IllegalArgumentException if there is none */
+  /**
+   * Returns the node with this name.
+   *
+   * @throws IllegalArgumentException if there is no such node
+   */
   public Node node(String name) {
     return nodes.stream()
         .filter(node -> node.name().equals(name))

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The ports of a node of a local cluster.
+ * The ports of a node in a local cluster.
  *
- * @param akka for the other nodes
- * @param http for clients
- * @param etcd for clients of etcd; 0 for the default
+ * @param akka the peer port
+ * @param http the client port
+ * @param etcd the port for etcd clients; 0 for the default
  */
 public record Ports(int akka, int http, int etcd) {
-  /** With the default port for clients of etcd. */
+  /** Uses the default port for etcd clients. */
   public Ports(int akka, int http) {
     this(akka, http, 0);
   }
@@ -21,7 +21,7 @@ public record Ports(int akka, int http, int etcd) {
     return IntStream.range(0, nodes).mapToObj(i -> new Ports(akka + i, http + i)).toList();
   }
 
-  /** Ports at which nobody on this machine listens now. */
+  /** Returns ports that are currently free on this machine. */
   public static List<Ports> free(int nodes) {
     List<Integer> ports = FreePorts.find(3 * nodes);
     return IntStream.range(0, nodes)

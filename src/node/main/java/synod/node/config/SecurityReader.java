@@ -15,9 +15,9 @@ import synod.node.security.LocalAccess;
 import synod.node.security.Tls;
 
 /**
- * Reads and validates {@code synod.security}, with the files named there, and whether chaos can be
- * controlled over HTTP. Reports problems to its {@link Settings} and continues, so its result is
- * valid only if there are none.
+ * Reads and validates {@code synod.security}, the files that it names, and {@code
+ * synod.chaos.http}. Reports problems to its {@link Settings} and continues, so its result is valid
+ * only if there are none.
  */
 final class SecurityReader {
   private static final String SECURITY = "synod.security";
@@ -26,14 +26,14 @@ final class SecurityReader {
   private static final String OPERATOR_TOKENS = SECURITY + ".operator-tokens-file";
   static final String TLS = SECURITY + ".tls";
 
-  /** In a path, stands for the node's name. */
+  /** Placeholder for the node's name in a path. */
   private static final String NODE = "{node}";
 
   private static final Pattern ANY_OR_NOTHING = Pattern.compile(".*");
 
   /**
-   * Addresses that only this machine can reach. Names other than localhost don't count: they may
-   * resolve to anything.
+   * Addresses that only this machine can reach. Names other than localhost are excluded because
+   * they may resolve to anything.
    */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|::1|(0+:){7}0*1");
@@ -76,7 +76,7 @@ final class SecurityReader {
         tls, clientTls, tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
   }
 
-  /** The files for HTTP access to the node; they aren't read here. */
+  /** Locates the files for HTTP access to the node, without reading them. */
   LocalAccess localAccess() {
     boolean isSeparate = !text(ClientTlsReader.PATH + ".certificate").isEmpty();
     Optional<Path> ca = path(isSeparate ? file(ClientTlsReader.PATH + ".ca") : "");

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads settings one by one and collects all problems instead of stopping at the first. An invalid
- * setting yields a placeholder of the right type; rules between settings check {@link #valid}
- * first. A setting that was never read is unknown.
+ * setting yields a placeholder of the right type, so checks that combine settings call {@link
+ * #valid} first. A setting that was never read is reported as unknown.
  */
 final class Settings {
   private static final String HOST =
@@ -55,7 +55,7 @@ final class Settings {
     problems.add(prefix + path + ": " + what + where(path));
   }
 
-  /** Whether all of these could be read and have no problems. */
+  /** Whether no problem has been reported for any of these settings. */
   boolean valid(String... paths) {
     return Set.of(paths).stream().noneMatch(bad::contains);
   }
@@ -66,7 +66,7 @@ final class Settings {
     return config.hasPath(path);
   }
 
-  /** Text of a given form; {@code what} completes the message "must be ...". */
+  /** Reads a string that must match a pattern; {@code what} completes the message "must be ...". */
   String text(String path, Pattern form, String what) {
     String text = read(path, Config::getString, "", what);
     if (valid(path) && !form.matcher(text).matches()) {
@@ -75,7 +75,7 @@ final class Settings {
     return text;
   }
 
-  /** A host's name or address; an IPv6 address without brackets, with which it may be written. */
+  /** Reads a host name or address, and removes any brackets around an IPv6 address. */
   String host(String path) {
     String host = read(path, Config::getString, "", HOST);
     if (valid(path) && !Hosts.isValid(Hosts.bare(host))) {
@@ -117,7 +117,7 @@ final class Settings {
     return text.equals("off") ? 0 : bytes(path, min, max);
   }
 
-  /** From 1 ms to 1 hour. */
+  /** Reads a duration between 1 ms and 1 hour. */
   Duration duration(String path) {
     Duration duration = read(path, Config::getDuration, Duration.ZERO, "a time, as in 60 ms");
     if (valid(path)
@@ -128,7 +128,7 @@ final class Settings {
     return duration;
   }
 
-  /** A list of words without repetition; in one string they are separated by commas. */
+  /** Reads distinct words, given as a list or as one comma-separated string. */
   List<String> words(String path) {
     List<String> words = read(path, Settings::wordsAt, List.of(), "a list, as in [n1, n2]");
     Set<String> seen = new HashSet<>();
@@ -148,7 +148,7 @@ final class Settings {
     return text.isEmpty() ? List.of() : List.of(text.split("\\s*,\\s*"));
   }
 
-  /** The elements of a list of objects; problems in them are reported here. */
+  /** Reads a list of objects. Problems in the elements are added to this instance's problems. */
   List<Settings> objects(String path) {
     List<Settings> objects = new ArrayList<>();
     List<? extends Config> found =
@@ -159,12 +159,12 @@ final class Settings {
     return objects;
   }
 
-  /** Accepts a setting that is read elsewhere; if the path ends with a dot, all below it. */
+  /** Marks a setting as known because it is read elsewhere. A trailing dot covers a subtree. */
   void acceptElsewhere(String path) {
     asked.add(path);
   }
 
-  /** Reports every setting that begins with this and was never read. */
+  /** Reports every setting with this prefix that was never read. */
   void refuseUnknown(String start) {
     config.entrySet().stream()
         .map(Map.Entry::getKey)
@@ -246,12 +246,12 @@ final class Settings {
     return origin.lineNumber() < 0 ? file : file + ": " + origin.lineNumber();
   }
 
-  /** The message of an error in a file, which names the file and the line, on one line. */
+  /** Returns a parse error's message, which names the file and line, as a single line. */
   static String oneLine(ConfigException e) {
     return e.getMessage().replaceAll("\\s+", " ").strip();
   }
 
-  /** All of them, or "none". */
+  /** Joins the names with commas, or returns "none". */
   static String list(Collection<String> names) {
     return names.isEmpty() ? "none" : String.join(", ", names);
   }

@@ -1,6 +1,6 @@
 package synod.node.config;
 
-/** A replica can't start here; the message is for the operator, complete by itself. */
+/** Thrown if a replica cannot start. The message is self-contained and meant for the operator. */
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

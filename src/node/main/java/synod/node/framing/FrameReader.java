@@ -17,27 +17,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads the frames that one connection to an Akka port brings, in the format of Akka's Artery over
- * TCP: {@code AKKA}, the number of a stream, and then for each message its length and content.
+ * Reads the frames of one inbound connection to an Akka port, in Artery's TCP format: {@code AKKA},
+ * a stream id, and then each message's length and content.
  *
- * <p>Without TLS anybody who reaches the port may send anything. So a frame longer than Akka's
- * maximum ends its connection, and the unfinished frames of all connections share a limited amount
- * of memory ({@link UnfinishedFrames}).
+ * <p>Without TLS, anyone who can reach the port can send arbitrary bytes. Therefore a frame above
+ * Akka's maximum size closes its connection, and the unfinished frames of all connections share a
+ * memory limit ({@link UnfinishedFrames}).
  */
 public abstract class FrameReader extends GraphStage<FlowShape<ByteString, EnvelopeBuffer>> {
   private static final byte[] MAGIC = "AKKA".getBytes(StandardCharsets.US_ASCII);
 
   private static final int CONTROL = 1;
 
-  /** Synod's nodes don't use this one; the Akka of an application around a node may. */
+  /** Akka's large-message stream. Synod does not use it, but an embedding application may. */
   private static final int LARGE = 3;
 
   private static final String SETTINGS = "akka.remote.artery.advanced.";
 
-  /** Memory allocated for a frame before more of it than this has arrived. */
+  /** Initial buffer size for a frame. The buffer grows only as data arrives. */
   private static final int FIRST_BYTES = 1 << 10;
 
-  /** Limit on the memory for unfinished frames, in ordinary frames of the maximum length. */
+  /** Memory limit for unfinished frames, as a multiple of the maximum ordinary frame size. */
   private static final int MAX_UNFINISHED = 16;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -59,14 +59,14 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
   }
 
   private final class Connection extends GraphStageLogic {
-    /** Bytes that have arrived and aren't read yet. */
+    /** Bytes that were received but not yet parsed. */
     private ByteBuffer rest = NOTHING;
 
-    /** The beginning of the connection, then the length of each frame. */
+    /** Holds the connection header first, and then each frame's length prefix. */
     private final ByteBuffer head =
         ByteBuffer.allocate(MAGIC.length + 1).order(ByteOrder.LITTLE_ENDIAN);
 
-    /** 0 until it is known. */
+    /** The stream id; 0 until the connection header has been read. */
     private int stream;
 
     private Config settings;
@@ -79,7 +79,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
     private int length;
     private int filled;
 
-    /** Ends this connection, from any thread, if its frame is still unfinished. */
+    /** Closes this connection if its frame is still unfinished. Callable from any thread. */
     private Runnable evict;
 
     Connection() {
@@ -128,7 +128,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
       UNFINISHED.release(evict);
     }
 
-    /** Passes on the next frame, or asks for more bytes. */
+    /** Emits the next frame, or requests more bytes. */
     private void advance() {
       try {
         EnvelopeBuffer next = next();
@@ -144,7 +144,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
       }
     }
 
-    /** Null if no whole frame has arrived. */
+    /** Returns the next complete frame, or null if more bytes are needed. */
     private EnvelopeBuffer next() throws BadFrame {
       while (rest.hasRemaining()) {
         if (frame == null) {
@@ -156,7 +156,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
           return finish();
         }
       }
-      // What has been read may be large, and the next bytes may never come.
+      // Release the consumed buffer: it may be large, and more bytes may never arrive.
       rest = NOTHING;
       if (frame != null) {
         UNFINISHED.hold(evict, frame.length, maxUnfinished);
@@ -176,7 +176,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
         if (!Arrays.equals(head.array(), 0, MAGIC.length, MAGIC, 0, MAGIC.length)
             || stream < CONTROL
             || stream > LARGE) {
-          throw new BadFrame("it is no connection of a node");
+          throw new BadFrame("it does not speak Akka's protocol");
         }
         if (stream == LARGE) {
           maxLength = settings.getBytes(SETTINGS + "maximum-large-frame-size");
@@ -212,7 +212,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
     }
   }
 
-  /** Ends one connection. */
+  /** A protocol violation or eviction that closes the connection. */
   private static final class BadFrame extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The memory of unfinished frames, over all connections of this process. Above the limit, those
- * connections are ended whose frames have been unfinished for longest: the frame of a node is
- * finished within moments. May be used by any thread.
+ * Tracks the memory of unfinished frames across all connections of this process. Above the limit,
+ * the connections with the oldest unfinished frames are closed, since a real peer finishes a frame
+ * quickly. Thread-safe.
  */
 final class UnfinishedFrames {
-  /** The bytes of each frame by the call that ends its connection, the oldest frame first. */
+  /** The size of each frame, oldest first, keyed by the callback that closes its connection. */
   private final Map<Runnable, Integer> held = new LinkedHashMap<>();
 
   private long bytes;
 
   /**
-   * Counts the memory of a frame that has begun or grown.
+   * Accounts for the memory of a new or grown frame.
    *
-   * @param evict ends the connection; may be called on any thread
-   * @param maxBytes limit for all frames
+   * @param evict closes the connection; may be called on any thread
+   * @param maxBytes the limit for all frames together
    */
   void hold(Runnable evict, int size, long maxBytes) {
     List<Runnable> evicted = new ArrayList<>();
@@ -39,7 +39,7 @@ final class UnfinishedFrames {
     evicted.forEach(Runnable::run);
   }
 
-  /** The frame is whole, or its connection has ended. */
+  /** Releases a frame's memory when the frame is complete or its connection has closed. */
   synchronized void release(Runnable evict) {
     Integer size = held.remove(evict);
     bytes -= size == null ? 0 : size;

@@ -14,12 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The bearer tokens that a node accepts, with their permissions. Keeps only their hashes, so that
- * no dump, log or message can show a token; comparisons take constant time. May be used by any
- * thread.
+ * The bearer tokens that a node accepts, with their permissions. Only hashes are stored, so that no
+ * heap dump, log or message can reveal a token. Comparisons take constant time. Thread-safe.
  */
 public final class AccessTokens {
-  /** A bearer token by RFC 6750, long enough not to be guessed. */
+  /** RFC 6750 bearer token syntax, with a minimum length that prevents guessing. */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{16,500}={0,2}");
 
   private record Entry(byte[] hash, Set<Permission> permissions) {
@@ -39,11 +38,11 @@ public final class AccessTokens {
   }
 
   /**
-   * Reads a tokens file. Each line holds permissions, separated by commas, then a space and the
-   * token; empty lines and those that begin with {@code #} are ignored.
+   * Reads a tokens file. Each line has comma-separated permissions, a space and the token. Blank
+   * lines and lines that start with {@code #} are ignored.
    *
-   * @throws IOException if the file can't or mustn't be read, or a line is malformed; the message
-   *     names file and line, never a token
+   * @throws IOException if the file is unreadable or insecure, or a line is malformed; the message
+   *     names the file and line, never a token
    */
   public static AccessTokens read(Path file) throws IOException {
     return new AccessTokens(file, entries(file), true);
@@ -60,10 +59,10 @@ public final class AccessTokens {
   }
 
   /**
-   * Reads the file again; its tokens are those that count from now on.
+   * Reloads the file. Changes take effect for subsequent requests.
    *
-   * @return whether it held something new
-   * @throws IOException as {@link #read}; then nothing changes
+   * @return whether the tokens changed
+   * @throws IOException as for {@link #read}; the previous tokens then stay in use
    */
   public synchronized boolean renew() throws IOException {
     List<Entry> now = entries(file);
@@ -82,10 +81,10 @@ public final class AccessTokens {
   }
 
   /**
-   * A token of the file to show to the nodes that read it too: the first that allows something, or
-   * else the first of all.
+   * Returns a token for calling nodes that use this file: the first token with the wanted
+   * permission, or else the file's first token.
    *
-   * @throws IOException as {@link #read}
+   * @throws IOException as for {@link #read}
    */
   static String first(Path file, Permission wanted) throws IOException {
     List<String> tokens = new ArrayList<>();
@@ -104,8 +103,8 @@ public final class AccessTokens {
   /** Handles each line that holds a token. */
   private interface Line {
     /**
-     * @param words permissions, and the token
-     * @param place for messages
+     * @param words the permissions and the token
+     * @param place the file and line, for error messages
      */
     void take(String[] words, String place) throws IOException;
   }
@@ -166,11 +165,11 @@ public final class AccessTokens {
     return Set.copyOf(permissions);
   }
 
-  /** The permissions of a token; none if it is unknown. */
+  /** Returns a token's permissions, which are empty for an unknown token. */
   public Set<Permission> of(String token) {
     byte[] presented = hash(token);
     Set<Permission> found = Set.of();
-    // Always to the end, so that the time doesn't reveal which entry matched.
+    // Scan all entries, so that timing does not reveal which entry matched.
     for (Entry entry : entries) {
       if (MessageDigest.isEqual(entry.hash, presented)) {
         found = entry.permissions;

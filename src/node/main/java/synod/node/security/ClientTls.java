@@ -14,9 +14,8 @@ import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * TLS at the ports for clients, however the node was started. The certificate, the CAs and the
- * revocation list are renewed separately, so that one invalid file cannot delay a revocation.
- * Thread-safe.
+ * TLS on the client ports. The certificate, the CAs and the revocation list are reloaded
+ * separately, so that one invalid file cannot delay a revocation. Thread-safe.
  */
 public final class ClientTls implements X509TrustManager {
   /**
@@ -78,7 +77,7 @@ public final class ClientTls implements X509TrustManager {
     return new ReloadingKeys(own);
   }
 
-  /** Whether there is a CA by which certificates of clients can be checked. */
+  /** Whether a CA is available for verifying client certificates. */
   public boolean hasCa() {
     return !cas.get().isEmpty();
   }

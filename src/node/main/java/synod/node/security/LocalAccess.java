@@ -6,10 +6,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * HTTP access to the nodes for programs of the same machine and user, from the nodes' own
- * configuration. Reads the files only when their contents are needed.
+ * The files from the nodes' configuration that local tools, run by the same user, need for HTTP
+ * access. The files are read on demand.
  *
- * @param ca the certificate authority of the nodes' certificates; empty without TLS
+ * @param ca the CA of the nodes' certificates; empty without TLS
  * @param tokensFile empty if the nodes need no token
  */
 public record LocalAccess(Optional<Path> ca, Optional<Path> tokensFile) {
@@ -22,9 +22,9 @@ public record LocalAccess(Optional<Path> ca, Optional<Path> tokensFile) {
   }
 
   /**
-   * A token that may write, if there is one. Empty if the nodes need no token.
+   * Returns a token, preferably with write permission, or empty if the nodes need no token.
    *
-   * @throws IOException if the file can't or mustn't be read; the message names it and says why
+   * @throws IOException if the file is unreadable or insecure; the message names it and says why
    */
   public Optional<String> token() throws IOException {
     return tokensFile.isPresent()

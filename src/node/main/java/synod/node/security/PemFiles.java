@@ -90,12 +90,14 @@ final class PemFiles {
         parsed.add(parser.parse(factory, new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
       }
     } catch (GeneralSecurityException e) {
-      throw new IOException(file + ": is no " + what, e);
+      throw new IOException(file + ": is not a " + what, e);
     }
     return List.copyOf(parsed);
   }
 
-  /** The PEM blocks with this label, including an unfinished one; the whole text if it has none. */
+  /**
+   * Returns the PEM blocks with this label, including a truncated block, or else the whole text.
+   */
   private static List<String> blocks(String text, String label) {
     Pattern block =
         Pattern.compile("(?s)-----BEGIN (" + label + ")-----.*?(-----END \\1-----|\\z)");
@@ -129,11 +131,11 @@ final class PemFiles {
         default -> DERPrivateKeyLoader.load(key);
       };
     } catch (Exception e) {
-      // Akka's Scala code throws undeclared exceptions, depending on the damage.
+      // Akka's Scala code throws various undeclared exceptions for malformed keys.
       throw new IOException(
           file
-              + ": is no private key that can be read here;"
-              + " \"openssl pkcs8 -topk8 -nodes\" makes one of any RSA or EC key",
+              + ": is not a supported private key;"
+              + " \"openssl pkcs8 -topk8 -nodes\" converts any RSA or EC key",
           e);
     }
   }
@@ -148,8 +150,8 @@ final class PemFiles {
   }
 
   /**
-   * Decodes the format that cfssl writes (RFC 5915): a DER sequence that starts with a version of
-   * three bytes and the secret number. The curve is taken from the certificate.
+   * Decodes the format that cfssl writes (RFC 5915): a DER sequence that starts with a three-byte
+   * version and the private value. The curve is taken from the certificate.
    */
   private static PrivateKey sec1(byte[] der, ECPublicKey shown) throws GeneralSecurityException {
     int version = der[1] < 0 ? 2 + (der[1] & 0x7f) : 2;

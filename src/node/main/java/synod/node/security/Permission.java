@@ -2,19 +2,19 @@ package synod.node.security;
 
 import java.util.Locale;
 
-/** A permission of a token for the HTTP interface. Each of the others includes {@link #READ}. */
+/** A permission of an HTTP API token. Every permission implies {@link #READ}. */
 public enum Permission {
-  /** To read keys, status, digest and metrics. */
+  /** Allows reading keys, status, digest and metrics. */
   READ,
-  /** To change keys and to use sessions. */
+  /** Allows changing keys and using sessions. */
   WRITE,
-  /** To move leadership, to set log levels, and to list users and roles. */
+  /** Allows transferring leadership, setting log levels, and listing users and roles. */
   ADMIN,
-  /** To stop roles of the node, and to see what is stopped. */
+  /** Allows stopping the node's roles and listing the stopped roles. */
   CHAOS,
-  /** To change the members of the cluster. */
+  /** Allows membership changes. */
   MEMBERS,
-  /** To copy everything: all keys, their history and the sessions. */
+  /** Allows copying all data: keys, their history and the sessions. */
   BACKUP;
 
   /** The name used in tokens files and messages. */

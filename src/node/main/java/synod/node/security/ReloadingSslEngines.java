@@ -11,9 +11,10 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * TLS between nodes. Reads the files again when a connection is made, every few seconds at most;
- * files that can't be used leave the ones before in use, where Akka's own provider would refuse all
- * connections. Checks that both certificates have a name in common. Made by Akka, by name.
+ * Provides Akka's TLS engines for peer connections. Reloads the files when a connection is opened,
+ * at most every 10 seconds. If they are invalid, the previous files stay in use, whereas Akka's own
+ * provider would refuse all connections. Verifies that both certificates share a name. Akka
+ * instantiates this class by reflection.
  */
 public final class ReloadingSslEngines implements SSLEngineProvider {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslEngines.class);
@@ -53,7 +54,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
       try {
         tls.renew();
       } catch (IOException e) {
-        // The node's Renewal says it where people see it.
+        // The node's periodic reload reports this error to the operator.
         LOG.debug("the files for TLS can't be used, those read before stay in use", e);
       }
     }

@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 
 /**
- * Reads files that hold secrets: tokens and private keys. Refuses a file that every user of the
- * machine may read or write; no message reveals its contents.
+ * Reads files that contain secrets: tokens and private keys. Refuses world-readable and
+ * world-writable files. Error messages never reveal a file's contents.
  */
 public final class SecretFile {
   private static final long LARGEST = 64 << 10;
@@ -18,9 +18,9 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * The file's text.
+   * Returns the file's text.
    *
-   * @throws IOException if it can't or mustn't be read; the message names the file and says why
+   * @throws IOException if the file is unreadable or insecure; the message names it and says why
    */
   public static String read(Path file) throws IOException {
     requireReadable(file);
@@ -36,7 +36,7 @@ public final class SecretFile {
     try {
       return Files.readString(file);
     } catch (CharacterCodingException e) {
-      throw new IOException(file + ": is no text", e);
+      throw new IOException(file + ": is not a text file", e);
     }
   }
 
@@ -49,7 +49,7 @@ public final class SecretFile {
     }
   }
 
-  /** None where the file system doesn't support them. */
+  /** Returns the POSIX permissions, or an empty set if the file system does not support them. */
   private static Set<PosixFilePermission> permissions(Path file) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     return view == null ? Set.of() : view.readAttributes().permissions();

@@ -47,7 +47,7 @@ public final class Tls implements Encryption {
   private final Path caFile;
   private final Reloadable<Contents> contents;
 
-  /** Replaced at each renewal, so that no session from before it can be resumed. */
+  /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
   private volatile SSLContext context;
 
   private Tls(Path certificate, Path key, Path ca) throws IOException {
@@ -59,22 +59,22 @@ public final class Tls implements Encryption {
   }
 
   /**
-   * Reads and checks the files.
+   * Reads and validates the files.
    *
-   * @param certificate followed by its intermediate CAs, if there are any
-   * @param key RSA or EC, not encrypted; only its user and group may have access to it
-   * @param ca one or more certificates
-   * @throws IOException if one can't be used; the message names the file and says why
+   * @param certificate the certificate, followed by any intermediate CAs
+   * @param key an unencrypted RSA or EC key, accessible only to its owner and group
+   * @param ca one or more CA certificates
+   * @throws IOException if a file is invalid; the message names it and says why
    */
   public static Tls read(Path certificate, Path key, Path ca) throws IOException {
     return new Tls(certificate, key, ca);
   }
 
   /**
-   * Reads the files again. Changes take effect for new connections.
+   * Reloads the files. Changes take effect for new connections.
    *
    * @return whether the files have changed
-   * @throws IOException if one can't be used, as {@link #read}; then nothing changes
+   * @throws IOException as for {@link #read}; the previous contents then stay in use
    */
   public synchronized boolean renew() throws IOException {
     boolean isNew = contents.renew();
@@ -117,8 +117,8 @@ public final class Tls implements Encryption {
   }
 
   /**
-   * Akka settings that restrict an actor system to peers with a certificate of the CA, as client
-   * and as server: see {@link ReloadingSslEngines}.
+   * Returns Akka settings that require mutual TLS with certificates issued by the CA; see {@link
+   * ReloadingSslEngines}.
    */
   public Map<String, Object> akkaSettings() {
     return Map.of(
@@ -134,7 +134,7 @@ public final class Tls implements Encryption {
         caFile.toString());
   }
 
-  /** What {@link #akkaSettings} were made of. */
+  /** Reads the files named in settings that {@link #akkaSettings} produced. */
   static Tls ofAkkaSettings(Config settings) throws IOException {
     Config files = settings.getConfig(AKKA + "rotating-keys-engine");
     return read(
@@ -143,7 +143,7 @@ public final class Tls implements Encryption {
         Path.of(files.getString("ca-cert-file")));
   }
 
-  /** For one connection between nodes, both of which must show a certificate. */
+  /** Creates an engine for one peer connection, on which both sides must present a certificate. */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
     SSLEngine engine = context.createSSLEngine(host, port);
@@ -165,8 +165,9 @@ public final class Tls implements Encryption {
   }
 
   /**
-   * Why the other side is no node. The certificates of both must have a name in common, and the
-   * other's must be for a server: that of a user may have any name.
+   * Returns why the peer is not a node of this cluster, if it is not. Both certificates must share
+   * a name, and the peer's must be valid for server authentication, because a user's client
+   * certificate may have any name.
    */
   Option<Throwable> problemWith(SSLSession session) {
     try {
@@ -175,7 +176,9 @@ public final class Tls implements Encryption {
       if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
         return Option.apply(
             new SSLException(
-                "the certificate of " + other.getSubjectX500Principal() + " is for no node"));
+                "the certificate of "
+                    + other.getSubjectX500Principal()
+                    + " is not a node certificate"));
       }
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return Option.apply(e);

@@ -4,10 +4,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.paxos.ProtocolEvent;
 
-/**
- * Writes a node's events to the log, one line each: rare events at INFO, those of every slot at
- * TRACE.
- */
+/** Logs a node's events, one line each: rare events at INFO or above, per-slot events at TRACE. */
 public final class EventLogger {
   private static final Logger LOG = LoggerFactory.getLogger("synod.events");
 
@@ -24,13 +21,13 @@ public final class EventLogger {
           stopped.downtime().toMillis());
     } else if (event instanceof NodeEvent.RoleFailed failed) {
       LOG.warn(
-          "{} {} failed, and is away until it has restarted by itself: {}",
+          "{} {} failed and will restart automatically: {}",
           failed.node(),
           failed.role().label(),
           failed.reason());
     } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
       LOG.error(
-          "{} {} stopped for good: {}. The cluster does without it until the cause is mended and the node is restarted",
+          "{} {} stopped permanently: {}. The cluster runs without it until the cause is fixed and the node is restarted",
           failed.node(),
           failed.role().label(),
           failed.reason());
@@ -51,9 +48,7 @@ public final class EventLogger {
           changed.unreachable());
     } else if (event instanceof NodeEvent.LongTurn turn) {
       LOG.debug(
-          "{}: the roles' thread was busy or stood still for {} ms",
-          turn.node(),
-          turn.nanos() / 1_000_000);
+          "{}: the event loop was busy or paused for {} ms", turn.node(), turn.nanos() / 1_000_000);
     } else if (event instanceof NodeEvent.EpochBegan began) {
       LOG.info(
           "{}: epoch {} begins, with the acceptors {}",
@@ -76,14 +71,14 @@ public final class EventLogger {
       }
     } else if (event instanceof NodeEvent.SnapshotFailed failed) {
       LOG.warn(
-          "{} has taken no snapshot: {}. It serves on, but the log may grow until one succeeds",
+          "{} failed to take a snapshot: {}. It keeps serving, but the log may grow until one succeeds",
           failed.node(),
           failed.reason());
     } else if (event instanceof NodeEvent.SpaceChanged space) {
       LOG.warn(
           space.low()
               ? "{}: the disk is nearly full: new values are not accepted"
-              : "{}: the disk has room again: new values are accepted",
+              : "{}: the disk has free space again: new values are accepted",
           space.node());
     }
   }
@@ -123,7 +118,7 @@ public final class EventLogger {
           fetched.peer());
     } else if (event instanceof ProtocolEvent.SnapshotDropped dropped) {
       LOG.info(
-          "{} gives up the snapshot of slot {} from {}: {}",
+          "{} abandons the snapshot of slot {} from {}: {}",
           step.node(),
           dropped.slot(),
           dropped.peer(),
@@ -131,7 +126,7 @@ public final class EventLogger {
     } else if (event instanceof ProtocolEvent.SnapshotInstalled installed) {
       LOG.info("{} has installed a snapshot of slot {}", step.node(), installed.slot());
     } else if (event instanceof ProtocolEvent.PreCampaignStarted) {
-      LOG.debug("{} misses the leader and asks the acceptors", step.node());
+      LOG.debug("{} has lost contact with the leader and polls the acceptors", step.node());
     } else if (event instanceof ProtocolEvent.BallotRejected
         || event instanceof ProtocolEvent.CatchingUp
         || event instanceof ProtocolEvent.PromiseRaised) {

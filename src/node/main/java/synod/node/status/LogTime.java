@@ -5,17 +5,17 @@ import synod.store.KvStateMachine;
 import synod.store.log.LogClock;
 
 /**
- * The log's time at a node's replica. Only entries move it, so that leases would never end while
- * nobody writes: the leader's node adds an entry when one is due.
+ * The log time at a node's replica. Only log entries advance it, so leases would never expire in an
+ * idle cluster. The leader's node therefore appends an entry when one is due.
  *
- * @param millis as of the last applied entry
+ * @param millis the log time of the last applied entry
  * @param nextLeaseEnd see {@link KvStateMachine#nextLeaseEnd}
  * @param seenAt when that entry was applied, in nanoseconds of the node's clock
  */
 public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
   /**
-   * The longest time between two entries while there are leases. Beyond {@link
-   * LogClock#MAX_STEP_MILLIS} time is lost, and leases would end late.
+   * Maximum time between two entries while leases exist. Log time advances by at most {@link
+   * LogClock#MAX_STEP_MILLIS} per entry, so longer gaps would make leases expire late.
    */
   static final Duration MAX_PAUSE = Duration.ofMillis(LogClock.MAX_STEP_MILLIS / 2);
 
@@ -24,8 +24,8 @@ public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
   }
 
   /**
-   * The time in nanoseconds until an entry is due, negative if it is overdue; the greatest number
-   * if there are no leases.
+   * Returns the nanoseconds until an entry is due: negative if it is overdue, and {@link
+   * Long#MAX_VALUE} if there are no leases.
    */
   public long untilDue(long now) {
     if (nextLeaseEnd == Long.MAX_VALUE) {

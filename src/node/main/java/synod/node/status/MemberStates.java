@@ -12,25 +12,25 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * The states of all members, as one node found them by asking. They are for operators: no quorum is
- * counted from them.
+ * The states of all members, as polled by one node. They are informational and never used to count
+ * a quorum.
  *
  * @param byName the state of each member
- * @param quorums those of the members' epoch
+ * @param quorums the quorums of the members' epoch
  */
 public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
   /** The state of one member. */
   public enum State {
     VOTING(""),
-    /** Answers, and is no acceptor. */
+    /** A responsive member that is not an acceptor. */
     LEARNING(""),
     SILENT("doesn't answer"),
-    /** An acceptor whose node hasn't applied the change that gives it its vote. */
+    /** An acceptor whose node has not yet applied the change that made it a voter. */
     JOINING("hasn't learned of its vote yet"),
-    /** An acceptor that runs with another disk than the one that has its vote. */
+    /** An acceptor that runs with a different disk than the disk registered for its vote. */
     WITHOUT_DISK("lacks the disk that has its vote"),
-    /** An acceptor on a node whose acceptor or learner has stopped for good. */
-    FAILED("has a role that stopped for good");
+    /** An acceptor on a node whose acceptor or learner has failed permanently. */
+    FAILED("has a role that stopped permanently");
 
     private final String trouble;
 
@@ -44,7 +44,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     }
 
     /**
-     * The state that a member's report shows.
+     * Derives a member's state from its report.
      *
      * @param report null if the member didn't answer
      */
@@ -56,7 +56,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
       } else if (!report.hasVote()) {
         return report.disk().equals(members.disks().get(member.name())) ? JOINING : WITHOUT_DISK;
       }
-      // An acceptor without a learner never reports itself as sound.
+      // An acceptor without a learner never reports itself as healthy.
       return report.isSound() || !member.roles().contains(Role.LEARNER) ? VOTING : FAILED;
     }
   }
@@ -79,9 +79,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     return count(State.VOTING) < quorums.size();
   }
 
-  /**
-   * A line for the log: how many more failures the store bears, and which members are in trouble.
-   */
+  /** Returns a log line that says how many more failures are tolerable and who is unhealthy. */
   public String summary() {
     return tolerance(
             count(State.VOTING), quorums.size(), Math.max(quorums.phase1(), quorums.phase2()))
@@ -92,7 +90,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
   }
 
   /**
-   * Says how many more failures the store bears.
+   * Describes how many more failures the cluster can tolerate.
    *
    * @param needed size of the larger quorum
    */

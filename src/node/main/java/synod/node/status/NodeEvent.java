@@ -17,20 +17,20 @@ public sealed interface NodeEvent {
   /** A step of the protocol. */
   record Protocol(String node, Role role, ProtocolEvent event) implements NodeEvent {}
 
-  /** The node's replica has come to an epoch with other members. */
+  /** The node's replica has entered an epoch with different members. */
   record EpochBegan(String node, Members members) implements NodeEvent {}
 
-  /** An event that is only counted, not logged or shown one by one. */
+  /** An event that is only counted, not logged or shown individually. */
   sealed interface Tally extends NodeEvent {}
 
   /** The gateway sent a batch of this many requests to the leader for the first time. */
   record BatchSent(String node, boolean writes, int requests) implements Tally {}
 
   /**
-   * The gateway answered requests without having served them.
+   * The gateway failed requests instead of serving them.
    *
-   * @param refused the number of requests that certainly have no effect, by reason
-   * @param unknown the number of writes that may or may not have one
+   * @param refused the number of requests that definitely had no effect, by reason
+   * @param unknown the number of writes whose outcome is unknown
    */
   record RequestsUnserved(String node, Map<Outcome.Reason, Integer> refused, int unknown)
       implements Tally {}
@@ -42,8 +42,8 @@ public sealed interface NodeEvent {
   record MessageRefused(String node, String from) implements Tally {}
 
   /**
-   * The roles kept the node's thread for so long that heartbeats were late: they had too much to
-   * do, or the whole process stood still meanwhile.
+   * One event loop iteration took long enough to delay heartbeats, because the roles were
+   * overloaded or the process was paused.
    */
   record LongTurn(String node, long nanos) implements Tally {}
 
@@ -53,7 +53,7 @@ public sealed interface NodeEvent {
   /** A role failed unexpectedly; its supervisor restarts it. */
   record RoleFailed(String node, Role role, String reason) implements NodeEvent {}
 
-  /** A role violated an invariant or lost its storage, and has stopped for good. */
+  /** A role violated an invariant or lost its storage, and has stopped permanently. */
   record RoleFailedForGood(String node, Role role, String reason) implements NodeEvent {}
 
   /**
@@ -61,28 +61,28 @@ public sealed interface NodeEvent {
    */
   record RoleResumed(String node, Role role, long incarnation) implements NodeEvent {}
 
-  /** This node's cluster has formed, or the node has found it. */
+  /** The cluster has formed, or this node has discovered the existing cluster. */
   record Formed(String node, String clusterId, NodeStatus.Membership membership)
       implements NodeEvent {}
 
-  /** The Akka cluster's members, or those that it can't reach, have changed. */
+  /** The Akka cluster's set of members or of unreachable members has changed. */
   record MembershipChanged(String node, Set<String> members, Set<String> unreachable)
       implements NodeEvent {}
 
   /**
    * The acceptor's log was synced to disk.
    *
-   * @param records made durable by it, together
-   * @param nanos the time that the write and its sync took
+   * @param records the number of records that this sync made durable
+   * @param nanos the duration of the write and the sync
    */
   record LogFlushed(String node, int records, long nanos) implements Tally {}
 
-  /** The log raised the cluster's format version, and may hold new kinds of commands from here. */
+  /** The cluster's format version was raised. Later entries may contain new kinds of commands. */
   record VersionRaised(String node, int version) implements NodeEvent {}
 
   /**
-   * This replica's state differs from that of these nodes' replicas at the same slot; none if it
-   * doesn't any more.
+   * This replica's state differs from the state of the nodes in {@code from} at the same slot. An
+   * empty set means that the states agree again.
    */
   record StateDiffers(String node, Set<String> from) implements NodeEvent {}
 
@@ -90,20 +90,21 @@ public sealed interface NodeEvent {
    * The learner applied these entries. Published only on request: see {@link
    * NodeEvents#wantEntries}.
    *
-   * @param from the first one's slot; the others follow
-   * @param entries as made by {@link synod.store.log.EntryCodec}; shared, never written to
+   * @param from the slot of the first entry; the entries are consecutive
+   * @param entries encoded by {@link synod.store.log.EntryCodec}; shared, so they must not be
+   *     modified
    */
   record EntriesApplied(String node, long from, List<byte[]> entries) implements NodeEvent {}
 
   /**
-   * The disk quota of these nodes is used up, so that puts are refused; none if there is room
-   * again.
+   * The nodes in {@code at} exceed their disk quota, so puts are refused. An empty set means that
+   * puts are accepted again.
    */
   record QuotaExceeded(String node, Set<String> at) implements NodeEvent {}
 
-  /** The disk is nearly full (accepts are refused), or has room again. */
+  /** The disk became nearly full (accepts are refused), or has enough free space again. */
   record SpaceChanged(String node, boolean low) implements NodeEvent {}
 
-  /** The learner couldn't take a snapshot; earlier ones are unaffected. */
+  /** The learner failed to take a snapshot. Earlier snapshots are unaffected. */
   record SnapshotFailed(String node, String reason) implements NodeEvent {}
 }

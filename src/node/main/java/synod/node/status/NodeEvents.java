@@ -5,18 +5,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * A node's one stream of events, shared by log, metrics and tests. Listeners are called on the
- * publisher's thread, in the order of each role's events: they return at once and never block.
+ * A node's event stream, shared by logging, metrics and tests. Listeners run on the publisher's
+ * thread and must not block. Each role's events arrive in order.
  */
 public final class NodeEvents {
   private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
 
-  /** Whether a listener wants {@link NodeEvent.EntriesApplied}, which nobody else needs. */
+  /** Whether any listener needs {@link NodeEvent.EntriesApplied} events. */
   private volatile boolean entriesWanted;
 
-  /**
-   * @return removes the listener
-   */
+  /** Adds a listener and returns a task that removes it. */
   public Runnable listen(Consumer<NodeEvent> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);

@@ -5,8 +5,9 @@ import java.util.function.IntSupplier;
 import synod.paxos.proposer.Proposer;
 
 /**
- * A node's load: the lengths of its queues, and the acceptors' progress as the leader sees it. Each
- * number is written by one role and may be read by any thread; they aren't a consistent snapshot.
+ * A node's load: its queue lengths, and the acceptors' progress as seen by the leader. Each value
+ * is written by one role and may be read by any thread. Together they are not a consistent
+ * snapshot.
  */
 public final class NodeLoad {
   private volatile int requestsInFlight;
@@ -44,12 +45,12 @@ public final class NodeLoad {
     return requestsInFlight;
   }
 
-  /** Those of them that have not been sent to the leader. */
+  /** Requests in flight that have not yet been sent to the leader. */
   public int requestsWaiting() {
     return requestsWaiting;
   }
 
-  /** Batches of gateways that wait for a slot at this proposer. */
+  /** Gateway batches that are waiting for a slot at this proposer. */
   public int submissionsQueued() {
     return submissionsQueued;
   }
@@ -59,12 +60,14 @@ public final class NodeLoad {
     return slotsInFlight;
   }
 
-  /** Slots from the first one that the acceptor's log still holds to the last it voted in. */
+  /**
+   * Number of slots from the oldest retained in the acceptor's log to the last that it accepted.
+   */
   public long slotsInLog() {
     return slotsInLog;
   }
 
-  /** Writes that wait for the acceptor's log, those being written not counted. */
+  /** Writes queued for the acceptor's log, excluding writes in progress. */
   public int writesQueued() {
     return writesQueued.getAsInt();
   }

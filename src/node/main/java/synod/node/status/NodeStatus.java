@@ -35,7 +35,7 @@ public final class NodeStatus {
     UP,
     /** Stopped by chaos or by an unexpected failure; restarts by itself. */
     DOWN,
-    /** Stopped for good by a violated invariant or failed storage. */
+    /** Stopped permanently by a violated invariant or failed storage. */
     FAILED
   }
 
@@ -47,20 +47,24 @@ public final class NodeStatus {
     MEMBER,
     /** An acceptor that has lost its data: its node learns, but neither votes nor campaigns. */
     FORGOTTEN,
-    /** Others have taken its place: it may be switched off. */
+    /** The node was removed from the cluster and can be shut down. */
     REMOVED
   }
 
   /**
+   * The status of one role.
+   *
    * @param state the role's state
-   * @param downUntilMillis wall time at which a stopped role restarts; 0 if it isn't stopped
-   * @param stops how often chaos stopped the role
-   * @param failures how often it failed unexpectedly
+   * @param downUntilMillis wall-clock time at which a stopped role restarts; 0 if it isn't stopped
+   * @param stops how many times chaos stopped the role
+   * @param failures how many times it failed unexpectedly
    * @param detail why it failed, is down or has to wait; empty otherwise
    */
   public record RoleView(
       RoleState state, long downUntilMillis, long stops, long failures, String detail) {
-    /** Whether it is down until its storage can open files, which may take any time. */
+    /**
+     * Whether the role is down because its storage cannot open files, which may last indefinitely.
+     */
     public boolean lacksStorage() {
       return state == RoleState.DOWN && downUntilMillis > 0 && !detail.isEmpty();
     }
@@ -89,12 +93,12 @@ public final class NodeStatus {
   }
 
   /**
-   * Who leads, as far as this node knows.
+   * This node's knowledge of the leader.
    *
-   * @param leader the highest ballot of a leader that it knows of, {@link Ballot#NONE} if none
+   * @param leader the highest known leader ballot, or {@link Ballot#NONE}
    * @param isOwn whether this node's proposer leads at that ballot
    * @param isHeard whether the local learner has recently heard from a leader with a quorum
-   * @param elections how often this node became leader
+   * @param elections how many times this node became leader
    */
   public record Leadership(Ballot leader, boolean isOwn, boolean isHeard, long elections) {
     static final Leadership NONE = new Leadership(Ballot.NONE, false, false, 0);
@@ -105,14 +109,14 @@ public final class NodeStatus {
   }
 
   /**
-   * How far this node is with the log.
+   * This node's progress through the log.
    *
    * @param acceptedSlot the highest slot that the local acceptor accepted
    * @param chosenSlot the highest slot known to be chosen
    * @param appliedSlot the last slot applied by the local learner
    * @param revision the store's revision at that slot
-   * @param awaitsVersion whether the replica may be that of a new cluster, whose {@link
-   *     FormatVersion} is about to be raised; also until the replica has been opened
+   * @param awaitsVersion true until the replica has been opened, and while it may belong to a new
+   *     cluster whose {@link FormatVersion} is about to be raised
    */
   public record Progress(
       long acceptedSlot, long chosenSlot, long appliedSlot, long revision, boolean awaitsVersion) {
@@ -165,10 +169,10 @@ public final class NodeStatus {
     }
 
     /**
-     * Whether linearizable requests can be served by this node now, as far as it knows without
-     * trying: it may hear a leader that can't hear it. A replica that is far behind is not ready:
-     * its node can't take over leadership yet. Nor is a new cluster before its format version is
-     * raised: it would refuse transactions and leases as invalid.
+     * Whether this node expects to be able to serve linearizable requests now. This is only an
+     * estimate: the node may hear a leader that cannot hear it. A replica that lags far behind is
+     * not ready, because its node cannot take over leadership yet. A new cluster is not ready until
+     * its format version is raised, because it would refuse transactions and leases as invalid.
      */
     public boolean ready() {
       return membership != Membership.FORMING
@@ -186,7 +190,7 @@ public final class NodeStatus {
       return progress.chosenSlot - progress.appliedSlot <= PaxosSettings.CAUGHT_UP_SLOTS;
     }
 
-    /** Whether no role has stopped for good. */
+    /** Whether no role has failed permanently. */
     public boolean live() {
       return roles.values().stream().noneMatch(role -> role.state() == RoleState.FAILED);
     }
@@ -369,7 +373,7 @@ public final class NodeStatus {
   private volatile MemberStates memberStates;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
-  /** Null until the replica has opened its state; so it stays on a node without one. */
+  /** Null until the replica has opened its state, and always null on a node without a replica. */
   private volatile AccessControl access;
 
   private volatile boolean isAccessCurrent;
@@ -414,7 +418,7 @@ public final class NodeStatus {
     diskUse = measured;
   }
 
-  /** The members' states, some seconds old; empty until this node has first asked for them. */
+  /** The members' states, a few seconds old; empty until this node's first poll. */
   public Optional<MemberStates> memberStates() {
     return Optional.ofNullable(memberStates);
   }
@@ -424,7 +428,8 @@ public final class NodeStatus {
   }
 
   /**
-   * Nodes, including this one, whose disk quota is used up: while there are any, puts are refused.
+   * The nodes, possibly including this node, that exceed their disk quota. Puts are refused while
+   * the set is not empty.
    */
   public SortedSet<String> overQuota() {
     return overQuota;
@@ -435,8 +440,8 @@ public final class NodeStatus {
   }
 
   /**
-   * The users and roles, as of this node's replica: never older than any answer or result that the
-   * replica has given.
+   * The users and roles in this node's replica. They are never older than any response that the
+   * replica has produced.
    */
   public AccessControl access() {
     AccessControl known = access;
@@ -444,14 +449,14 @@ public final class NodeStatus {
   }
 
   /**
-   * Whether clients may be judged by {@link #access}. A replica without users may only be behind,
-   * so it counts only after it has been up to date once since this node started.
+   * Whether {@link #access} can be used to authorize clients. A replica without users may simply be
+   * lagging, so it is trusted only once it has been up to date since this node started.
    */
   public boolean knowsAccess() {
     return isAccessCurrent || access().isEnabled();
   }
 
-  /** Sets whether {@link #access} has been confirmed by a quorum, or by a node that knows. */
+  /** Sets whether {@link #access} has been confirmed by a quorum or by an up-to-date node. */
   public void accessIsCurrent(boolean isCurrent) {
     isAccessCurrent = isCurrent;
   }
@@ -469,8 +474,8 @@ public final class NodeStatus {
   }
 
   /**
-   * Completes with true when this node's replica has reached a revision. A caller that stops
-   * waiting completes it itself.
+   * Completes with true when this node's replica has reached a revision. To stop waiting, the
+   * caller completes the future itself.
    */
   public CompletableFuture<Boolean> reached(long revision) {
     CompletableFuture<Boolean> reached = new CompletableFuture<>();
@@ -502,7 +507,7 @@ public final class NodeStatus {
         reached.addAll(awaited.pollFirstEntry().getValue());
       }
     }
-    // Not under the lock, since it runs the callers' code.
+    // Complete outside the lock, because this runs the callers' callbacks.
     reached.forEach(waiting -> waiting.complete(true));
   }
 }

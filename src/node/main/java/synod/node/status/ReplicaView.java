@@ -6,15 +6,15 @@ import java.util.Set;
 /**
  * A consistent view of a node's replica at one moment, without its progress.
  *
- * @param programVersion the highest {@link synod.model.FormatVersion} that this node's program
+ * @param programVersion the highest {@link synod.model.FormatVersion} that this node's software
  *     supports
  * @param clusterVersion the cluster's format version, as of the last applied entry
- * @param compacted changes up to this revision can't be read any more
+ * @param compacted the last compacted revision
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
- * @param sweeping whether compacted changes are still to be deleted
- * @param differing nodes whose replica's state differed from this one's at the last comparison
- * @param announced the versions that nodes support by their own account; collected on the leader's
- *     node while the cluster's version is below its own, without nodes that haven't answered
+ * @param sweeping whether compacted changes remain to be deleted
+ * @param differing nodes whose state differed from this replica's at the last comparison
+ * @param announced the versions that nodes report supporting. The leader's node collects them while
+ *     the cluster's version is below its own; nodes that have not answered are absent
  */
 public record ReplicaView(
     int programVersion,

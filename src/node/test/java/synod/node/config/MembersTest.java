@@ -72,7 +72,7 @@ class MembersTest {
     assertThat(members.differencesOf(members.nodes())).isEmpty();
     assertThat(members.differencesOf(List.of(node("n0"), node("n1"), beforeItMoved)))
         .containsExactly(
-            "n2 is at n2.lab:25520", "n3 at n3.lab:25520 is missing", "n0 is no member");
+            "n2 is at n2.lab:25520", "n3 at n3.lab:25520 is missing", "n0 is not a member");
   }
 
   @Test

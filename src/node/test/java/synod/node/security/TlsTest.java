@@ -85,7 +85,7 @@ class TlsTest {
     Path bundle = Files.writeString(directory.resolve("bundle"), cas);
     assertThat(Tls.read(lab.certificate("n1"), lab.key("n1"), bundle).cas()).hasSize(2);
     Path cut = cut(bundle, 75);
-    refused(other.certificate("n1"), other.key("n1"), cut, cut, "is no certificate");
+    refused(other.certificate("n1"), other.key("n1"), cut, cut, "is not a certificate");
   }
 
   @Test
@@ -94,7 +94,8 @@ class TlsTest {
     Certificates.make(lab.directory(), "n3=box");
     Tls tls = Tls.read(lab.certificate("n3"), lab.key("n3"), lab.ca());
     assertThatCode(() -> tls.check(shown("n1"))).doesNotThrowAnyException();
-    assertThatThrownBy(() -> tls.check(shown("box"))).hasMessageContaining("is for no node");
+    assertThatThrownBy(() -> tls.check(shown("box")))
+        .hasMessageContaining("is not a node certificate");
   }
 
   /** A connection whose other side has shown a certificate. */
@@ -141,7 +142,7 @@ class TlsTest {
     refused(missing, lab.key("n1"), lab.ca(), missing, "no such file");
     refused(lab.certificate("n1"), missing, lab.ca(), missing, "no such file");
     refused(lab.certificate("n1"), lab.key("n1"), missing, missing, "no such file");
-    refused(lab.key("n1"), lab.key("n1"), lab.ca(), lab.key("n1"), "is no certificate");
+    refused(lab.key("n1"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not a certificate");
   }
 
   /** As when a disk was full, or a copy was broken off. */
@@ -149,18 +150,14 @@ class TlsTest {
   void filesThatAreCutOffOrDamagedAreRefused() throws IOException {
     for (int percent : new int[] {0, 5, 50, 95}) {
       Path certificate = cut(lab.certificate("n1"), percent);
-      refused(certificate, lab.key("n1"), lab.ca(), certificate, "is no certificate in PEM");
-      refused(lab.certificate("n1"), lab.key("n1"), certificate, certificate, "is no certificate");
+      refused(certificate, lab.key("n1"), lab.ca(), certificate, "is not a certificate in PEM");
+      refused(
+          lab.certificate("n1"), lab.key("n1"), certificate, certificate, "is not a certificate");
       Path key = cut(lab.key("n1"), percent);
-      refused(lab.certificate("n1"), key, lab.ca(), key, "is no private key that can be read here");
+      refused(lab.certificate("n1"), key, lab.ca(), key, "is not a supported private key");
     }
     Path damaged = damaged(lab.key("n1"));
-    refused(
-        lab.certificate("n1"),
-        damaged,
-        lab.ca(),
-        damaged,
-        "is no private key that can be read here");
+    refused(lab.certificate("n1"), damaged, lab.ca(), damaged, "is not a supported private key");
   }
 
   private static Path cut(Path file, int percent) throws IOException {
@@ -202,6 +199,6 @@ class TlsTest {
 
     Path none = Files.writeString(directory.resolve("none.key"), "no key at all");
     Files.setPosixFilePermissions(none, PosixFilePermissions.fromString("rw-------"));
-    refused(lab.certificate("n1"), none, lab.ca(), none, "is no private key that can be read here");
+    refused(lab.certificate("n1"), none, lab.ca(), none, "is not a supported private key");
   }
 }
