@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The package of {@code scripts/deb}, installed by dpkg in namespaces of its own. Needs root. */
+/** Installs the package from {@code scripts/deb} with dpkg, in separate namespaces. Needs root. */
 @Tag("long")
 @Tag("parallel")
 @Timeout(240)

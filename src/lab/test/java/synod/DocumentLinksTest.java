@@ -64,9 +64,9 @@ class DocumentLinksTest {
     }
   }
 
-  /** Of each block, in the file that was linked last before it. */
+  /** Looks for each code block in the file that was last linked before it. */
   @Test
-  void theRulesOfThePaperAreQuotedAsTheyStandInTheCode() throws IOException {
+  void theRulesOfThePaperAreQuotedAsTheyAppearInTheCode() throws IOException {
     Path document = Path.of("docs", "paxos.md");
     String text = Files.readString(document);
     List<MatchResult> blocks = CODE_BLOCK.matcher(text).results().toList();
@@ -79,7 +79,7 @@ class DocumentLinksTest {
     }
   }
 
-  /** As the headings' links are made where Markdown is shown. */
+  /** The anchors that Markdown renderers generate for the headings. */
   private static List<String> anchors(Path file) throws IOException {
     return HEADING
         .matcher(withoutBlocks(file))

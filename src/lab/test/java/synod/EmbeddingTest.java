@@ -32,8 +32,8 @@ import synod.node.Synod;
 import synod.node.config.Ports;
 
 /**
- * Foreign projects that know Synod by its coordinates alone: the examples, built by Maven with what
- * a release would hold.
+ * Builds the examples with Maven as external projects, which know only Synod's Maven coordinates
+ * and use the artifacts that a release would contain.
  */
 @Tag("long")
 @Tag("parallel")
@@ -41,7 +41,7 @@ import synod.node.config.Ports;
 class EmbeddingTest {
   private static final Pattern GROUP = Pattern.compile("<groupId>(.+?)</groupId>");
 
-  /** Prints what an application's own actor system is configured with. */
+  /** Prints the configuration of an application's own actor system. */
   private static final String HOST =
       """
       import com.typesafe.config.*;
@@ -60,7 +60,10 @@ class EmbeddingTest {
       }
       """;
 
-  /** Lets one start of Maven build and test all examples. They inherit nothing from it. */
+  /**
+   * An aggregator POM, so that one Maven run builds and tests all examples. They inherit nothing
+   * from it.
+   */
   private static final String ALL =
       """
       <project>
@@ -94,7 +97,7 @@ class EmbeddingTest {
     repository = DIRECTORY.resolve("repository");
     run(Path.of(""), "rm", "-rf", DIRECTORY.toString());
     Files.createDirectories(DIRECTORY);
-    // The libraries by links, so that little is fetched and nothing of this is left behind.
+    // Symlink the libraries, so that little is downloaded and the real repository stays unchanged.
     run(Path.of(""), "cp", "-rs", localRepository() + "/.", repository.toString());
     // The local repository may hold an installed Synod; the one under test takes its place.
     Path group = repository.resolve(group());
@@ -120,7 +123,7 @@ class EmbeddingTest {
       copy(example);
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
-    // Not offline: a foreign project reads the POMs of versions that Synod's own build overrides.
+    // Not offline: an external project reads the POMs of versions that Synod's own build overrides.
     run(
         DIRECTORY,
         "mvn",
@@ -139,7 +142,7 @@ class EmbeddingTest {
         .replace("8081", Integer.toString(ports.http()));
   }
 
-  /** An example without what somebody built there. */
+  /** Copies an example without its build output. */
   private static Path copy(String example) throws Exception {
     Path copy = Files.createDirectories(DIRECTORY.resolve(example));
     run(Path.of("examples", example), "cp", "-r", "pom.xml", "src", copy.toString());
@@ -195,7 +198,7 @@ class EmbeddingTest {
   }
 
   @Test
-  void aProgramThatIsAClientBringsLittleAndWorks() throws Exception {
+  void aClientProgramHasFewDependenciesAndWorks() throws Exception {
     Path client = DIRECTORY.resolve("client");
     long bytes = 0;
     try (Stream<Path> libraries = Files.list(client.resolve("target/lib"))) {
@@ -248,7 +251,7 @@ class EmbeddingTest {
     }
   }
 
-  /** The directory of the group that the parent names first, as its modules do. */
+  /** The repository directory of the parent POM's group id, which its modules share. */
   private static String group() throws IOException {
     Matcher group = GROUP.matcher(Files.readString(Path.of("pom.xml")));
     assertThat(group.find()).isTrue();
@@ -284,10 +287,10 @@ class EmbeddingTest {
   }
 
   private static Path localRepository() {
-    String told = System.getProperty("localRepository");
-    return told == null
+    String configured = System.getProperty("localRepository");
+    return configured == null
         ? Path.of(System.getProperty("user.home"), ".m2/repository")
-        : Path.of(told);
+        : Path.of(configured);
   }
 
   private static String java() {

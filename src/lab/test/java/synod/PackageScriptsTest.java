@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The scripts of an unpacked package, which may belong to another user: they write nothing there.
- * Java is played by a script that makes the archive that it is asked for, and says which it uses.
+ * Tests that the scripts of an unpacked package write nothing into it, since it may belong to
+ * another user. A script replaces Java: it creates the requested class-data archive and prints
+ * which archive it uses.
  */
 class PackageScriptsTest {
   private static final String JAVA =
@@ -50,7 +51,7 @@ class PackageScriptsTest {
   }
 
   @Test
-  void whatMakesStartsFastLiesInTheUsersCache() throws Exception {
+  void theStartupArchiveIsInTheUsersCache() throws Exception {
     List<Path> before = files(unpacked);
 
     String first = startNode(directory.resolve("home"));
@@ -64,7 +65,7 @@ class PackageScriptsTest {
   }
 
   @Test
-  void aNodeStartsAlsoWhereNothingCanBeWritten() throws Exception {
+  void aNodeStartsEvenIfNothingIsWritable() throws Exception {
     assertThat(startNode(Path.of("/dev/null")).lines())
         .containsExactly(
             "synod: nodes start more slowly, since /dev/null/.cache/synod isn't writable:"

@@ -18,7 +18,7 @@ import synod.sim.mutant.Mistake;
 
 /** docs/verification.md names a test for every known mistake, and names only tests that exist. */
 class VerificationDocTest {
-  /** Those up to here are without a gap; later ones keep the numbers that they were given. */
+  /** Mistakes up to this number are numbered consecutively; later numbers may have gaps. */
   private static final int CLASSIC_MISTAKES = 29;
 
   private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\|.*\\| ([^|]*) \\|");
@@ -52,7 +52,7 @@ class VerificationDocTest {
   }
 
   @Test
-  void theRowsNameJustTheMutantsThatThereAre() throws IOException {
+  void theRowsNameExactlyTheExistingMutants() throws IOException {
     List<String> named = new ArrayList<>();
     rows()
         .forEach(

@@ -33,15 +33,15 @@ import synod.cli.io.AddedCommand;
     description = {
       "Measure the throughput, latency and resource use of stores under load.",
       "Starts a cluster of each target on this machine, runs each load on each of them in turn, round after round, and prints medians.",
-      "Targets: synod (the Java client), http (Synod's HTTP interface), grpc (Synod's interface for clients of etcd), etcd (by the same client).",
-      "Another build of Synod is named by its synod.jar, with its libraries beside it: FILE.jar (this build's Java client), http:FILE.jar, grpc:FILE.jar.",
+      "Targets: synod (the Java client), http (Synod's HTTP interface), grpc (Synod's etcd API), etcd (with the same gRPC client).",
+      "To measure another build of Synod, name its synod.jar, which needs its libraries next to it: FILE.jar (this build's Java client), http:FILE.jar, grpc:FILE.jar.",
       ""
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all measurements are complete",
       "1:the run failed or is incomplete; its measurements are printed",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 public final class BenchCommand implements AddedCommand {
   @Spec private CommandSpec spec;

@@ -49,7 +49,7 @@ import synod.node.config.NodeConfig;
           + " running; Synod only),",
       "cut (its machine is isolated from all others and the clients, in network namespaces; Synod"
           + " only; needs root),",
-      "replace and replace-follower (another node gets the vote of the leader or of a follower;"
+      "replace and replace-follower (a spare node replaces the leader or a follower as a voter;"
           + " Synod only).",
       ""
     },
@@ -57,7 +57,7 @@ import synod.node.config.NodeConfig;
     exitCodeList = {
       "0:everything possible on this machine was measured",
       "1:the run failed or is incomplete; its measurements are printed",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 final class FailoverCommand implements Callable<Integer> {
   private static final String CUT = "cut";
@@ -68,7 +68,7 @@ final class FailoverCommand implements Callable<Integer> {
   private static final int VALUE_BYTES = 100;
   private static final int IN_FLIGHT_MAX = 4_096;
 
-  private final Apart apart;
+  private final IsolatedClusters isolated;
 
   @Spec private CommandSpec spec;
 
@@ -129,7 +129,7 @@ final class FailoverCommand implements Callable<Integer> {
   @Mixin private RunOptions run;
 
   /** Creates a cluster of this many nodes in a directory, each in its own network namespace. */
-  interface Apart {
+  interface IsolatedClusters {
     /**
      * @throws CommandFailedException with the reason why this machine can't do that
      */
@@ -137,11 +137,11 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   FailoverCommand() {
-    this(SynodServers::createApart);
+    this(SynodServers::createIsolated);
   }
 
-  FailoverCommand(Apart apart) {
-    this.apart = apart;
+  FailoverCommand(IsolatedClusters isolated) {
+    this.isolated = isolated;
   }
 
   @Override
@@ -232,7 +232,8 @@ final class FailoverCommand implements Callable<Integer> {
   private void addCut(List<Plan> plans, RunDirectory runDirectory, FailoverReport report) {
     String name = "synod, " + CUT;
     try {
-      SynodServers servers = runDirectory.hold(apart.create(directory(runDirectory, CUT), nodes));
+      SynodServers servers =
+          runDirectory.hold(isolated.create(directory(runDirectory, CUT), nodes));
       plans.add(new Plan(name, () -> SynodFault.cut(servers, node -> driver(servers, node))));
     } catch (CommandFailedException e) {
       throwIfInterrupted(e);

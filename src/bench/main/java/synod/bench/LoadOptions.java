@@ -60,7 +60,7 @@ final class LoadOptions {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Independent clients in this process, each with a session and connections of its own, among which the operations in flight are divided evenly; each number is a separate load (${DEFAULT-VALUE}).")
+          "Independent clients in this process, each with its own session and connections, among which the operations in flight are divided evenly; each number is a separate load (${DEFAULT-VALUE}).")
   private List<Integer> clients;
 
   @Option(
@@ -68,14 +68,15 @@ final class LoadOptions {
       split = ",",
       paramLabel = "RATE",
       description =
-          "Start this many operations a second instead (an open loop), whether the earlier ones have ended or not. Latency counts from the time when an operation was due.")
+          "Start this many operations per second instead (an open loop), whether or not earlier ones have finished. Latency counts from the time when an operation was due.")
   private List<Integer> rates = List.of();
 
   @Option(
       names = "--outstanding-max",
       paramLabel = "N",
       defaultValue = "2048",
-      description = "With --rate: maximum of operations in flight; others wait (${DEFAULT-VALUE}).")
+      description =
+          "With --rate: maximum number of operations in flight; further operations wait (${DEFAULT-VALUE}).")
   private int outstandingMax;
 
   @Option(
@@ -133,7 +134,7 @@ final class LoadOptions {
       names = "--seconds",
       paramLabel = "SECONDS",
       defaultValue = "5",
-      description = "Duration of each measurement, after a short run-up (${DEFAULT-VALUE}).")
+      description = "Duration of each measurement, after a short ramp-up (${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
@@ -146,7 +147,7 @@ final class LoadOptions {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Seed for values and for the order of keys (a random one).")
+      description = "Seed for values and for the order of keys (random by default).")
   private Long seed;
 
   List<Integer> keys() {
@@ -190,7 +191,7 @@ final class LoadOptions {
     return loads;
   }
 
-  /** Adds this load by each number of clients. */
+  /** Adds one copy of this load for each number of clients. */
   private void addTo(List<Load> loads, Load load, String limit) {
     for (int count : clients) {
       require(
@@ -284,7 +285,7 @@ final class LoadOptions {
     }
   }
 
-  /** All options, for people. */
+  /** A human-readable summary of the options. */
   String description() {
     return String.format(
         Locale.ROOT,
@@ -310,7 +311,7 @@ final class LoadOptions {
     return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
   }
 
-  /** All options, for programs. */
+  /** The options as JSON values. */
   Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("operations", operations);

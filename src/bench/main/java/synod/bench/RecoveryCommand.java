@@ -33,21 +33,21 @@ import synod.cli.io.Durations;
     sortOptions = false,
     description = {
       "Measure the cost of a large state for snapshots and recovery.",
-      "Fills a cluster with a large state and measures how long puts stall while all nodes take a snapshot, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals beside the figures.",
+      "Fills a cluster with a large state and measures how long puts stall while all nodes take a snapshot, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals next to the results.",
       ""
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all measurements are complete, whether or not the goals are met",
       "1:the run failed or is incomplete; its measurements are printed",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 final class RecoveryCommand implements Callable<Integer> {
   private static final int KEY_BYTES = 16;
 
   private static final int SMALL_KEYS = 10_000;
 
-  /** A different length from the state's keys, so that the keys are distinct. */
+  /** Differs from the length of the state's keys, so that the two key sets are disjoint. */
   private static final int SMALL_KEY_BYTES = 20;
 
   private static final int SMALL_VALUE_BYTES = 100;
@@ -64,7 +64,7 @@ final class RecoveryCommand implements Callable<Integer> {
       converter = Bytes.class,
       defaultValue = "1GiB",
       description =
-          "Size of the state, keys and values together, as 100MiB or 1GB (${DEFAULT-VALUE}).")
+          "Size of the state, keys and values together, such as 100MiB or 1GB (${DEFAULT-VALUE}).")
   private long stateBytes;
 
   @Option(
@@ -102,7 +102,7 @@ final class RecoveryCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1000",
       description =
-          "Puts of 100 bytes a second while snapshots are taken. Latency counts from the time when a put was due (${DEFAULT-VALUE}).")
+          "Puts (of 100 bytes each) per second while snapshots are taken. Latency counts from the time when a put was due (${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
@@ -195,7 +195,7 @@ final class RecoveryCommand implements Callable<Integer> {
         new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
   }
 
-  /** Fails early instead of filling a disk that others may use. */
+  /** Fails early instead of filling a disk that other programs may use. */
   private void requireSpace(Path directory) {
     try {
       long needed = SPACE_PER_BYTE * nodes * stateBytes;

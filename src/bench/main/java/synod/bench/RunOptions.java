@@ -19,8 +19,8 @@ import synod.bench.target.Machine;
 import synod.bench.target.RunDirectory;
 
 /**
- * Options of all bench commands: where their servers live, and where results go. Runs them in the
- * same way: the results are printed even if the run is interrupted.
+ * Options shared by all bench commands: the servers' data directory and the result file. Also runs
+ * each command, and prints its results even if the run is interrupted.
  */
 final class RunOptions {
   @Spec(Spec.Target.MIXEE)
@@ -31,14 +31,14 @@ final class RunOptions {
       paramLabel = "FILE",
       converter = Writable.class,
       description =
-          "Also write the results to this JSON file; scripts/plot draws those of bench and bench soak.")
+          "Also write the results to this JSON file; scripts/plot draws the results of bench and bench soak.")
   private Path jsonFile;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Parent directory of the servers' data during the run: choose one on the disk to be measured (the directory for temporary files).")
+          "Parent directory of the servers' data during the run: choose one on the disk to be measured (default: the system's temporary directory).")
   private Path parent;
 
   /** Checks that a file can be written, before a long run rather than after it. */
@@ -47,13 +47,14 @@ final class RunOptions {
     public Path convert(String text) {
       Path file = Path.of(text);
       if (Files.isDirectory(file) || !Files.isDirectory(file.toAbsolutePath().getParent())) {
-        throw new TypeConversionException(file + " is a directory, or in one that isn't there");
+        throw new TypeConversionException(
+            file + " is a directory, or its parent directory doesn't exist");
       }
       return file;
     }
   }
 
-  /** Does the measurements of a command, and adds them to its report. */
+  /** Performs a command's measurements and adds them to its report. */
   interface Work<R extends Report> {
     void run(RunDirectory directory, R report, ProgressBar progress) throws InterruptedException;
   }
@@ -61,8 +62,8 @@ final class RunOptions {
   /**
    * Runs a command.
    *
-   * @param begin makes its report, given the machine that it runs on
-   * @return its exit code
+   * @param begin creates the report, given a description of this machine
+   * @return the exit code
    */
   <R extends Report> int run(Function<Machine, R> begin, Work<R> work) throws Exception {
     PrintWriter err = spec.commandLine().getErr();
@@ -97,7 +98,7 @@ final class RunOptions {
     }
   }
 
-  /** Refuses the command line unless this holds. */
+  /** Rejects the command line with this message unless the condition holds. */
   void require(boolean holds, String otherwise) {
     if (!holds) {
       throw new ParameterException(spec.commandLine(), otherwise);

@@ -45,7 +45,7 @@ import synod.model.KvLimits;
     exitCodeList = {
       "0:all measurements are complete",
       "1:the run failed or is incomplete; its measurements are printed",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 final class SoakCommand implements Callable<Integer> {
   private static final int KEY_BYTES = 16;
@@ -63,7 +63,7 @@ final class SoakCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "FILE",
       description =
-          "Use the running cluster that this cluster.conf describes, one without TLS and tokens.")
+          "Use the running cluster that this cluster.conf describes. It must not use TLS or tokens.")
   private Path clusterFile;
 
   @Option(
@@ -107,7 +107,7 @@ final class SoakCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "RATE",
       description =
-          "Start this many puts a second instead (an open loop). Latency counts from the time when a put was due.")
+          "Start this many puts per second instead (an open loop). Latency counts from the time when a put was due.")
   private Integer rate;
 
   @Mixin private RunOptions run;
@@ -176,7 +176,7 @@ final class SoakCommand implements Callable<Integer> {
     }
   }
 
-  /** All options, for people. */
+  /** A human-readable summary of the options. */
   private String description() {
     return String.format(
         Locale.ROOT,
@@ -190,7 +190,7 @@ final class SoakCommand implements Callable<Integer> {
             : outstanding + " in flight");
   }
 
-  /** All options, for programs. */
+  /** The options as JSON values. */
   private Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("nodes", clusterFile == null ? nodes : null);

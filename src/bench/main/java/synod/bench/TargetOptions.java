@@ -44,7 +44,8 @@ final class TargetOptions {
   @Option(
       names = "--compare",
       paramLabel = "TARGET",
-      description = "Also measure this target, and print the others' ratios to it.")
+      description =
+          "Also measure this target, and print the other targets' results relative to it.")
   private String base;
 
   @Option(
@@ -52,7 +53,7 @@ final class TargetOptions {
       paramLabel = "WHICH",
       defaultValue = "any",
       description =
-          "The node of Synod that receives the load: leader, follower (one of them), or any: the Java client chooses, over HTTP all nodes take turns, and by gRPC it is the leader (${DEFAULT-VALUE}).")
+          "The Synod node that receives the load: leader, follower or any. With any, the Java client chooses, HTTP uses all nodes in turn, and gRPC uses the leader (${DEFAULT-VALUE}).")
   private String node;
 
   @Option(
@@ -68,7 +69,7 @@ final class TargetOptions {
       names = "--cluster",
       paramLabel = "FILE",
       description =
-          "Measure the running cluster of Synod that this cluster.conf describes, one without TLS and tokens.")
+          "Measure the running Synod cluster that this cluster.conf describes. It must not use TLS or tokens.")
   private Path clusterFile;
 
   @Option(
@@ -87,12 +88,12 @@ final class TargetOptions {
     return names;
   }
 
-  /** The target to compare the others with; null if there is none. */
+  /** The baseline target for comparisons; null if there is none. */
   String base() {
     return base;
   }
 
-  /** The sizes of clusters. */
+  /** The cluster sizes to measure. */
   List<Integer> nodes() {
     return nodes;
   }
@@ -167,11 +168,11 @@ final class TargetOptions {
   static void requireGrpc() {
     if (TargetOptions.class.getResource("/io/grpc/Channel.class") == null) {
       throw new CommandFailedException(
-          "etcd and grpc can't be measured here: a package has no gRPC; use a build from source");
+          "etcd and grpc can't be measured here: release packages don't include gRPC; build from source");
     }
   }
 
-  /** The node that is asked by gRPC. */
+  /** The node that receives the gRPC requests. */
   private Servers.Member etcdMember(SynodServers servers) {
     return node.equals(ANY) ? servers.leading() : servers.member(asked(servers).get(0));
   }
@@ -193,7 +194,8 @@ final class TargetOptions {
   }
 
   /**
-   * The nodes' addresses, in another order for each client, so that together they use all nodes.
+   * The nodes' addresses, in a different order for each client, so that together they use all
+   * nodes.
    */
   private static List<InetSocketAddress> addresses(List<NodeConfig.Node> nodes, int client) {
     List<InetSocketAddress> addresses =
@@ -205,7 +207,7 @@ final class TargetOptions {
     return addresses;
   }
 
-  /** All options, for people. */
+  /** A human-readable summary of the options. */
   String description() {
     return (clusterFile == null ? listed() + " nodes" : "the nodes of " + clusterFile)
         + (node.equals(ANY) ? "" : ", asking a " + node);
@@ -215,7 +217,7 @@ final class TargetOptions {
     return nodes.stream().map(String::valueOf).collect(Collectors.joining(" / "));
   }
 
-  /** All options, for programs. */
+  /** The options as JSON values. */
   Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("targets", List.copyOf(names()));

@@ -26,31 +26,31 @@ import synod.bench.target.RunDirectory;
 import synod.bench.target.Servers;
 import synod.bench.target.TargetName;
 
-/** {@code synod bench watch}: measures how soon watches tell changes, and the memory they take. */
+/** {@code synod bench watch}: measures the event latency and the memory use of watches. */
 @Command(
     name = "watch",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measure how soon watches tell changes, and how much memory idle watches take.",
-      "Many watches of one prefix at the leader, all by the same gRPC client: the delay counts from a put to its event at each of them.",
+      "Measure the event latency of watches and the memory use of idle watches.",
+      "Opens many watches on one prefix at the leader, with the same gRPC client for every store, and measures the delay from a put to its event at each watch.",
       ""
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all measurements are complete",
       "1:the run failed or is incomplete; its measurements are printed",
-      "2:wrong command line"
+      "2:invalid command line"
     })
 final class WatchBenchCommand implements Callable<Integer> {
   private static final int WATCHES_MAX = 100_000;
 
   private static final int WARM_UP_WATCHES = 4;
 
-  /** Puts a second. */
+  /** Puts per second. */
   private static final int WARM_UP_RATE = 500;
 
-  /** Events a second, for all watches together. */
+  /** Events per second, for all watches together. */
   private static final int WARM_UP_EVENTS = 50_000;
 
   @Option(
@@ -73,7 +73,7 @@ final class WatchBenchCommand implements Callable<Integer> {
       names = "--watches",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Watches that are told every put (${DEFAULT-VALUE}).")
+      description = "Watches that receive every put (${DEFAULT-VALUE}).")
   private int watches;
 
   @Option(
@@ -88,14 +88,14 @@ final class WatchBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100",
       description =
-          "Clients that share the watches evenly. Each has a connection, and on it one call for its watches (${DEFAULT-VALUE}).")
+          "Clients that share the watches evenly. Each has one connection with one stream for its watches (${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(
       names = "--rate",
       paramLabel = "RATE",
       defaultValue = "10",
-      description = "Puts a second (${DEFAULT-VALUE}).")
+      description = "Puts per second (${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
@@ -127,7 +127,7 @@ final class WatchBenchCommand implements Callable<Integer> {
 
   @Mixin private RunOptions run;
 
-  /** A store with its watches; its leader serves all of them. */
+  /** A store under test. Its leader serves all watches. */
   private record Watched(String name, Servers servers, Servers.Member leader, Driver writer) {}
 
   @Override
@@ -210,9 +210,10 @@ final class WatchBenchCommand implements Callable<Integer> {
   }
 
   /**
-   * The same watches stay through all rounds, as those of applications do.
+   * Measures event latency. The watches stay open across all rounds, as an application's watches
+   * do.
    *
-   * @return the stores that took part to the end
+   * @return the stores that completed all rounds
    */
   private List<Watched> measureDelays(
       List<Watched> stores, WatchReport report, ProgressBar progress) throws InterruptedException {
@@ -259,8 +260,8 @@ final class WatchBenchCommand implements Callable<Integer> {
   }
 
   /**
-   * The few puts of a round would take ten minutes to get a JVM's code compiled. So there are many
-   * puts for few watches first, and then more than usual for all of them.
+   * Warms up the JIT compiler, which would take ten minutes at a round's low put rate. Sends many
+   * puts to a few watches first, and then more puts than usual to all watches.
    */
   private void warmUp(Watched store, Watchers all) throws LostException, InterruptedException {
     Duration half = Duration.ofSeconds(warmUp).dividedBy(2);
@@ -273,7 +274,7 @@ final class WatchBenchCommand implements Callable<Integer> {
         store.writer(), Math.max(rate, Math.min(WARM_UP_RATE, WARM_UP_EVENTS / watches)), half);
   }
 
-  /** All options, for people. */
+  /** A human-readable summary of the options. */
   private String description() {
     return String.format(
         Locale.ROOT,
@@ -288,7 +289,7 @@ final class WatchBenchCommand implements Callable<Integer> {
         warmUp);
   }
 
-  /** All options, for programs. */
+  /** The options as JSON values. */
   private Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("targets", targets);

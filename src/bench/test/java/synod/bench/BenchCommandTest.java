@@ -21,7 +21,7 @@ import synod.bench.target.EtcdServers;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Short runs on real processes: that all is measured and reported, not how fast it is. */
+/** Short runs on real processes. Checks that everything is measured and reported, not the speed. */
 @Timeout(300)
 class BenchCommandTest {
   @TempDir private Path directory;
@@ -70,8 +70,8 @@ class BenchCommandTest {
       assertThat(round.path("failed").asInt()).isZero();
       assertThat(round.path("serverCpuMillisPer1000").asDouble()).isPositive();
       assertThat(round.path("residentMiB").asDouble()).isPositive();
-      // Every put is on the disks of two of the three, and no get is on any: but each node may
-      // have its state compared with the others' meanwhile, in a write of its own.
+      // Every put is flushed on two of the three nodes, and a get on none. However, each node may
+      // meanwhile start a state comparison, which is an extra write.
       double flushes = round.path("flushesPerOperation").asDouble();
       if (round.path("operation").asText().equals("get")) {
         assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(9.5);
@@ -86,7 +86,7 @@ class BenchCommandTest {
 
   @Tag("nightly")
   @Test
-  void everySizeGetsClustersOfItsOwn() throws Exception {
+  void everySizeGetsItsOwnClusters() throws Exception {
     PackagedNodes.use();
     int exitCode =
         run(
@@ -115,7 +115,7 @@ class BenchCommandTest {
 
   @Tag("nightly")
   @Test
-  void etcdIsMeasuredBesideIfItIsInstalled() throws Exception {
+  void etcdIsAlsoMeasuredIfItIsInstalled() throws Exception {
     assumeTrue(EtcdServers.installed().isPresent(), "etcd is not on the PATH");
     int exitCode =
         run(
@@ -141,14 +141,14 @@ class BenchCommandTest {
   }
 
   @Test
-  void anEtcdThatIsNotThereIsNamed() throws Exception {
+  void aMissingEtcdIsReported() throws Exception {
     assertThat(run("--targets=etcd", "--etcd=/no/such/etcd", "--dir=" + directory)).isEqualTo(1);
 
     assertThat(err.toString()).contains("/no/such/etcd");
     assertThat(leftBehind()).isEmpty();
   }
 
-  /** What the servers had below the directory is gone with them. */
+  /** Lists what remains in the directory; the servers' files should be gone. */
   private List<Path> leftBehind() throws Exception {
     try (var files = Files.list(directory)) {
       return files.filter(Files::isDirectory).toList();
@@ -190,7 +190,7 @@ class BenchCommandTest {
         "--warm-up=-1 | --warm-up",
         "--json=/no/such/place/r.json | /no/such/place"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     int exitCode = run(options.strip().split(" "));
 
     assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);

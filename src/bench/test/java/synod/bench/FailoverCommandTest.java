@@ -19,10 +19,10 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** That leaders are lost, replaced and brought back; not how fast. */
+/** Checks that leaders are failed, replaced and restored, not how fast that happens. */
 @Timeout(300)
 class FailoverCommandTest {
-  private static final FailoverCommand.Apart NOT_HERE =
+  private static final FailoverCommand.IsolatedClusters NOT_HERE =
       (where, nodes) -> {
         throw new CommandFailedException("no machines here");
       };
@@ -41,7 +41,7 @@ class FailoverCommandTest {
 
   @Tag("nightly")
   @Test
-  void writesStopAndGoOnEachTimeThatTheLeaderIsLost() throws Exception {
+  void writesPauseAndResumeAfterEachLeaderLoss() throws Exception {
     PackagedNodes.use();
     Path file = directory.resolve("r.json");
 
@@ -58,7 +58,7 @@ class FailoverCommandTest {
     for (JsonNode fault : faults) {
       assertThat(fault.path("trials")).hasSize(1);
       for (JsonNode trial : fault.path("trials")) {
-        // A leader can't be replaced before he is missed.
+        // A new leader can't take over before the old one is detected as missing.
         double least = fault.path("how").asText().equals("replace-follower") ? 0 : 20;
         assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
         assertThat(trial.path("clientGapMillis").asDouble())
@@ -66,7 +66,7 @@ class FailoverCommandTest {
       }
     }
     assertThat(out.toString()).contains("synod", "chaos", "kill", "MEDIAN");
-    // What can't be had here is said before it is waited for.
+    // An unsupported fault is reported before the trials start.
     assertThat(out.toString()).contains("WITHOUT synod, cut: no machines here");
     assertThat(err.toString())
         .containsSubsequence("without synod, cut: no machines here", "trial 1 of 1");
@@ -76,7 +76,7 @@ class FailoverCommandTest {
   }
 
   @Test
-  void anEtcdThatIsNotThereIsNamedBeforeAnythingStarts() throws Exception {
+  void aMissingEtcdIsReportedBeforeAnythingStarts() throws Exception {
     assertThat(run("--targets=synod,etcd", "--etcd=/no/such/etcd", "--dir=" + directory))
         .isEqualTo(1);
 
@@ -96,7 +96,7 @@ class FailoverCommandTest {
         "--clients=0 | --clients",
         "--attempt=soon | soon"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     assertThat(run(options.strip().split(" "))).isEqualTo(CommandLine.ExitCode.USAGE);
     assertThat(err.toString()).contains(named.strip());
   }

@@ -19,7 +19,7 @@ import synod.bench.report.RecoveryFigure;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** That all of it is measured on a real cluster with a small state; not how fast that is. */
+/** Checks that everything is measured on a real cluster with a small state, not the speed. */
 @Timeout(300)
 class RecoveryCommandTest {
   @TempDir private Path directory;
@@ -57,7 +57,7 @@ class RecoveryCommandTest {
     for (JsonNode figure : json.path("figures")) {
       assertThat(figure.path("values")).hasSize(1);
       String label = figure.path("figure").asText();
-      // So small a state may be there before another put ends.
+      // Such a small state may be transferred before another put completes.
       boolean positive = !label.startsWith("throughput meanwhile");
       assertThat(figure.path("median").asDouble())
           .describedAs(label)
@@ -90,9 +90,9 @@ class RecoveryCommandTest {
         "--rate=0 | --rate",
         "--outstanding=0 | --outstanding",
         "--window=soon | soon",
-        "--json=/nowhere/r.json | /nowhere/r.json is a directory, or in one that isn't there"
+        "--json=/nowhere/r.json | /nowhere/r.json is a directory, or its parent directory doesn't exist"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     assertThat(run(options.strip().split(" "))).isEqualTo(CommandLine.ExitCode.USAGE);
     assertThat(err.toString()).contains(named.strip());
   }

@@ -18,7 +18,7 @@ import picocli.CommandLine;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** That a real node tells every figure; not how they develop. */
+/** Checks that a real node reports every figure, not how the figures develop. */
 @Timeout(300)
 class SoakCommandTest {
   @TempDir private Path directory;
@@ -52,7 +52,7 @@ class SoakCommandTest {
     assertThat(json.path("partial").asBoolean()).isFalse();
     assertThat(json.path("elections").isNumber()).isTrue();
     assertThat(json.path("samples")).hasSizeBetween(2, 5);
-    // While a leader is replaced a sample may have none.
+    // A sample taken during a leader change may contain no successful operation.
     assertThat(json.path("samples"))
         .anySatisfy(
             sample -> {
@@ -90,7 +90,7 @@ class SoakCommandTest {
         "--json=/no/such/place/r.json | /no/such/place",
         "--cluster=/no/such/cluster.conf | /no/such/cluster.conf"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     assertThat(run(options.strip().split(" "))).isEqualTo(CommandLine.ExitCode.USAGE);
     assertThat(err.toString()).contains(named.strip());
   }

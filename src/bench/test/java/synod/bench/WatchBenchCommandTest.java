@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** That all is measured on a real node, not how fast it is. */
+/** Checks that everything is measured on a real node, not the speed. */
 @Timeout(120)
 class WatchBenchCommandTest {
   @TempDir private Path directory;
@@ -34,7 +34,7 @@ class WatchBenchCommandTest {
 
   @Tag("nightly")
   @Test
-  void everyWatchIsToldEveryPutAndTheMemoryOfIdleOnesIsMeasured() throws Exception {
+  void everyWatchReceivesEveryPutAndIdleMemoryIsMeasured() throws Exception {
     PackagedNodes.use();
     Path file = directory.resolve("r.json");
 
@@ -80,7 +80,7 @@ class WatchBenchCommandTest {
         "--warm-up=-1 | --warm-up",
         "--nodes=0 | --nodes"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String options, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     int exitCode = run(options.strip().split(" "));
 
     assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);

@@ -19,7 +19,7 @@ public final class ClosedLoop implements Generator {
   private volatile boolean stopped;
 
   /**
-   * @param clients share the operations in flight evenly
+   * @param clients the clients, which share the operations in flight evenly
    * @param sources one for each operation in flight
    * @param timer schedules retries
    */

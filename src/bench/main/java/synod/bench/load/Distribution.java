@@ -4,7 +4,7 @@ import java.util.SplittableRandom;
 
 /** Distribution of operations over keys. Thread-safe. */
 public interface Distribution {
-  /** Returns the number of a key, from 0. */
+  /** Returns a zero-based key index. */
   int next(SplittableRandom random);
 
   /** Every key is equally likely. */

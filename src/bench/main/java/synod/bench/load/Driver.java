@@ -12,13 +12,13 @@ public interface Driver extends AutoCloseable {
     void failed(String why);
   }
 
-  /** Announces the next load; nothing is in flight. */
+  /** Prepares for the next load. Called while nothing is in flight. */
   default void prepare(int outstanding) {}
 
   /**
    * Sends an operation.
    *
-   * @param operation its arrays must not be modified
+   * @param operation the operation, whose arrays must not be modified
    */
   void send(KeyAccess operation, Reply reply);
 

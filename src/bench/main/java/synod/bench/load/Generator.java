@@ -3,7 +3,7 @@ package synod.bench.load;
 import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
-/** Generates load for a driver from {@link #start} to {@link #stop}. Used by one thread. */
+/** Generates load for a driver from {@link #start} to {@link #stop}. Not thread-safe. */
 public interface Generator {
   /** Delay before a failed operation is retried. */
   long RETRY_NANOS = 10_000_000;
@@ -16,7 +16,7 @@ public interface Generator {
   /**
    * Waits after {@link #stop} until nothing is in flight.
    *
-   * @return false if something still is when the time is up
+   * @return false if operations are still in flight after the timeout
    */
   boolean awaitIdle(Duration timeout) throws InterruptedException;
 

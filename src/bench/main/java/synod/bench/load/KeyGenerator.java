@@ -31,7 +31,7 @@ public final class KeyGenerator {
     return count;
   }
 
-  /** The key with a number from 0. */
+  /** The key with this zero-based index. */
   byte[] key(int number) {
     byte[] key = new byte[bytes];
     long left = mix(number);

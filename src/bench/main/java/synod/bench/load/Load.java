@@ -8,7 +8,7 @@ import java.util.Locale;
  * @param operation the name of the mix
  * @param outstanding operations in flight: the exact number in a closed loop, the maximum in an
  *     open one
- * @param rate operations a second of an open loop; 0 for a closed one
+ * @param rate operations per second of an open loop; 0 for a closed one
  * @param clients independent clients, among which the operations in flight are divided
  * @param varied the size that distinguishes it from the run's other loads; null if there is only
  *     one size
@@ -23,7 +23,7 @@ public record Load(
     return new Load(operation, mix, outstandingMax, rate, 1, null);
   }
 
-  /** The same load by this many clients. */
+  /** The same load, divided among this many clients. */
   public Load by(int number) {
     return new Load(operation, mix, outstanding, rate, number, varied);
   }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * A load's mix of operations, with weights.
  *
- * @param weights at least one above zero, none below
+ * @param weights non-negative weights, at least one of them positive
  */
 public record Mix(Map<OperationKind, Integer> weights) {
   public Mix {
@@ -21,7 +21,7 @@ public record Mix(Map<OperationKind, Integer> weights) {
   }
 
   /**
-   * Reads the form {@code get:90,put:10}.
+   * Parses the form {@code get:90,put:10}.
    *
    * @throws IllegalArgumentException naming the error
    */

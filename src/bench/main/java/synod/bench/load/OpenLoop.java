@@ -8,8 +8,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * An open loop: starts operations at a fixed rate, whether the earlier ones have ended or not, up
- * to a limit on operations in flight. At the limit operations wait; latency counts from the time
+ * An open loop: starts operations at a fixed rate, whether or not earlier operations have finished,
+ * up to a limit on operations in flight. At the limit operations wait; latency counts from the time
  * when an operation was due.
  */
 public final class OpenLoop implements Generator {
@@ -26,7 +26,7 @@ public final class OpenLoop implements Generator {
   private volatile boolean stopped;
 
   /**
-   * @param clients share the operations in flight evenly
+   * @param clients the clients, which share the operations in flight evenly
    */
   public OpenLoop(
       List<Driver> clients,
@@ -73,7 +73,7 @@ public final class OpenLoop implements Generator {
         }
       }
     } catch (InterruptedException e) {
-      // Nothing interrupts this thread; if something does, it ends like after a stop.
+      // Nothing interrupts this thread; if something does, it exits as if stopped.
       Thread.currentThread().interrupt();
     }
   }

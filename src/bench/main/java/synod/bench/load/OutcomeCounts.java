@@ -32,12 +32,12 @@ public final class OutcomeCounts {
     return nanos.getIntervalHistogram();
   }
 
-  /** Since the beginning. */
+  /** The total number of successes. */
   public long successes() {
     return succeeded.sum();
   }
 
-  /** Since the beginning. */
+  /** The total number of failures. */
   public long failures() {
     return failures.sum();
   }

@@ -1,9 +1,9 @@
 package synod.bench.load;
 
 /**
- * Due times of an open loop's operations: the first at the start, the others at equal intervals.
- * Latency counts from the due time, not from the actual start; otherwise a stalled store would hide
- * its own delay (coordinated omission).
+ * Due times of an open loop's operations: the first is due at the start, and the rest follow at
+ * equal intervals. Latency counts from the due time, not from the actual start; otherwise a stalled
+ * store would hide its own delay (coordinated omission).
  */
 public final class Schedule {
   private static final double SECOND = 1e9;
@@ -12,20 +12,20 @@ public final class Schedule {
   private final double intervalNanos;
 
   /**
-   * @param startNanos on the clock of {@link System#nanoTime}
-   * @param rate operations a second, above 0
+   * @param startNanos the start time, from {@link System#nanoTime}
+   * @param rate operations per second, above 0
    */
   public Schedule(long startNanos, double rate) {
     this.startNanos = startNanos;
     this.intervalNanos = SECOND / rate;
   }
 
-  /** The time at which an operation is due, numbered from 0. */
+  /** The due time of the operation with this zero-based index. */
   public long at(long number) {
     return startNanos + (long) (number * intervalNanos);
   }
 
-  /** How many operations are due by a time, this moment included. */
+  /** The number of operations that are due at or before this time. */
   long dueBy(long nanos) {
     if (nanos - startNanos < 0) {
       return 0;

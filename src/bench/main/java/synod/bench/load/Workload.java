@@ -17,7 +17,7 @@ public final class Workload {
   private final Distribution distribution;
   private final SplittableRandom seeds;
 
-  /** A sequence of operations for one user. */
+  /** A sequence of operations. */
   public interface Source {
     /**
      * @return null if there are no more

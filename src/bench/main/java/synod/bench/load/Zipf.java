@@ -3,10 +3,10 @@ package synod.bench.load;
 import java.util.SplittableRandom;
 
 /**
- * A Zipf distribution: the number of rank k, from 1, has a probability proportional to 1 / k^s.
- * Uses rejection-inversion (Hörmann and Derflinger, "Rejection-inversion to generate variates from
- * monotone discrete distributions", 1996): exact, without a table, in constant time for any number
- * of elements.
+ * A Zipf distribution: the element of rank k (starting at 1) has a probability proportional to 1 /
+ * k^s. Uses rejection-inversion (Hörmann and Derflinger, "Rejection-inversion to generate variates
+ * from monotone discrete distributions", 1996): exact, without a table, in constant time for any
+ * number of elements.
  */
 public final class Zipf implements Distribution {
   private final int elements;
@@ -46,7 +46,9 @@ public final class Zipf implements Distribution {
     return Math.exp(-exponent * Math.log(x));
   }
 
-  /** Of the weights, from 1: (x^(1-s) - 1) / (1 - s), or log x where s is 1. */
+  /**
+   * The integral of the weight function from 1 to x: (x^(1-s) - 1) / (1 - s), or log x if s is 1.
+   */
   private double integral(double x) {
     double log = Math.log(x);
     return expm1Ratio((1 - exponent) * log) * log;
@@ -57,12 +59,12 @@ public final class Zipf implements Distribution {
     return Math.exp(log1pRatio(t) * y);
   }
 
-  /** (e^x - 1) / x, also near 0. */
+  /** (e^x - 1) / x, accurate near 0. */
   private static double expm1Ratio(double x) {
     return Math.abs(x) > 1e-8 ? Math.expm1(x) / x : 1 + x / 2;
   }
 
-  /** log(1 + x) / x, also near 0. */
+  /** log(1 + x) / x, accurate near 0. */
   private static double log1pRatio(double x) {
     return Math.abs(x) > 1e-8 ? Math.log1p(x) / x : 1 - x / 2;
   }

@@ -10,7 +10,7 @@ import synod.bench.load.Load;
 import synod.bench.target.Machine;
 import synod.cli.io.Table;
 
-/** Prints a run's results: tables for people, JSON for programs. */
+/** Prints a run's results as tables or JSON. */
 public final class BenchReport extends Report {
   private static final List<Figure> COLUMNS =
       List.of(
@@ -37,13 +37,13 @@ public final class BenchReport extends Report {
    * Conditions of the measurement.
    *
    * @param versions the versions of the targets' servers
-   * @param description the other conditions, for people
+   * @param description a human-readable summary of the other conditions
    */
   public record Setting(
       Machine machine, List<String> versions, String description, Map<String, Object> options) {}
 
   /**
-   * @param base the target to compare the others with; null for no comparison
+   * @param base the baseline target; null for no comparison
    */
   public BenchReport(Results results, Setting setting, String base) {
     this.results = results;

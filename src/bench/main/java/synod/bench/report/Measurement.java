@@ -6,7 +6,7 @@ import synod.bench.load.Load;
 /**
  * The result of one load in one round on one target.
  *
- * @param round from 1
+ * @param round the round, starting at 1
  * @param figures a value for every figure
  */
 public record Measurement(String target, Load load, int round, Map<Figure, Double> figures) {

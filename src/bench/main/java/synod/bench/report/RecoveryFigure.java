@@ -36,7 +36,7 @@ public enum RecoveryFigure {
     return label;
   }
 
-  /** The goal, for people; empty if there is none. */
+  /** The goal in human-readable form; empty if there is none. */
   String goal() {
     return hasGoal() ? bound + " " + Math.round(goal) : "";
   }
@@ -50,7 +50,7 @@ public enum RecoveryFigure {
     return bound.equals("at least") || this == THROUGHPUT_WHOLE || this == THROUGHPUT_MEANWHILE;
   }
 
-  /** Whether a measured value reaches the goal; empty if there is none. */
+  /** Whether a measured value reaches the goal; empty if there is no goal. */
   Optional<Boolean> isMet(double value) {
     if (!hasGoal()) {
       return Optional.empty();

@@ -11,8 +11,8 @@ import synod.bench.target.Machine;
 import synod.cli.io.Table;
 
 /**
- * Results of {@code bench recovery} with their goals. One thread adds; any thread may read at any
- * time.
+ * Results of {@code bench recovery} with their goals. One thread adds results; any thread may read
+ * at any time.
  */
 public final class RecoveryReport extends Report {
   private final Machine machine;
@@ -21,7 +21,7 @@ public final class RecoveryReport extends Report {
   private final List<String> notes = new ArrayList<>();
 
   /**
-   * @param description the conditions, for people
+   * @param description a human-readable summary of the conditions
    */
   public RecoveryReport(Machine machine, String description) {
     this.machine = machine;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Results of a run. One thread adds; any thread may read at any time. */
+/** Results of a run. One thread adds results; any thread may read at any time. */
 public abstract class Report {
   private final List<String> shortfalls = new ArrayList<>();
 
@@ -28,7 +28,7 @@ public abstract class Report {
     return shortfalls().isEmpty();
   }
 
-  /** Prints the results for people. */
+  /** Prints the results in human-readable form. */
   public final void print(PrintWriter out) {
     printResults(out);
     shortfalls().forEach(line -> out.println(System.lineSeparator() + "PARTIAL: " + line));
@@ -37,7 +37,7 @@ public abstract class Report {
 
   public abstract void printResults(PrintWriter out);
 
-  /** The results for programs. */
+  /** The results as JSON values. */
   public abstract Map<String, Object> toMap();
 
   /** Writes the results as JSON; replaces the file. */

@@ -10,8 +10,8 @@ import java.util.stream.DoubleStream;
 import synod.bench.load.Load;
 
 /**
- * All measurements so far, with the reasons for missing ones. One thread adds; any thread may read
- * at any time.
+ * All measurements so far, with the reasons for missing ones. One thread adds results; any thread
+ * may read at any time.
  */
 public final class Results {
   private final List<Measurement> measurements = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class Results {
   /**
    * Marks the run as incomplete.
    *
-   * @param why the reason, in a sentence for people
+   * @param why the reason, as a human-readable sentence
    */
   public synchronized void markIncomplete(String why) {
     shortfalls.add(why);
@@ -83,8 +83,8 @@ public final class Results {
   }
 
   /**
-   * Compares two targets by the ratio in each round that both have, so that a temporary slowdown of
-   * the machine affects both.
+   * Compares two targets round by round, over the rounds that both completed, so that a temporary
+   * slowdown of the machine affects both sides of a ratio.
    */
   Spread ratio(String target, String base, Load load, Figure figure) {
     List<Measurement> bases = rounds(base, load);

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import synod.cli.io.Table;
 
-/** Results of a soak test. One thread adds; any thread may read at any time. */
+/** Results of a soak test. One thread adds results; any thread may read at any time. */
 public final class SoakReport extends Report {
   private static final List<Figure> LINES =
       List.of(
@@ -28,7 +28,7 @@ public final class SoakReport extends Report {
           Figure.LIVE,
           Figure.RESIDENT);
 
-  /** The longest interval for a mean, in seconds. */
+  /** Maximum length of an averaging interval, in seconds. */
   private static final double STRETCH_MAX = 60;
 
   private static final double STRETCHES_MIN = 5;
@@ -45,7 +45,7 @@ public final class SoakReport extends Report {
     samples.add(sample);
   }
 
-  /** Notes the number of leader elections before and after the run, if known. */
+  /** Records the number of leader elections before and after the run, if known. */
   public synchronized void elections(OptionalLong before, OptionalLong after) {
     elections =
         before.isPresent() && after.isPresent()

@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * One sample of a soak test.
  *
- * @param seconds since the start of the load
+ * @param seconds the time since the start of the load
  * @param store figures of the whole cluster, over the time since the previous sample
  * @param nodes figures of each node at that moment, by name; a node that didn't answer is missing
  */

@@ -10,11 +10,12 @@ import java.util.stream.IntStream;
  *
  * @param node null for the whole cluster
  * @param seconds the samples' times, since the start of the load
- * @param values at those times; NaN if unknown
+ * @param values the values at those times; NaN if unknown
  */
 record SoakSeries(Figure figure, String node, double[] seconds, double[] values) {
   /**
-   * Number of parts that the run is divided into for the drift; the first one is ignored as run-up.
+   * Number of parts that the run is divided into for the drift; the first part is ignored as
+   * warm-up.
    */
   private static final int PARTS = 5;
 
@@ -51,10 +52,10 @@ record SoakSeries(Figure figure, String node, double[] seconds, double[] values)
   }
 
   /**
-   * The mean over a part of the time, excluding its start; NaN if all values are unknown.
+   * The mean over an interval; NaN if all values are unknown.
    *
-   * @param from in seconds
-   * @param to in seconds
+   * @param from the start in seconds, exclusive
+   * @param to the end in seconds, inclusive
    */
   double mean(double from, double to) {
     return IntStream.range(0, values.length)

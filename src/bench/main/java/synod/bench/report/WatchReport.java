@@ -10,7 +10,10 @@ import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import synod.cli.io.Table;
 
-/** Delays and memory of watches. One thread adds; any thread may read at any time. */
+/**
+ * Event latency and memory use of watches. One thread adds results; any thread may read at any
+ * time.
+ */
 public final class WatchReport extends Report {
   private static final double MEBIBYTE = 1 << 20;
 
@@ -44,8 +47,8 @@ public final class WatchReport extends Report {
   public record Memory(long live, long resident) {}
 
   /**
-   * @param watches the number of those whose delays are measured
-   * @param idle the number of those whose memory is measured
+   * @param watches the number of watches whose delays are measured
+   * @param idle the number of idle watches whose memory is measured
    */
   public WatchReport(BenchReport.Setting setting, int watches, int idle) {
     this.setting = setting;

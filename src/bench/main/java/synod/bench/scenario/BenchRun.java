@@ -17,8 +17,8 @@ import synod.bench.target.Target;
 
 /**
  * One run: starts the servers, fills and warms them up, and runs each load on each target in turn,
- * round after round, so that disturbances of the machine affect all of them. A target that stops
- * serving is skipped from then on.
+ * round after round, so that disturbances of the machine affect all of them. A target that becomes
+ * unavailable is skipped from then on.
  */
 public final class BenchRun {
   private static final long DRAIN_NANOS = 200_000_000;
@@ -52,7 +52,7 @@ public final class BenchRun {
     this.progress = progress;
   }
 
-  /** Leaves servers running and clients connected. */
+  /** Runs all rounds, and leaves the servers running and the clients connected. */
   public void play() throws InterruptedException {
     Set<Servers> clusters = new LinkedHashSet<>();
     targets.forEach(target -> clusters.add(target.servers()));

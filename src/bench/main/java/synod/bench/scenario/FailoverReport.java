@@ -15,7 +15,7 @@ import synod.bench.target.Machine;
 import synod.bench.target.ServerFault;
 import synod.cli.io.Table;
 
-/** Results of the failover trials. One thread adds; any thread may read at any time. */
+/** Results of the failover trials. One thread adds results; any thread may read at any time. */
 public final class FailoverReport extends Report {
   private final Machine machine;
   private final String description;
@@ -24,7 +24,7 @@ public final class FailoverReport extends Report {
   private final List<String> without = new ArrayList<>();
 
   /**
-   * @param description the conditions, for people
+   * @param description a human-readable summary of the conditions
    */
   public FailoverReport(Machine machine, String description) {
     this.machine = machine;
@@ -36,7 +36,7 @@ public final class FailoverReport extends Report {
     trials.computeIfAbsent(List.of(fault.target(), fault.how()), f -> new ArrayList<>()).add(trial);
   }
 
-  /** Notes a measurement that this machine doesn't support, with the reason. */
+  /** Records a measurement that this machine doesn't support, with the reason. */
   public synchronized void without(String what, String why) {
     without.add(what + ": " + why);
   }

@@ -21,7 +21,7 @@ public final class FailoverRun {
   /** Time that clients write undisturbed, before and after each fault. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  /** Successful writes of every client after which the cluster counts as recovered. */
+  /** Number of successful writes per client after which the cluster counts as recovered. */
   private static final int RECOVERED = 20;
 
   private static final long LOOK_MILLIS = 10;
@@ -34,8 +34,8 @@ public final class FailoverRun {
   /**
    * Result of one failover.
    *
-   * @param gapMillis the longest time without a success of any client
-   * @param clientGapMillis the longest time without a success of one client
+   * @param gapMillis the longest time in which no client succeeded
+   * @param clientGapMillis the longest time in which a single client did not succeed
    */
   record Trial(double gapMillis, double clientGapMillis) {}
 
@@ -52,7 +52,7 @@ public final class FailoverRun {
   /**
    * Runs one trial on a healthy cluster, and restores it afterwards.
    *
-   * @throws LostException if writes don't succeed before or after
+   * @throws LostException if writes don't succeed before or after the fault
    */
   public Trial run(ServerFault fault) throws LostException, InterruptedException {
     List<Driver> left = fault.aim();

@@ -14,7 +14,7 @@ final class Gaps {
   private long longestOfClient;
 
   /**
-   * @param start the start of the first gaps
+   * @param start the time from which the first gaps are measured
    */
   Gaps(int clients, long start) {
     this.lastOfClient = new long[clients];
@@ -54,12 +54,12 @@ final class Gaps {
     return Arrays.stream(counts).min().orElse(0);
   }
 
-  /** The longest time between two successive successes of any clients. */
+  /** The longest time between two consecutive successes, across all clients. */
   synchronized long longestNanos() {
     return longest;
   }
 
-  /** The longest time between two successive successes of the same client. */
+  /** The longest time between two consecutive successes of the same client. */
   synchronized long longestOfClientNanos() {
     return longestOfClient;
   }

@@ -24,12 +24,12 @@ import synod.bench.target.Processes;
 import synod.bench.target.Servers;
 import synod.bench.target.Target;
 
-/** Runs one load on one target for a while, and measures it. Used by one thread. */
+/** Runs one load on one target for a while, and measures it. Not thread-safe. */
 final class Meter implements AutoCloseable {
   /** Time limit for a stopped load to finish. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Length of the run-up before each window, as a fraction of the window, and its maximum. */
+  /** The ramp-up before each window takes a quarter of the window, up to the maximum below. */
   private static final int SETTLING = 4;
 
   private static final Duration SETTLING_MAX = Duration.ofSeconds(1);
@@ -93,10 +93,10 @@ final class Meter implements AutoCloseable {
   }
 
   /**
-   * Runs a load for its run-up and the measured window, then stops it and waits for its end.
+   * Runs a load for its ramp-up and the measured window, then stops it and waits for it to drain.
    *
    * @param meanwhile called periodically
-   * @throws LostException if the target stops serving
+   * @throws LostException if the target becomes unavailable
    */
   Measurement measure(Target target, Load load, int round, Duration window, Runnable meanwhile)
       throws LostException, InterruptedException {
@@ -150,7 +150,7 @@ final class Meter implements AutoCloseable {
   }
 
   /**
-   * Creates the exception for a target that has stopped serving, with the last failure.
+   * Creates the exception for a target that has become unavailable, with the last failure.
    *
    * @param what the evidence, following the target's name
    */

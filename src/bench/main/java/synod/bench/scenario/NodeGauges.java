@@ -45,7 +45,7 @@ public final class NodeGauges implements Supplier<Map<String, Map<Figure, Double
     try {
       figures = read(node.name(), servers.scrape(node));
     } catch (IOException e) {
-      return Map.of(); // the samples show the gap, and the report counts them
+      return Map.of(); // the samples show the gap, and the report counts it
     }
     OptionalLong pid = servers.pid(node);
     if (pid.isPresent()) {

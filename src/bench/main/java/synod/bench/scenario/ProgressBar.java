@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /**
  * Shows a run's progress: on a terminal as a bar below the last line, elsewhere as one line per
- * step. Used by one thread.
+ * step. Not thread-safe.
  */
 public final class ProgressBar {
   private static final int WIDTH = 30;
@@ -19,7 +19,7 @@ public final class ProgressBar {
   private final boolean terminal;
   private long startNanos;
 
-  /** The expected duration; 0 while unknown, then the bar shows the reported share. */
+  /** The expected duration, or 0 if unknown, in which case the bar shows the reported fraction. */
   private long expectedNanos;
 
   private double reached;
@@ -41,13 +41,13 @@ public final class ProgressBar {
     }
   }
 
-  /** Lets the bar grow from now on, to be full after this time. */
+  /** Makes the bar advance with time, so that it is full after this duration. */
   void expect(long nanos) {
     startNanos = System.nanoTime();
     expectedNanos = Math.max(1, nanos);
   }
 
-  /** Sets the bar to this share, up to 1. */
+  /** Sets the bar to this fraction, at most 1. */
   public void reach(double share) {
     reached = share;
   }

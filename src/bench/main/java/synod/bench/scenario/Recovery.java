@@ -24,7 +24,7 @@ import synod.node.config.NodeConfig;
 
 /**
  * Measures the cost of a large state: snapshots, the restart of a node, and the recovery of a node
- * that has lost its disk. Used by one thread.
+ * that has lost its disk. Not thread-safe.
  */
 public final class Recovery {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -48,7 +48,7 @@ public final class Recovery {
   /**
    * Parameters of the measurement.
    *
-   * @param rounds of each measurement
+   * @param rounds the number of rounds of each measurement
    * @param window the length of an interval with snapshots, and of one without
    * @param rate puts per second while snapshots are taken
    * @param outstanding puts in flight while a node catches up
@@ -76,7 +76,7 @@ public final class Recovery {
   }
 
   /**
-   * @throws LostException if the cluster stops serving
+   * @throws LostException if the cluster becomes unavailable
    */
   public void run() throws LostException, InterruptedException {
     fill();
@@ -144,7 +144,8 @@ public final class Recovery {
     try {
       return web.begin(SynodServers.url(node) + path, SNAPSHOT_TIMEOUT);
     } catch (IOException e) {
-      throw new CommandFailedException(node.name() + " takes no snapshot: " + e.getMessage(), e);
+      throw new CommandFailedException(
+          node.name() + " failed to take a snapshot: " + e.getMessage(), e);
     }
   }
 
@@ -187,7 +188,7 @@ public final class Recovery {
     }
   }
 
-  // A node without its disk
+  // Catch-up after a disk loss
 
   private void catchUps() throws InterruptedException {
     for (int round = 1; round <= plan.rounds; round++) {
@@ -227,7 +228,10 @@ public final class Recovery {
     return load.take();
   }
 
-  /** Returns when the node is ready again, with the puts during the snapshot transfer only. */
+  /**
+   * Wipes and restarts a node, and waits until it is ready. Returns the load's results for the
+   * snapshot transfer only.
+   */
   private RecoveryLoad.Stretch catchUp(NodeConfig.Node lost, long bytes, RecoveryLoad load)
       throws InterruptedException {
     servers.stop(lost);
@@ -270,7 +274,7 @@ public final class Recovery {
     }
   }
 
-  // All of it
+  // Helpers
 
   private Driver driver(List<NodeConfig.Node> nodes) {
     return new SynodDriver(nodes, IN_FLIGHT_MAX, false);

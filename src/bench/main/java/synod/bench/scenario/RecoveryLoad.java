@@ -17,8 +17,8 @@ import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 
 /**
- * A continuous load of small puts beside another measurement. Measures their rate, the slowest put
- * and the longest pause. Used by one thread.
+ * A continuous load of small puts that runs during another measurement. Measures their rate, the
+ * slowest put and the longest pause. Not thread-safe.
  */
 final class RecoveryLoad implements AutoCloseable {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(15);
@@ -59,7 +59,7 @@ final class RecoveryLoad implements AutoCloseable {
   /**
    * An open loop at this rate, which exposes stalls of the store.
    *
-   * @param driver closed by this
+   * @param driver closed when the load is closed
    */
   static RecoveryLoad atRate(Driver driver, Workload workload, int outstandingMax, int rate) {
     return new RecoveryLoad(driver, workload, outstandingMax, rate);
@@ -68,7 +68,7 @@ final class RecoveryLoad implements AutoCloseable {
   /**
    * A closed loop with this many puts in flight, for full throughput.
    *
-   * @param driver closed by this
+   * @param driver closed when the load is closed
    */
   static RecoveryLoad full(Driver driver, Workload workload, int outstanding) {
     return new RecoveryLoad(driver, workload, outstanding, 0);

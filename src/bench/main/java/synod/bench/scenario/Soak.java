@@ -16,7 +16,7 @@ import synod.bench.report.SoakReport;
 import synod.bench.report.SoakSample;
 import synod.bench.target.Target;
 
-/** Runs one load on a store for a long time and samples its resource use. Used by one thread. */
+/** Runs one load on a store for a long time and samples its resource use. Not thread-safe. */
 public final class Soak {
   /** Time without a success after which the store counts as failed. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -41,7 +41,7 @@ public final class Soak {
   public record Plan(Duration duration, Duration every) {}
 
   /**
-   * @param gauges of each node, by its name
+   * @param gauges supplies each node's figures, by node name
    */
   public Soak(
       Target target,
@@ -61,7 +61,7 @@ public final class Soak {
   /**
    * Writes every key once, and then runs the load.
    *
-   * @throws LostException if the store stops serving or isn't healthy any more
+   * @throws LostException if the store becomes unavailable or unhealthy
    */
   public void run(Workload workload) throws LostException, InterruptedException {
     try (Meter meter = new Meter(workload)) {

@@ -27,8 +27,9 @@ import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Schedule;
 
 /**
- * Watches of one prefix at one server, through etcd's gRPC interface. Each client has a connection,
- * and on it one call for all its watches, as etcd's own client library does. Used by one thread.
+ * Watches of one prefix at one server, through etcd's gRPC interface. Each client multiplexes all
+ * its watches over one stream on its own connection, as etcd's own client library does. Not
+ * thread-safe.
  */
 public final class Watchers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -40,14 +41,14 @@ public final class Watchers implements AutoCloseable {
   private final int count;
   private final List<ManagedChannel> clients = new ArrayList<>();
 
-  /** Its successes are watches that have begun. */
+  /** Counts each created watch as a success. */
   private final OutcomeCounts begun = new OutcomeCounts();
 
-  /** Its successes are events, with their delays. */
+  /** Counts each event as a success, with its delay as the latency. */
   private final OutcomeCounts events = new OutcomeCounts();
 
   /**
-   * Begins the watches.
+   * Creates the watches.
    *
    * @param count a multiple of the number of clients
    */
@@ -76,7 +77,7 @@ public final class Watchers implements AutoCloseable {
         .build();
   }
 
-  /** Called by the network's threads. */
+  /** Called on gRPC's network threads. */
   private final class Answers implements StreamObserver<WatchResponse> {
     @Override
     public void onNext(WatchResponse answer) {
@@ -103,18 +104,18 @@ public final class Watchers implements AutoCloseable {
   }
 
   /**
-   * Waits until all watches have begun.
+   * Waits until all watches have been created.
    *
-   * @throws LostException if one is refused, or they take too long
+   * @throws LostException if a watch is rejected or the wait times out
    */
   public void awaitBegun() throws LostException, InterruptedException {
     await(begun, count, "watches have begun");
   }
 
   /**
-   * Puts keys that are watched, at a steady rate, and waits until every watch has all events.
+   * Puts watched keys at a steady rate, and waits until every watch has all events.
    *
-   * @param rate puts a second
+   * @param rate puts per second
    * @return the time from when each put was due to its event at each watch, in nanoseconds
    * @throws LostException if a put fails, or events are missing
    */

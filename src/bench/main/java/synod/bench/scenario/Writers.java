@@ -13,8 +13,8 @@ import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 
 /**
- * Clients that write without a pause, each one write at a time. After a timeout a client sends the
- * next write; a late answer still counts as a success.
+ * Clients that write continuously, each with one write in flight. After a timeout a client sends
+ * the next write; a late response still counts as a success.
  */
 final class Writers {
   private static final long LOOK_MILLIS = 20;

@@ -1,7 +1,5 @@
 package synod.bench.target;
 
-import synod.bench.load.KeyAccess;
-import synod.bench.load.Driver;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.etcd.jetcd.api.Compare;
@@ -15,10 +13,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
 
 /**
- * etcd's gRPC interface, of etcd or of Synod, by its generated stubs, on one connection, with
- * replies handled on the network thread: the cheapest access from Java.
+ * Driver for etcd's gRPC API, as served by etcd or Synod. It uses the generated stubs on one
+ * connection and handles replies on the network thread, which is the cheapest access from Java.
  */
 public final class EtcdDriver implements Driver {
   private final ManagedChannel channel;

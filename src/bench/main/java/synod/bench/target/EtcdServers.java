@@ -1,7 +1,5 @@
 package synod.bench.target;
 
-import synod.node.config.Ports;
-import synod.cli.io.CommandFailedException;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
@@ -23,15 +21,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.Ports;
 
 /**
- * A cluster of etcd on free ports, each member a process with its own data directory. Uses etcd's
+ * An etcd cluster on free ports, each member a process with its own data directory. Uses etcd's
  * defaults, so every write is synced; only the quota for stored data is raised, since a long run
  * would exceed it.
  */
 public final class EtcdServers implements Servers {
-  private static final Duration START_PATIENCE = Duration.ofSeconds(60);
-  private static final Duration STATUS_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final long POLL_MILLIS = 50;
   private static final long QUOTA_BYTES = 8L << 30;
   private static final String LOOPBACK = "127.0.0.1";
@@ -112,18 +112,18 @@ public final class EtcdServers implements Servers {
     }
   }
 
-  /** Restarts a killed member, and waits until all members serve. */
+  /** Restarts a killed member, and waits until all members are available. */
   void restart(int member, Consumer<String> progress) {
     start(member);
     awaitServing(progress);
   }
 
   private void awaitServing(Consumer<String> progress) {
-    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!serves()) {
       problem().ifPresent(why -> fail(why));
       if (System.nanoTime() - deadline > 0) {
-        fail("etcd doesn't serve within " + START_PATIENCE.toSeconds() + " s");
+        fail("etcd doesn't serve within " + START_TIMEOUT.toSeconds() + " s");
       }
       progress.accept("waiting for etcd");
       pause();
@@ -242,7 +242,7 @@ public final class EtcdServers implements Servers {
     return new Member(address(leader), OptionalLong.of(members.get(leader).pid()));
   }
 
-  /** Asks for metrics, which makes garbage, until Go's next collection. */
+  /** Scrapes the metrics, which creates garbage, until Go runs its next collection. */
   @Override
   public long liveHeapBytes(Member server) {
     String metrics = "http://" + LOOPBACK + ":" + server.address().getPort() + "/metrics";
@@ -255,7 +255,7 @@ public final class EtcdServers implements Servers {
         }
       }
     } catch (IOException e) {
-      throw new CommandFailedException("etcd doesn't tell its memory: " + e.getMessage(), e);
+      throw new CommandFailedException("can't read etcd's memory use: " + e.getMessage(), e);
     }
     throw new CommandFailedException("etcd doesn't collect its garbage");
   }
@@ -265,7 +265,7 @@ public final class EtcdServers implements Servers {
     try {
       StatusResponse status =
           MaintenanceGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(STATUS_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+              .withDeadlineAfter(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .status(StatusRequest.getDefaultInstance());
       return status.getLeader() != 0 && status.getLeader() == status.getHeader().getMemberId();
     } catch (StatusRuntimeException e) {

@@ -1,9 +1,5 @@
 package synod.bench.target;
 
-import synod.bench.load.KeyAccess;
-import synod.node.config.Hosts;
-import synod.bench.load.Driver;
-import synod.bench.load.OperationKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,10 +11,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+import synod.bench.load.OperationKind;
+import synod.node.config.Hosts;
 
 /**
  * One connection to a node, with one request at a time. Implements only the part of HTTP/1.1 that
- * the nodes' answers for single keys need. Used only by its driver's thread.
+ * the nodes' single-key responses need. Used only by its driver's thread.
  */
 final class HttpConnection {
   private static final int HEAD_BYTES = 8 << 10;
@@ -59,7 +59,7 @@ final class HttpConnection {
     this.key = channel.register(selector, SelectionKey.OP_CONNECT, this);
   }
 
-  /** Begins to connect. */
+  /** Starts a non-blocking connect. */
   static HttpConnection open(InetSocketAddress node, Selector selector) throws IOException {
     SocketChannel channel = SocketChannel.open();
     try {
@@ -124,7 +124,7 @@ final class HttpConnection {
   }
 
   /**
-   * Reads or writes as far as the network is ready.
+   * Reads or writes as much as possible without blocking.
    *
    * @return whether the response is complete
    * @throws IOException if the connection fails, or the server has closed it while idle
@@ -211,11 +211,13 @@ final class HttpConnection {
     return reusable;
   }
 
-  /** Reports the complete answer. */
+  /** Passes the complete response to the callback. */
   void reply() {
     Driver.Reply to = reply;
     reply = null;
-    boolean known = status / 100 == 2 || status == 404 && (kind == OperationKind.GET || kind == OperationKind.DELETE);
+    boolean known =
+        status / 100 == 2
+            || status == 404 && (kind == OperationKind.GET || kind == OperationKind.DELETE);
     if (known) {
       to.succeeded();
     } else {

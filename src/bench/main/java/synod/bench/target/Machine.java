@@ -1,6 +1,5 @@
 package synod.bench.target;
 
-import synod.cli.io.CommandFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,9 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import synod.cli.io.CommandFailedException;
 
 /**
- * Describes the machine of a measurement; results are comparable only with it.
+ * Describes the machine that a measurement ran on. Results are comparable only on the same machine.
  *
  * @param memoryBytes empty if unknown
  * @param syncMicros the median time to append 4 KiB to a file where the servers keep their data,

@@ -1,8 +1,5 @@
 package synod.bench.target;
 
-import synod.node.config.NodeConfig;
-import synod.bench.load.Driver;
-import synod.cli.io.CommandFailedException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -13,17 +10,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import synod.bench.load.Driver;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.NodeConfig;
 
 /**
- * A replacement of a member: one node of the cluster has no vote, and gets that of another. All
- * nodes run on, so that nothing but the change itself is measured.
+ * Replaces a voting member with the cluster's one non-voting node. All nodes keep running, so only
+ * the membership change itself is measured.
  */
 public final class ReplacementFault extends SynodFault {
   public static final String OF_LEADER = "replace";
   public static final String OF_FOLLOWER = "replace-follower";
 
-  /** Time until the members of a new cluster can be changed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** Time limit for a new cluster to accept membership changes. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final long PAUSE_MILLIS = 100;
   private static final List<String> ALL = List.of("acceptor", "proposer", "learner", "gateway");
@@ -32,10 +32,11 @@ public final class ReplacementFault extends SynodFault {
   private final Web web = new Web();
 
   /**
-   * @param servers one more than are to vote
+   * @param servers the voting nodes plus one spare node
    * @param how {@link #OF_LEADER} or {@link #OF_FOLLOWER}
    */
-  public ReplacementFault(String how, SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
+  public ReplacementFault(
+      String how, SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
     super(how, servers, connecting);
   }
 
@@ -43,7 +44,7 @@ public final class ReplacementFault extends SynodFault {
   public void prepare(Consumer<String> progress) {
     super.prepare(progress);
     victim = servers.nodes().get(servers.nodes().size() - 1);
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         strike();
@@ -76,7 +77,7 @@ public final class ReplacementFault extends SynodFault {
     throw new CommandFailedException("no other node than the leader votes");
   }
 
-  /** Takes the victim's vote, and gives one to the node that has none. */
+  /** Makes the victim a non-voter and promotes the spare node. */
   @Override
   public void strike() {
     NodeConfig.Node asked =

@@ -1,6 +1,5 @@
 package synod.bench.target;
 
-import synod.cli.io.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import synod.cli.io.CommandFailedException;
 
 /**
  * A directory for the servers of one run. Guarantees cleanup: however the run ends (normally, by a
@@ -35,7 +35,7 @@ public final class RunDirectory {
   /**
    * Creates the directory.
    *
-   * @param parent null for the directory for temporary files
+   * @param parent null for the system's temporary directory
    * @param err receives errors during cleanup
    */
   public static RunDirectory below(Path parent, PrintWriter err) {
@@ -63,13 +63,13 @@ public final class RunDirectory {
   /**
    * Runs the work, and then cleans up.
    *
-   * @param lastWords called in an interrupted run, after the work has stopped and before the
-   *     servers are
+   * @param onInterrupt called in an interrupted run, after the work has stopped and before the
+   *     servers are stopped
    * @return the work's exit code, or the exit code of an interrupted program
    */
-  public int run(Callable<Integer> work, Runnable lastWords) throws Exception {
+  public int run(Callable<Integer> work, Runnable onInterrupt) throws Exception {
     Thread worker = Thread.currentThread();
-    Thread hook = new Thread(() -> interrupt(worker, lastWords));
+    Thread hook = new Thread(() -> interrupt(worker, onInterrupt));
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       return work.call();
@@ -86,12 +86,12 @@ public final class RunDirectory {
     }
   }
 
-  private void interrupt(Thread worker, Runnable lastWords) {
+  private void interrupt(Thread worker, Runnable onInterrupt) {
     interrupted = true;
     worker.interrupt();
     try {
       gone.await(GOING_SECONDS, TimeUnit.SECONDS);
-      lastWords.run();
+      onInterrupt.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -129,7 +129,7 @@ public final class RunDirectory {
         Files.delete(file);
       }
     } catch (IOException e) {
-      throw new CommandFailedException("not all of " + directory + " could be deleted: " + e, e);
+      throw new CommandFailedException("could not completely delete " + directory + ": " + e, e);
     }
   }
 

@@ -1,10 +1,10 @@
 package synod.bench.target;
 
-import synod.bench.load.Driver;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.bench.load.Driver;
 
-/** A fault that removes a cluster's leader. Used by one thread. */
+/** A fault that removes a cluster's leader. Not thread-safe. */
 public interface ServerFault extends AutoCloseable {
   /** The name of the store. */
   String target();

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A cluster to be measured. Closing it stops the processes that it started, and no others; any
- * thread may close it at any time.
+ * A cluster to be measured. Closing it stops only the processes that it started; any thread may
+ * close it at any time.
  */
 public interface Servers extends AutoCloseable {
   /**
@@ -22,14 +22,14 @@ public interface Servers extends AutoCloseable {
   }
 
   /**
-   * A server that clients of etcd can use.
+   * A server for etcd clients.
    *
-   * @param address where it serves them
+   * @param address its gRPC address
    */
   record Member(InetSocketAddress address, OptionalLong pid) {}
 
   /**
-   * Starts the cluster, unless it is running already, and waits until all nodes serve.
+   * Starts the cluster, unless it is running already, and waits until all nodes are available.
    *
    * @param progress receives progress messages, one line each
    * @throws synod.cli.io.CommandFailedException with the reason for a failure
@@ -37,9 +37,9 @@ public interface Servers extends AutoCloseable {
   void start(Consumer<String> progress);
 
   /**
-   * The leader, as clients of etcd see it.
+   * The leader's endpoint for etcd clients.
    *
-   * @throws synod.cli.io.CommandFailedException if none leads
+   * @throws synod.cli.io.CommandFailedException if there is no leader
    */
   Member leading();
 
@@ -60,7 +60,7 @@ public interface Servers extends AutoCloseable {
   /** The counters since the servers' start. */
   Counters counters();
 
-  /** An obvious problem now, such as an exited process. */
+  /** Describes an obvious problem, such as an exited process; empty if there is none. */
   Optional<String> problem();
 
   @Override

@@ -1,8 +1,5 @@
 package synod.bench.target;
 
-import synod.bench.load.Driver;
-import synod.node.config.NodeConfig;
-import synod.cli.io.CommandFailedException;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -10,8 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import synod.bench.load.Driver;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.NodeConfig;
 
-/** Base of the faults that take a node of Synod, its leader unless they pick another. */
+/** Base class of faults that affect one Synod node, by default the leader. */
 public abstract class SynodFault implements ServerFault {
   private final String how;
   private final Function<NodeConfig.Node, Driver> connecting;
@@ -29,7 +29,8 @@ public abstract class SynodFault implements ServerFault {
   }
 
   /** Kills the leader's process (SIGKILL). */
-  public static ServerFault kill(SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
+  public static ServerFault kill(
+      SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
     return new SynodFault("kill", servers, connecting) {
       @Override
       public void strike() {
@@ -39,7 +40,8 @@ public abstract class SynodFault implements ServerFault {
   }
 
   /** Stops the leader's proposer by chaos; the rest of its node keeps running. */
-  public static ServerFault chaos(SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
+  public static ServerFault chaos(
+      SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
     return new SynodFault("chaos", servers, connecting) {
       private final Web web = new Web();
 
@@ -57,7 +59,8 @@ public abstract class SynodFault implements ServerFault {
   }
 
   /** Isolates the leader's machine from all others. */
-  public static ServerFault cut(SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
+  public static ServerFault cut(
+      SynodServers servers, Function<NodeConfig.Node, Driver> connecting) {
     return new SynodFault("cut", servers, connecting) {
       @Override
       public void strike() {

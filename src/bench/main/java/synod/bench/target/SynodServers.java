@@ -1,15 +1,5 @@
 package synod.bench.target;
 
-import synod.cli.local.LocalCluster;
-import synod.node.config.Ports;
-import synod.cli.local.NodeLauncher;
-import synod.node.config.ConfigFiles;
-import synod.node.config.ConfigReader;
-import synod.paxos.Role;
-import synod.cli.local.LocalNode;
-import synod.node.config.NodeConfig;
-import synod.cli.io.CommandFailedException;
-import synod.lab.machine.Network;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import java.io.IOException;
@@ -29,14 +19,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.ZipFile;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.lab.machine.Network;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
+import synod.paxos.Role;
 
-/** A cluster of Synod, either started here or already running. */
+/** A Synod cluster, either started here or already running. */
 public final class SynodServers implements Servers {
-  private static final Duration START_PATIENCE = Duration.ofSeconds(120);
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   /** Time limit for an election. */
-  private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Ports PORTS = new Ports(25_520, 8_080);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -87,10 +87,10 @@ public final class SynodServers implements Servers {
   }
 
   /**
-   * Prepares a cluster of another build.
+   * Prepares a cluster that runs another build.
    *
-   * @param jar its synod.jar
-   * @throws CommandFailedException if it isn't one
+   * @param jar that build's synod.jar
+   * @throws CommandFailedException if the file is not a Synod build
    */
   static SynodServers createOf(Path jar, Path directory, int nodes) {
     return create(directory, nodes, "", NodeLauncher.ofBuild(jar));
@@ -105,7 +105,7 @@ public final class SynodServers implements Servers {
     return of(LocalCluster.create(directory, ports, settings, launcher), null, launcher.build());
   }
 
-  /** Whether nodes of a build serve clients of etcd; older ones don't know that port's setting. */
+  /** Whether a build serves etcd's API. Older builds don't know the setting for its port. */
   static boolean hasEtcdPort(Path build) {
     if (build == null) {
       return true;
@@ -122,7 +122,7 @@ public final class SynodServers implements Servers {
    *
    * @throws CommandFailedException if this user lacks permission or this machine doesn't support it
    */
-  public static SynodServers createApart(Path directory, int nodes) {
+  public static SynodServers createIsolated(Path directory, int nodes) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
     Network network = Network.create("synod-" + ProcessHandle.current().pid(), names);
     NodeLauncher launcher =
@@ -175,7 +175,7 @@ public final class SynodServers implements Servers {
       for (LocalNode node : cluster.nodes()) {
         start(node);
       }
-      cluster.awaitServing(cluster.nodes(), START_PATIENCE, progress);
+      cluster.awaitServing(cluster.nodes(), START_TIMEOUT, progress);
     } else {
       awaitLeader();
     }
@@ -187,7 +187,7 @@ public final class SynodServers implements Servers {
    * @throws CommandFailedException if none does within the time limit
    */
   public NodeConfig.Node awaitLeader() {
-    long deadline = System.nanoTime() + ELECTION_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
     while (true) {
       Optional<NodeConfig.Node> leader = leader();
       if (leader.isPresent()) {
@@ -216,13 +216,13 @@ public final class SynodServers implements Servers {
 
   /** Stops a node and waits until it has exited. */
   public void stop(NodeConfig.Node node) {
-    if (!cluster.node(node.name()).stop(STOP_PATIENCE)) {
+    if (!cluster.node(node.name()).stop(STOP_TIMEOUT)) {
       throw new CommandFailedException(
-          node.name() + " didn't end within " + STOP_PATIENCE.toSeconds() + " s");
+          node.name() + " didn't end within " + STOP_TIMEOUT.toSeconds() + " s");
     }
   }
 
-  /** Starts a stopped node; doesn't wait until it serves. */
+  /** Starts a stopped node; doesn't wait until it is available. */
   public void start(NodeConfig.Node node) {
     start(cluster.node(node.name()));
   }
@@ -232,7 +232,7 @@ public final class SynodServers implements Servers {
     return cluster.node(node.name()).dataDirectory();
   }
 
-  /** Disconnects a node from the network; only if each has its own namespace. */
+  /** Disconnects a node from the network; requires a namespace per node. */
   void unplug(NodeConfig.Node node) {
     network.unplug(node.name());
   }
@@ -243,7 +243,7 @@ public final class SynodServers implements Servers {
 
   /** Waits until all roles are up and every node knows the leader. */
   void awaitRolesUp() {
-    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!nodes.stream().allMatch(this::isWhole)) {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException("not all roles are up again");
@@ -308,7 +308,7 @@ public final class SynodServers implements Servers {
     return member(awaitLeader());
   }
 
-  /** Has the JVM count its live objects, before which it collects the others. */
+  /** Requests a class histogram from the JVM, which collects garbage before it counts. */
   @Override
   public long liveHeapBytes(Member server) {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
@@ -328,7 +328,7 @@ public final class SynodServers implements Servers {
     }
   }
 
-  /** A node as clients of etcd see it. */
+  /** A node's endpoint for etcd clients. */
   public Member member(NodeConfig.Node node) {
     return new Member(new InetSocketAddress(node.host(), node.etcdPort().number()), pid(node));
   }

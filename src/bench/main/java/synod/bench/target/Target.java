@@ -1,11 +1,11 @@
 package synod.bench.target;
 
-import synod.bench.load.Driver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import synod.bench.load.Driver;
 
-/** A measured target: servers and clients for them. Used by one thread. */
+/** A measured target: servers and clients for them. Not thread-safe. */
 public final class Target implements AutoCloseable {
   private final String name;
   private final Servers servers;
@@ -14,7 +14,7 @@ public final class Target implements AutoCloseable {
 
   /**
    * @param servers possibly shared with other targets
-   * @param connecting creates the client with this number, from 0, once the servers are running
+   * @param connecting creates the client with this zero-based index, once the servers are running
    */
   public Target(String name, Servers servers, IntFunction<Driver> connecting) {
     this.name = name;
@@ -30,7 +30,9 @@ public final class Target implements AutoCloseable {
     return servers;
   }
 
-  /** The first clients, each with connections of its own; connects those that are missing. */
+  /**
+   * Returns the first {@code count} clients, creating missing ones. Each has its own connections.
+   */
   public List<Driver> clients(int count) {
     while (clients.size() < count) {
       clients.add(connecting.apply(clients.size()));

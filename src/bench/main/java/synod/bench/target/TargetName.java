@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A target's name in its parts: {@code synod}, {@code http}, {@code grpc} and {@code etcd} are ways
- * to ask a store, and {@code FILE.jar}, {@code http:FILE.jar} and {@code grpc:FILE.jar} ask another
+ * A parsed target name. {@code synod}, {@code http}, {@code grpc} and {@code etcd} select a store
+ * and a client. {@code FILE.jar}, {@code http:FILE.jar} and {@code grpc:FILE.jar} select another
  * build of Synod.
  *
- * @param client how it is asked
- * @param build the synod.jar of another build; null for this one
+ * @param client the kind of client
+ * @param build the synod.jar of another build; null for this build
  */
 public record TargetName(String client, Path build) {
   public static final String SYNOD = "synod";
@@ -47,13 +47,13 @@ public record TargetName(String client, Path build) {
     return new TargetName(client, build);
   }
 
-  /** Whether it is asked through etcd's interface. */
+  /** Whether the client uses etcd's gRPC API. */
   public boolean usesGrpc() {
     return client.equals(GRPC) || client.equals(ETCD);
   }
 
   /**
-   * Prepares a cluster of it; starts nothing.
+   * Prepares this target's cluster without starting it.
    *
    * @param directory the directory to create
    * @param etcd the etcd program; null for the installed one
@@ -64,7 +64,7 @@ public record TargetName(String client, Path build) {
         : synod(directory, nodes);
   }
 
-  /** The same for a target that is Synod. */
+  /** Like {@link #servers}, for a Synod target. */
   public SynodServers synod(Path directory, int nodes) {
     return build == null
         ? SynodServers.create(directory, nodes)

@@ -1,6 +1,5 @@
 package synod.bench.target;
 
-import synod.cli.io.Http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -13,24 +12,25 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.OptionalDouble;
+import synod.cli.io.Http;
 
 /**
- * HTTP requests to servers beside the load, such as for metrics. Thread-safe; blocks for a few
- * seconds at most.
+ * Sends HTTP requests that are not part of the load, such as for metrics. Thread-safe; blocks for a
+ * few seconds at most.
  */
 public final class Web {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int OK = 200;
   private static final int REASON_BYTES = 500;
 
   private final ObjectMapper json = new ObjectMapper();
-  private final Http http = new Http(PATIENCE);
+  private final Http http = new Http(TIMEOUT);
 
   /**
    * @throws IOException if there is no answer, or an error
    */
   public String get(String url) throws IOException {
-    return send(HttpRequest.newBuilder(URI.create(url)).timeout(PATIENCE));
+    return send(HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT));
   }
 
   JsonNode json(String url) throws IOException {
@@ -40,30 +40,30 @@ public final class Web {
   void post(String url, JsonNode body) throws IOException {
     send(
         HttpRequest.newBuilder(URI.create(url))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofByteArray(json.writeValueAsBytes(body))));
   }
 
   /**
-   * @param version that is to be replaced: the value of {@code If-Match}
+   * @param version the version to replace, sent as {@code If-Match}
    */
   void put(String url, long version, JsonNode body) throws IOException {
     send(
         HttpRequest.newBuilder(URI.create(url))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .header("If-Match", "\"" + version + "\"")
             .PUT(BodyPublishers.ofByteArray(json.writeValueAsBytes(body))));
   }
 
   /**
-   * Requests a long response, and closes the connection when it begins.
+   * Requests a long response, and closes the connection as soon as the headers arrive.
    *
    * @return the full length of the response, in bytes
    */
-  public long begin(String url, Duration patience) throws IOException {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(patience);
+  public long begin(String url, Duration timeout) throws IOException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(timeout);
     HttpResponse<InputStream> answer = http.ask(request, BodyHandlers.ofInputStream());
     try (InputStream body = answer.body()) {
       if (!isSuccess(answer)) {

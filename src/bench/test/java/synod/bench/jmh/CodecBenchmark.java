@@ -20,7 +20,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Bytes from and to commands; the time is that of one command in a batch of {@link Puts#BATCH}. */
+/** Encoding and decoding of commands. Times are per command, in batches of {@link Puts#BATCH}. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -44,28 +44,28 @@ public class CodecBenchmark {
     return made;
   }
 
-  /** At the client. */
+  /** Runs in the client. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public byte[] encodeRequest() {
     return ClientCodec.encodeRequests(requests);
   }
 
-  /** At the gateway. */
+  /** Runs in the gateway. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public List<Request> decodeRequest() {
     return ClientCodec.decodeRequests(message);
   }
 
-  /** At the gateway. */
+  /** Runs in the gateway. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public byte[] encodeCommand() {
     return CommandCodec.encode(7, "n1", commands);
   }
 
-  /** At every learner. */
+  /** Runs in every learner. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public EntryCodec.Contents decodeEntry() {

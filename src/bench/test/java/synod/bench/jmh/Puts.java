@@ -12,7 +12,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** What the benchmarks apply and encode: PUTs of 100 bytes at keys of 16, in batches of 64. */
+/** The benchmarks' input: puts with 16-byte keys and 100-byte values, in batches of 64. */
 final class Puts {
   static final int BATCH = 64;
   private static final int KEYS = 10_000;
@@ -32,7 +32,7 @@ final class Puts {
     return entry(1, List.of(open, open, new SessionCommand(1, new SessionId(1, 1), 1, 0, raise)));
   }
 
-  /** The next commands of a client that has acknowledged all before. */
+  /** The next commands of a client that has acknowledged all earlier results. */
   List<SessionCommand> commands() {
     List<SessionCommand> commands = new ArrayList<>(BATCH);
     long acknowledged = sequence;

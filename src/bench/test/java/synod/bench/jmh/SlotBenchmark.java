@@ -36,8 +36,8 @@ import synod.paxos.learner.NoSnapshots;
 import synod.paxos.proposer.Proposer;
 
 /**
- * One slot's way through the cores of a whole cluster, from a submission to the last learner, with
- * disks and a network that take no time.
+ * Measures one slot's path through the Paxos cores of a whole cluster, from submission to the last
+ * learner, with disks and a network that take no time.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -169,7 +169,7 @@ public class SlotBenchmark {
     }
   }
 
-  /** A disk that is never asked for what it holds. */
+  /** An empty log; the benchmark never reads back what was written. */
   private static final class Nothing implements AcceptorLog {
     @Override
     public Ballot promised() {

@@ -28,8 +28,8 @@ import synod.store.backend.WriteBuffer;
 import synod.store.log.AppliedCommand;
 
 /**
- * A learner's state machine on RocksDB: the time is that of {@link #ENTRIES} entries of {@link
- * Puts#BATCH} PUTs.
+ * Measures a learner's state machine on RocksDB. Times are for {@link #ENTRIES} entries of {@link
+ * Puts#BATCH} puts.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -46,7 +46,7 @@ public class StateMachineBenchmark {
   @Param({"0", "262144"})
   public long commitBytes;
 
-  /** What is remembered of RocksDB's answers; 0 to ask it each time. */
+  /** Size of the cache for RocksDB reads, in bytes; 0 to disable it. */
   @Param({"0", "8388608"})
   public int cacheBytes;
 

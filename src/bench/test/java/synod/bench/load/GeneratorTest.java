@@ -36,7 +36,7 @@ class GeneratorTest {
   }
 
   @Test
-  void aClosedLoopKeepsItsNumberUnderWayUntilItIsStopped() throws Exception {
+  void aClosedLoopKeepsAFixedNumberInFlightUntilItIsStopped() throws Exception {
     ClosedLoop loop = closed(puts(), puts(), puts());
     loop.start();
     assertThat(driver.inFlight()).isEqualTo(3);
@@ -58,7 +58,7 @@ class GeneratorTest {
   }
 
   @Test
-  void whatFailsIsCountedAndTriedAgain() throws Exception {
+  void failuresAreCountedAndRetried() throws Exception {
     ClosedLoop loop = closed(workload.fill());
     loop.start();
     driver.failOne("no leader");
@@ -85,7 +85,8 @@ class GeneratorTest {
 
   @Test
   void anOpenLoopCountsTheTimeThatAnOperationHadToWaitForItsTurn() throws Exception {
-    // One at a time, and the first is held up: those behind it are late although they take no time.
+    // Only one operation may be in flight and the first is delayed, so the following operations are
+    // late although they take no time.
     OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 1, 1_000);
     loop.start();
     await(() -> overdue(loop).getTotalCount() >= 100);
@@ -103,7 +104,7 @@ class GeneratorTest {
   }
 
   @Test
-  void whatAnOpenLoopOwesIsCountedWithTheTimeItIsLate() throws Exception {
+  void overdueOperationsOfAnOpenLoopAreCountedWithTheirDelay() throws Exception {
     OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 2, 1_000);
     loop.start();
     await(() -> driver.inFlight() == 2);

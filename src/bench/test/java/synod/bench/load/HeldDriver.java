@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A driver whose operations end when a test says so. */
+/** A driver whose operations complete only when the test completes them. */
 public final class HeldDriver implements Driver {
   private final Deque<Reply> held = new ArrayDeque<>();
   private final List<KeyAccess> sent = new ArrayList<>();
@@ -16,7 +16,7 @@ public final class HeldDriver implements Driver {
     held.add(reply);
   }
 
-  /** All operations so far, in order, with those that were tried again. */
+  /** All operations sent so far, in order, including retries. */
   public synchronized List<KeyAccess> sent() {
     return List.copyOf(sent);
   }

@@ -35,7 +35,7 @@ class MixTest {
         "get:0 | all weights are 0",
         "get:1, | unknown operation \"\""
       })
-  void whatIsNoMixIsSaidToBeNone(String text, String why) {
+  void anInvalidMixIsRejected(String text, String why) {
     assertThatThrownBy(() -> Mix.parse(text.strip())).hasMessageContaining(why.strip());
   }
 }

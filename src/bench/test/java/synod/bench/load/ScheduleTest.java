@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
   @Test
-  void operationsAreDueAtEqualDistancesFromTheStart() {
+  void operationsAreDueAtEqualIntervals() {
     Schedule schedule = new Schedule(5_000, 1_000);
 
     assertThat(schedule.at(0)).isEqualTo(5_000);
@@ -22,7 +22,7 @@ class ScheduleTest {
   }
 
   @Property
-  void whatIsDueByATimeIsWhatComesBeforeIt(
+  void dueByCountsTheOperationsUpToAGivenTime(
       @ForAll @DoubleRange(min = 0.1, max = 5e6) double rate,
       @ForAll long start,
       @ForAll @LongRange(min = 0, max = 100_000_000_000L) long later) {

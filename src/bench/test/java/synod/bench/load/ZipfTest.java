@@ -31,7 +31,7 @@ class ZipfTest {
   }
 
   @Test
-  void theSameSeedDrawsTheSame() {
+  void theSameSeedGivesTheSameSequence() {
     Zipf zipf = new Zipf(1_000_000, 0.99);
 
     assertThat(draw(zipf, 3)).isEqualTo(draw(zipf, 3)).isNotEqualTo(draw(zipf, 4));

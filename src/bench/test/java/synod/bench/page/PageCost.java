@@ -27,8 +27,8 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 
 /**
- * Measures on a new cluster of three processes what the live page costs the store, and how light
- * the page is itself. Usage: see scripts/page-cost.
+ * Measures the live page's overhead for a new three-process cluster, and the page's own resource
+ * use. Usage: see scripts/page-cost.
  */
 public final class PageCost {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -38,10 +38,10 @@ public final class PageCost {
   private static final int WARM_UP_SECONDS = 25;
   private static final int RATE = 200;
 
-  /** Until pages have drawn all that is kept, and the JVM has seen its use. */
+  /** Time for the pages to draw the retained data, and for the JVM to warm up under their load. */
   private static final int SETTLE_SECONDS = 3;
 
-  /** So long do nodes go on gathering what nobody reads any more, and a second. */
+  /** How long nodes keep collecting data after the last viewer has left, plus one second. */
   private static final int LINGER_SECONDS = 16;
 
   private final Path work;
@@ -75,7 +75,7 @@ public final class PageCost {
     }
   }
 
-  /** Some who look at the cluster when they are told to; until then and afterwards they rest. */
+  /** Viewers that watch the cluster on request and are idle otherwise. */
   private interface Viewers {
     void look() throws IOException;
 
@@ -85,8 +85,8 @@ public final class PageCost {
   }
 
   /**
-   * What puts came to: how many a second, and the processor time of the nodes and of the browser a
-   * second meanwhile.
+   * Results of one window: puts per second, and the CPU time per second of the nodes and of the
+   * browser.
    */
   private record Window(double perSecond, double cpuMillis, double browserMillis) {
     double cpuMillisPerPut() {
@@ -94,7 +94,7 @@ public final class PageCost {
     }
   }
 
-  /** As many puts as the nodes can take, without and with viewers. */
+  /** Measures the maximum put throughput, without and with viewers. */
   private void throughput(String what, Viewers viewers) throws Exception {
     Pairs pairs = pairs(viewers, "--outstanding", "64");
     say("%d %s: throughput %s", VIEWERS, what, pairs.spread(Window::perSecond));
@@ -109,7 +109,7 @@ public final class PageCost {
         median(pairs.with, Window::browserMillis));
   }
 
-  /** Puts that leave the nodes time, so that what the viewers take shows by itself. */
+  /** Measures CPU time at a low put rate, so that the viewers' share is visible. */
   private void processor(Viewers viewers) throws Exception {
     Pairs pairs = pairs(viewers, "--rate", Integer.toString(RATE));
     say(
@@ -119,7 +119,7 @@ public final class PageCost {
 
   /** The windows of all rounds. */
   private record Pairs(List<Window> without, List<Window> with) {
-    /** Of the rounds' ratios of a figure. */
+    /** Formats the spread of a figure's per-round ratios. */
     String spread(ToDoubleFunction<Window> figure) {
       List<Double> ratios = new ArrayList<>();
       for (int i = 0; i < with.size(); i++) {
@@ -130,8 +130,8 @@ public final class PageCost {
   }
 
   /**
-   * Rounds of one window without and one with viewers. What slows the machine down for long slows
-   * both; which is first changes, as both grow faster while their code is compiled.
+   * Runs rounds of one window without and one with viewers, so that a long slowdown of the machine
+   * affects both. The order alternates, because both get faster as the JIT compiles code.
    */
   private Pairs pairs(Viewers viewers, String... load) throws Exception {
     puts(WARM_UP_SECONDS, "--outstanding", "64");
@@ -171,13 +171,13 @@ public final class PageCost {
   }
 
   private Window window(String... load) throws IOException {
-    // A leader that the machine held up for too long may have been replaced just now.
+    // A stall of the machine may just have caused a leader change.
     cluster.awaitServing(cluster.nodes(), TIMEOUT, System.err::println);
     long began = System.nanoTime();
     long before = nodesNanos();
     long browserBefore = browserNanos();
     double perSecond = puts(WINDOW_SECONDS, load);
-    // The load begins a moment before it is counted, and what is around it takes as long each time.
+    // The load starts shortly before it is counted; that overhead is the same in every window.
     double millis = (System.nanoTime() - began) / 1000.0;
     return new Window(
         perSecond, (nodesNanos() - before) / millis, (browserNanos() - browserBefore) / millis);
@@ -189,7 +189,7 @@ public final class PageCost {
             .map(node -> ProcessHandle.of(node.pid().orElseThrow()).orElseThrow()));
   }
 
-  /** Of all of its processes: what is left of one that has ended is counted by the one above it. */
+  /** CPU time of all browser processes. The time of an exited process is counted in its parent. */
   private static long browserNanos() {
     return nanos(
         ProcessHandle.current()
@@ -204,9 +204,9 @@ public final class PageCost {
   }
 
   /**
-   * One round of puts by {@code synod bench}.
+   * Runs one round of puts with {@code synod bench}.
    *
-   * @return how many there were a second
+   * @return the puts per second
    */
   private double puts(int seconds, String... load) {
     Path json = work.resolve("bench.json");
@@ -232,7 +232,7 @@ public final class PageCost {
     }
   }
 
-  /** Take what a page takes and draw nothing: what they cost, they cost the nodes. */
+  /** Viewers that fetch what a page fetches but draw nothing, so they load only the nodes. */
   private Viewers readers() {
     List<Process> readers = new ArrayList<>();
     return new Viewers() {
@@ -261,10 +261,9 @@ public final class PageCost {
   }
 
   /**
-   * Windows of their own, since a tab behind another one doesn't draw. While they rest they are
-   * empty.
+   * Pages in separate windows, because a background tab doesn't draw. They are blank while idle.
    *
-   * @param wrapper what the browser is run with
+   * @param wrapper the command prefix for the browser
    */
   private Viewers pages(String... wrapper) {
     Browser browser = new Browser(work.resolve("profile"), 1280, 900, List.of(wrapper));
@@ -331,7 +330,9 @@ public final class PageCost {
     }
   }
 
-  /** What scripts hold, after a collection, and all that the page's process has for itself. */
+  /**
+   * The JavaScript heap after a garbage collection, and the private memory of the page's process.
+   */
   private static String memory(Browser browser) throws IOException {
     browser.driver().executeCdpCommand("HeapProfiler.collectGarbage", Map.of());
     Map<String, Object> heap = browser.driver().executeCdpCommand("Runtime.getHeapUsage", Map.of());

@@ -80,7 +80,7 @@ class BenchReportTest {
   }
 
   @Test
-  void columnsOfNumbersEndTogether() {
+  void numericColumnsAreRightAligned() {
     threeRounds();
     List<String> lines = printed(null);
     int end = lines.get(4).indexOf("OPS/S") + "OPS/S".length();
@@ -91,7 +91,7 @@ class BenchReportTest {
   }
 
   @Test
-  void theSameLoadByMoreClientsIsAnother() throws Exception {
+  void loadsWithDifferentClientCountsAreDistinct() throws Exception {
     add("synod", PUT_64, 1, 10_000, 500);
     add("synod", PUT_64.by(16), 1, 5_000, 900);
 
@@ -117,13 +117,13 @@ class BenchReportTest {
   }
 
   @Test
-  void theMedianOfAnEvenNumberLiesBetween() {
+  void theMedianOfAnEvenCountIsTheMeanOfTheMiddleValues() {
     assertThat(Results.Spread.of(4, 1, Double.NaN, 2, 10).median()).isCloseTo(3, within(1e-9));
     assertThat(Results.Spread.of().median()).isNaN();
   }
 
   @Test
-  void programsFindTheSameInJson() throws Exception {
+  void theJsonHasTheSameResults() throws Exception {
     threeRounds();
     add("synod", PACED, 1, 2_000, 80);
     add("synod", PUT_64.by(16), 1, 2_000, 80);
@@ -163,7 +163,7 @@ class BenchReportTest {
   }
 
   @Test
-  void figuresOfSeveralSizesStandBySize() throws Exception {
+  void figuresOfSeveralSizesAreGroupedBySize() throws Exception {
     List<Size> sizes = Size.of(List.of(3, 5), List.of(10), List.of(100));
     for (Size size : sizes) {
       add("synod", PUT_1.at(size.varied()), 1, 3_000 / size.nodes(), 300 * size.nodes());
@@ -190,7 +190,7 @@ class BenchReportTest {
   }
 
   @Test
-  void thePlotIsASoundDrawingWithAPanelForEachOperation() throws Exception {
+  void thePlotIsWellFormedAndHasAPanelForEachOperation() throws Exception {
     threeRounds();
     add("synod", PACED, 1, 2_000, 80);
 

@@ -13,7 +13,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
-/** What scripts/plot makes of a file of results. Tests of it are left out without Python. */
+/** The SVG that scripts/plot draws from a result file. Its tests are skipped without Python. */
 final class Drawing {
   private final String svg;
   private final Document document;

@@ -26,7 +26,7 @@ class RecoveryReportTest {
   }
 
   @Test
-  void aGoalIsJudgedByTheMedianAndTheWorstStandsBeside() {
+  void aGoalIsJudgedByTheMedianAndTheWorstValueIsShown() {
     report.add(RecoveryFigure.CHECKPOINT_PAUSE, 20);
     report.add(RecoveryFigure.CHECKPOINT_PAUSE, 90);
     report.add(RecoveryFigure.CHECKPOINT_PAUSE, 30);
@@ -40,7 +40,7 @@ class RecoveryReportTest {
   }
 
   @Test
-  void whatIsMissingMakesARunPartial() {
+  void aMissingFigureMakesARunPartial() {
     for (RecoveryFigure figure : RecoveryFigure.values()) {
       assertThat(report.isComplete()).isFalse();
       report.add(figure, 1);

@@ -51,7 +51,7 @@ public class SoakReportTest {
   }
 
   @Test
-  void whatGrowsShowsInItsDrift() {
+  void growthShowsAsDrift() {
     tenMinutes();
     SoakSeries slots = SoakSeries.of(report.samples(), Figure.LOG_SLOTS).get(0);
 
@@ -72,7 +72,7 @@ public class SoakReportTest {
   }
 
   @Test
-  void programsFindEverySampleInJson() throws Exception {
+  void theJsonHasEverySample() throws Exception {
     tenMinutes();
     report.writeJson(directory.resolve("r.json"));
 
@@ -94,7 +94,7 @@ public class SoakReportTest {
     assertThat(drawing.texts())
         .contains("n1", "n2", "data directory, MiB", "slots in the log", "10 min")
         .doesNotContain("resident memory, MiB");
-    // Of the disk one for n1 and two for n2; of the log's slots one; of the throughput one.
+    // Disk: one line for n1 and two for n2. Log slots: one line. Throughput: one line.
     assertThat(drawing.count("polyline")).isEqualTo(5);
   }
 

@@ -42,7 +42,7 @@ class BenchRunTest {
     network.shutdownNow();
   }
 
-  /** Answers at once; from the third of its windows with gets on, only with refusals. */
+  /** Responds immediately. If it dies, it fails every request from its third window of gets on. */
   private final class Dying implements Driver {
     private final boolean dies;
 
@@ -77,7 +77,7 @@ class BenchRunTest {
             new ProgressBar(new PrintWriter(err), false))
         .play();
 
-    // The warm-up has the first window with gets, so the third is that of round 2.
+    // The warm-up has the first window with gets, so the third window belongs to round 2.
     assertThat(results.rounds("dying", PUT)).extracting(Measurement::round).containsExactly(1, 2);
     assertThat(results.rounds("dying", GET)).extracting(Measurement::round).containsExactly(1);
     assertThat(results.rounds("steady", GET))

@@ -34,7 +34,7 @@ class GapsTest {
   }
 
   @Test
-  void successesThatAreToldLateMakeNoGap() {
+  void successesReportedLateCauseNoGap() {
     Gaps gaps = new Gaps(2, 0);
     gaps.succeeded(0, 100);
     gaps.succeeded(1, 90);

@@ -25,10 +25,10 @@ import synod.bench.target.Target;
 class MeterTest {
   private static final int KEYS = 200;
 
-  /** What a slow disk can't take within a write's time isn't put under way. */
+  /** Limits the data in flight to what a slow disk can write before a write times out. */
   @ParameterizedTest
   @CsvSource({"100, 128", "65536, 64", "1048576, 4"})
-  void fillingKeepsFourMebibytesUnderWayAtMost(int valueBytes, int inFlight) throws Exception {
+  void fillingKeepsAtMostFourMebibytesInFlight(int valueBytes, int inFlight) throws Exception {
     HeldDriver driver = new HeldDriver();
     List<Integer> seen = new ArrayList<>();
     Workload workload =

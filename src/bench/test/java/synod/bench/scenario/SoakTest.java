@@ -31,7 +31,7 @@ import synod.bench.report.SoakSample;
 import synod.bench.target.NoServers;
 import synod.bench.target.Target;
 
-/** A long run in short, on a store that is none. */
+/** A shortened soak test against a fake store. */
 @Timeout(60)
 class SoakTest {
   private static final int DIES_AT = 3;
@@ -40,7 +40,7 @@ class SoakTest {
   private final SoakReport report = SoakReportTest.report();
   private final AtomicInteger asked = new AtomicInteger();
 
-  /** Says from the third reading of the gauges on that a process has ended. */
+  /** Reports an exited process from the third reading of the gauges on. */
   private final class Store implements NoServers, Driver {
     private final boolean dies;
 

@@ -23,7 +23,7 @@ class WritersTest {
   }
 
   @Test
-  void aClientHasOneWriteUnderWayAndBeginsTheNextWhenItSucceeded() {
+  void aClientHasOneWriteInFlightAndStartsTheNextOnSuccess() {
     Writers writers = start(Duration.ofHours(1));
     for (int i = 0; i < 5; i++) {
       assertThat(driver.inFlight()).isEqualTo(1);

@@ -1,8 +1,5 @@
 package synod.bench.target;
 
-import synod.bench.load.KeyAccess;
-import synod.bench.load.OperationKind;
-import synod.bench.load.Driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,6 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+import synod.bench.load.OperationKind;
 
 @Timeout(60)
 class HttpDriverTest {
@@ -106,7 +106,8 @@ class HttpDriverTest {
 
   @Test
   void aTransactionPutsBothKeysAndIsRefusedByNodesThatHaveNone() throws Exception {
-    KeyAccess transaction = new KeyAccess(OperationKind.TXN, KEY, "k2".getBytes(), new byte[] {1, 2, 3});
+    KeyAccess transaction =
+        new KeyAccess(OperationKind.TXN, KEY, "k2".getBytes(), new byte[] {1, 2, 3});
     driver.send(transaction, reply);
 
     assertThat(ends.poll(30, TimeUnit.SECONDS)).isEqualTo("ok");
@@ -121,7 +122,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void aKeyThatIsNotThereIsAnAnswerAndARefusalIsAFailure() throws Exception {
+  void aMissingKeyIsASuccessAndARefusalIsAFailure() throws Exception {
     status = 404;
     assertThat(send(OperationKind.GET, null)).isEqualTo("ok");
     assertThat(send(OperationKind.PUT, new byte[1])).isEqualTo("HTTP 404: xxxxx");

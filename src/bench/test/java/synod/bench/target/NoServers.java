@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Servers that aren't any. */
+/** A stub of {@link Servers} without any processes. */
 public interface NoServers extends Servers {
   static NoServers of(String version) {
     return () -> version;

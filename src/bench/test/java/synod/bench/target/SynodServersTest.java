@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Of clusters that others have started; the one node is played by the test. */
+/** Tests with an externally started cluster, whose single node the test simulates. */
 @Timeout(30)
 class SynodServersTest {
   private final AtomicInteger asked = new AtomicInteger();
@@ -53,7 +53,7 @@ class SynodServersTest {
     assertThat(asked).hasValue(3);
   }
 
-  /** Nobody leads when it is asked first. */
+  /** Reports no leader for the first two requests. */
   private void answer(HttpExchange exchange) throws IOException {
     boolean leads = asked.incrementAndGet() > 2;
     byte[] status =

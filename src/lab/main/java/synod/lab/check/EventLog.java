@@ -33,7 +33,7 @@ abstract class EventLog<S, O> implements Lines.Parser {
   final void begin(String process, String part, String what, O open, long line) {
     if (running.containsKey(process)) {
       throw new IllegalArgumentException(
-          "process " + process + " begins something before it has ended " + what(process));
+          "process " + process + " starts an operation before it has finished " + what(process));
     }
     running.put(process, new Started<>(part, what, open, line));
   }
@@ -53,7 +53,8 @@ abstract class EventLog<S, O> implements Lines.Parser {
   final void giveUp(String process, String part, String function) {
     Started<O> started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().startsWith(function)) {
-      throw new IllegalArgumentException("process " + process + " gives up what it hasn't begun");
+      throw new IllegalArgumentException(
+          "process " + process + " abandons an operation that it hasn't started");
     }
   }
 

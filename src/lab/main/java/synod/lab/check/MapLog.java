@@ -29,7 +29,7 @@ final class MapLog extends EventLog<String, Op> {
   public void line(String text, long number) {
     Matcher line = LINE.matcher(text.strip());
     if (!line.matches()) {
-      throw new IllegalArgumentException("no event in a map log of porcupine");
+      throw new IllegalArgumentException("not an event in a map log of porcupine");
     }
     String process = line.group(1);
     String function = line.group(3);

@@ -28,7 +28,7 @@ final class RegisterLog extends EventLog<String, Op> {
   public void line(String text, long number) {
     Matcher line = LINE.matcher(text.strip());
     if (!line.matches()) {
-      throw new IllegalArgumentException("no event in a register log of Jepsen");
+      throw new IllegalArgumentException("not an event in a register log of Jepsen");
     }
     String process = line.group(1);
     String function = line.group(3);

@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
  * the number of observations.
  */
 final class EtcdChecker {
-  /** The start of the names of the watches that together receive every revision. */
+  /** The name prefix of the reference watches, which together receive every revision. */
   static final String REFERENCE = "reference";
 
   private static final String COMPACTED = "required revision has been compacted";

@@ -34,7 +34,8 @@ import synod.lab.workload.Tally;
 
 /**
  * The clients of a torture run through etcd's interface. The store must be empty at the start, and
- * must not compact its history by itself. One thread calls the methods, in their order here.
+ * must not compact its history by itself. One thread calls the methods, in the order of their
+ * declaration.
  */
 public final class EtcdWorkload {
   private static final Duration HASTY = Duration.ofSeconds(2);
@@ -137,7 +138,7 @@ public final class EtcdWorkload {
    * The clients, each of which needs a thread.
    *
    * @param count the number of clients that use the small keys; nine others are added
-   * @param rate the target for those clients together, in operations a second
+   * @param rate the target for those clients together, in operations per second
    */
   public List<Runnable> clients(int count, int rate, BooleanSupplier working) {
     List<Runnable> clients = new ArrayList<>();

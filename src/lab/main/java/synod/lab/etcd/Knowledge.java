@@ -23,7 +23,9 @@ final class Knowledge {
       }
     }
 
-    /** The first time at which the number was at least this value; Long.MAX_VALUE for never. */
+    /**
+     * The first time at which the number was at least this value; Long.MAX_VALUE if it never was.
+     */
     long reached(long value) {
       Map.Entry<Long, Long> first = times.ceilingEntry(value);
       return first == null ? Long.MAX_VALUE : first.getValue();

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 final class LeaseRules {
   static final String NOT_FOUND = "requested lease not found";
 
-  /** Times are in nanoseconds, and Long.MAX_VALUE stands for never. */
+  /** Times are in nanoseconds, and Long.MAX_VALUE means never. */
   private static final class Life {
     long promisedUntil;
     long revokeSent = Long.MAX_VALUE;
@@ -110,7 +110,7 @@ final class LeaseRules {
         lease == 0 || call.start() < life(lease).endSeen, "a lease is used after its end", call);
   }
 
-  /** Checks a call that was told that one of these leases does not exist. */
+  /** Checks a call that failed because one of these leases does not exist. */
   void requireEnded(LongStream named, Observation call) {
     // A revocation that finds no lease cannot itself be the reason.
     findings.require(

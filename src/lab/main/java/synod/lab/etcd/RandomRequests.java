@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Makes the requests of one client. All clients share 64 small keys in 8 groups, so they conflict
- * often. Every value is unique, which identifies the write that made it. Used by one thread.
+ * Generates the requests of one client. All clients share 64 small keys in 8 groups, so they
+ * conflict often. Every value is unique, which identifies the write that made it. Not thread-safe.
  */
 final class RandomRequests {
   /** All keys of the clients start with this. */
@@ -108,13 +108,13 @@ final class RandomRequests {
         .setCountOnly(oneIn(8));
   }
 
-  /** A read of the present, of the past, or rarely of the future. */
+  /** A read at the current revision, a past one or, rarely, a future one. */
   RangeRequest read() {
     RangeRequest.Builder read = range(group());
     return (oneIn(4) ? read.setRevision(near(500, 20)) : read.setSerializable(oneIn(4))).build();
   }
 
-  /** A revision within these distances of the present one. */
+  /** A revision within these distances of the current revision. */
   private long near(int back, int ahead) {
     return Math.max(1, revision.getAsLong() + random.nextInt(-back, ahead + 1));
   }
@@ -126,7 +126,8 @@ final class RandomRequests {
   }
 
   /**
-   * @param groups each write takes another one, because etcd refuses two writes of the same key
+   * @param groups the key groups; each write takes a different group, because etcd rejects two
+   *     writes to the same key
    */
   private TxnRequest transaction(Deque<Integer> groups) {
     TxnRequest.Builder request = TxnRequest.newBuilder();

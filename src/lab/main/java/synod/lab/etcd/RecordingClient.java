@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 
 /**
  * One client with a gRPC connection to each node. It records every response, and never repeats a
- * request. Used by one thread.
+ * request. Not thread-safe.
  */
 final class RecordingClient implements AutoCloseable {
   /** Clients avoid a node for this long after a failure, so that one node cannot block them all. */
@@ -77,7 +77,7 @@ final class RecordingClient implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Calls another node than last time, and returns null if the call fails. */
+  /** Calls a different node than last time, and returns null if the call fails. */
   <Q extends Message, A extends Message> A call(MethodDescriptor<Q, A> method, Q request) {
     return call(nextNode(), method, request);
   }
@@ -104,8 +104,8 @@ final class RecordingClient implements AutoCloseable {
   }
 
   /**
-   * Watches at another node than last time, and requests progress regularly. Returns when the time
-   * is up, the stream fails or the watch is cancelled.
+   * Watches at a different node than last time, and requests progress regularly. Returns when the
+   * time is up, the stream fails or the watch is cancelled.
    *
    * @param positions receives the revision from which to resume, after each response
    */

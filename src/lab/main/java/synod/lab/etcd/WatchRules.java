@@ -19,7 +19,7 @@ final class WatchRules {
   /** The engine's 2 MiB for previous values include up to 1 MiB of earlier revisions. */
   private static final long PREVIOUS_BYTES_ALWAYS_SENT = 1 << 20;
 
-  /** For each watch, the first revision that it has not yet been told about. */
+  /** For each watch, the first revision that it has not yet received. */
   private final Map<String, Long> positions = new HashMap<>();
 
   private final RevisionModel model;

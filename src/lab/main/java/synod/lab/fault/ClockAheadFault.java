@@ -37,7 +37,7 @@ record ClockAheadFault(Lab lab, Clocks clocks) implements Fault {
 
   @Override
   public String variant() {
-    return "one ahead for good";
+    return "one stays ahead";
   }
 
   /** Always picks the same node, so that the other nodes' clocks stay correct. */

@@ -148,7 +148,7 @@ record DiskFault(Lab lab, Disks disks, String variant, int count, Depth depth) i
               + " refused new values"
               + (failed.isEmpty()
                   ? ""
-                  : "; stopped for good and had to be restarted: "
+                  : "; stopped permanently and had to be restarted: "
                       + failed.stream().map(LocalNode::name).collect(Collectors.joining(" "))));
     }
   }

@@ -172,7 +172,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
      */
     final void requireRefusals(LocalNode former) {
       lab.ask(
-          former.name() + " knows that it is no member any more",
+          former.name() + " knows that it is no longer a member",
           List.of(former),
           node ->
               lab.http().status(node).at("/cluster/membership").asText().equals("removed")
@@ -188,7 +188,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
         int status = lab.http().send(former, method, path, NOTHING, TIMEOUT).statusCode();
         if (status < 500) {
           throw new CommandFailedException(
-              "%s is no member any more and answered %s %s with %d"
+              "%s is no longer a member and answered %s %s with %d"
                   .formatted(former.name(), method, path, status));
         }
       } catch (IOException e) {
@@ -229,7 +229,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
 
     @Override
     public String what() {
-      return old.name() + " is gone for good" + (comesBack ? "" : ", with its disk");
+      return old.name() + " fails permanently" + (comesBack ? "" : ", with its disk");
     }
 
     @Override

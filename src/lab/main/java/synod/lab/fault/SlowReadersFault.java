@@ -53,7 +53,7 @@ record SlowReadersFault(Lab lab) implements Fault {
   }
 
   private final class Unread implements Strike {
-    private final NodeHttp patient = lab.http(TIMEOUT);
+    private final NodeHttp slowHttp = lab.http(TIMEOUT);
     private final LocalNode victim;
     private final int millis;
     private final List<Socket> readers = new ArrayList<>();
@@ -76,7 +76,7 @@ record SlowReadersFault(Lab lab) implements Fault {
       lab.ask(
           "a value of %d bytes is written".formatted(value.length()),
           nodes,
-          node -> patient.put(node, path, value) ? node : null);
+          node -> slowHttp.put(node, path, value) ? node : null);
     }
 
     private void request(String target) {
@@ -121,7 +121,7 @@ record SlowReadersFault(Lab lab) implements Fault {
         lab.ask(
             victim.name() + " serves others while clients don't read",
             List.of(victim),
-            node -> patient.get(node, LARGE).body().length >= VALUE_BYTES ? node : null);
+            node -> slowHttp.get(node, LARGE).body().length >= VALUE_BYTES ? node : null);
         watch();
       } finally {
         readers.forEach(Unread::close);

@@ -69,7 +69,7 @@ final class CertificateAuthority {
     clocks.ifPresent(
         set -> {
           set.set(CLOCK, SECONDS_AHEAD);
-          command.addAll(set.wearing(CLOCK));
+          command.addAll(set.commandPrefix(CLOCK));
         });
     // Set by the scripts; tests run in the repository.
     String root = Objects.requireNonNullElse(System.getenv("SYNOD_ROOT"), "");

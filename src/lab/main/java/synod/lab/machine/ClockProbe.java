@@ -30,7 +30,11 @@ final class ClockProbe {
 
   private static String judge(long aheadMillis) throws InterruptedException {
     if (Math.abs(aheadMillis - SECONDS_AHEAD * 1_000) > TOLERATED_MILLIS) {
-      return "the clock was set ahead by " + SECONDS_AHEAD + " s and is by " + aheadMillis + " ms";
+      return "the clock was set ahead by "
+          + SECONDS_AHEAD
+          + " s but is ahead by "
+          + aheadMillis
+          + " ms";
     }
     long start = System.nanoTime();
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));

@@ -68,7 +68,7 @@ public final class Clocks {
   }
 
   /** The command prefix that makes a process use a node's clock. */
-  List<String> wearing(String node) {
+  List<String> commandPrefix(String node) {
     return List.of(
         "env",
         "LD_PRELOAD=" + library,
@@ -121,7 +121,7 @@ public final class Clocks {
             ClockProbe.class.getName(),
             Long.toString(System.currentTimeMillis()));
     Map<Boolean, List<String>> said =
-        Shell.run(Stream.concat(wearing(probe).stream(), java.stream()).toList())
+        Shell.run(Stream.concat(commandPrefix(probe).stream(), java.stream()).toList())
             .lines()
             .collect(Collectors.partitioningBy(ClockProbe.FINE::equals));
     if (said.get(true).isEmpty()) {

@@ -185,7 +185,7 @@ public final class Lab implements AutoCloseable {
       words.addAll(network.enter(node));
     }
     if (clocks != null) {
-      words.addAll(clocks.wearing(node));
+      words.addAll(clocks.commandPrefix(node));
     }
     wrappers.put(node, words);
   }

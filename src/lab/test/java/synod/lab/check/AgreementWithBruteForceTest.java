@@ -21,7 +21,7 @@ import synod.lab.search.Interval;
 import synod.lab.search.Model;
 import synod.lab.search.Search;
 
-/** The checker says what trying everything says, on small histories that are right or wrong. */
+/** Compares the checker with a brute-force search on small valid and invalid histories. */
 class AgreementWithBruteForceTest {
   private static final Bytes KEY = Bytes.utf8("k");
 
@@ -66,7 +66,7 @@ class AgreementWithBruteForceTest {
     assertAgreement(model, intervals);
   }
 
-  /** Both kinds of history must come often enough for the agreement to say something. */
+  /** Both verdicts must occur often enough for the agreement to be meaningful. */
   private static void collect(boolean linearizable) {
     Statistics.label("linearizable")
         .collect(linearizable)
@@ -95,8 +95,8 @@ class AgreementWithBruteForceTest {
   }
 
   /**
-   * The history as a client sees it that isn't told store revisions; in most of them one answer is
-   * another one than the store gave.
+   * The history without store revisions. In most cases one response is also replaced with a
+   * different one.
    */
   private static OperationHistory withoutStoreRevisions(OperationHistory right, Random random) {
     List<OperationHistory.Entry> entries = right.entries();
@@ -138,7 +138,7 @@ class AgreementWithBruteForceTest {
     for (OperationHistory.Event event : OperationHistory.events(original.entries())) {
       OperationHistory.Entry entry = event.entry();
       if (event.invocation()) {
-        // Numbers are given in the order of calls, which virtual time never changes.
+        // Ids are assigned in call order, which virtual time never changes.
         assertThat(
                 history.invoke(entry.process(), entry.node(), entry.operation(), entry.invokedAt()))
             .isEqualTo(entry.id());
@@ -213,7 +213,7 @@ class AgreementWithBruteForceTest {
     return 1 + random.nextInt(4);
   }
 
-  /** Begins and ends are places of a common order, each used once. */
+  /** Calls and returns are distinct positions in one total order. */
   private static <O> Interval<O> interval(
       Model<?, O> model, O operation, Random random, int index) {
     int call = 10 * random.nextInt(10) + index;

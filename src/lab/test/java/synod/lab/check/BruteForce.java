@@ -14,8 +14,8 @@ import synod.lab.search.Model;
 
 /**
  * Decides tiny histories of one key by trying every order, every subset of the operations of
- * unknown outcome and every revision that these may have made. It shares no idea with the checker:
- * states are concrete, and nothing is pruned but impossible outcomes.
+ * unknown outcome and every revision that these may have made. It shares no technique with the
+ * checker: states are concrete, and nothing is pruned but impossible outcomes.
  */
 final class BruteForce {
   private BruteForce() {}
@@ -110,10 +110,10 @@ final class BruteForce {
   }
 
   /**
-   * What the key holds.
+   * The state of the key.
    *
    * @param value null if absent
-   * @param revision of the key's latest change, a deletion too
+   * @param revision the revision of the key's latest change, which may be a deletion
    */
   private record Key(Bytes value, long revision) {
     List<Key> after(OperationHistory.Entry entry, long bound) {
@@ -141,8 +141,10 @@ final class BruteForce {
       if (outcome instanceof Response.Read read) {
         right = isAsSeen(read.seen());
       } else if (outcome instanceof Response.ConditionFailed failed) {
-        long told = failed.modRevision();
-        right = !holds && (told == Response.UNREPORTED || told == (value == null ? 0 : revision));
+        long reported = failed.modRevision();
+        right =
+            !holds
+                && (reported == Response.UNREPORTED || reported == (value == null ? 0 : revision));
       } else {
         right = value == null;
       }

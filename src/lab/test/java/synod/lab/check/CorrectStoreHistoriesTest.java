@@ -13,7 +13,7 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** A store that is right is never accused, whatever its clients aren't told. */
+/** The checker never rejects a correct store, whichever responses its clients miss. */
 class CorrectStoreHistoriesTest {
   @Property(tries = 1_000)
   void areLinearizable(
@@ -31,7 +31,7 @@ class CorrectStoreHistoriesTest {
     assertThat(verdict.status()).as(verdict::toString).isEqualTo(Verdict.Status.OK);
   }
 
-  /** As a minute of sixteen clients makes it that send 500 operations a second to 16 keys. */
+  /** Corresponds to one minute in which 16 clients send 500 operations per second to 16 keys. */
   @Test
   void areCheckedInLinearTimeWhenTheyAreLong() {
     OperationHistory history =

@@ -29,7 +29,7 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** History files: what is written is read again, and what is damaged is named. */
+/** Tests that history files can be read back, and that errors in damaged files are located. */
 class HistoryFilesTest {
   private static final Bytes KEY = Bytes.utf8("key \"1\" \\ ü 😀");
   private static final Bytes BINARY = Bytes.of(new byte[] {0, -1, 10, 13, 127});
@@ -158,7 +158,7 @@ class HistoryFilesTest {
         "{\"event\":\"complete\",\"id\":0,\"time\":99999999999999999999} | beyond 64 bits",
         "{\"event\":\"comp\\lete\"} | not an escape"
       })
-  void aDamagedLineIsNamedWithWhatIsWrong(String line, String complaint) throws IOException {
+  void aDamagedLineIsReportedWithTheReason(String line, String complaint) throws IOException {
     String before =
         """
         {"format":"synod-history","version":1}
@@ -194,12 +194,12 @@ class HistoryFilesTest {
       value = {
         "INFO  jepsen.util - 1 :ok :read 3 | process 1 ends read, but was at nothing",
         "INFO  jepsen.util - 0 :ok :write 3 | process 0 ends write 3, but was at write 2",
-        "INFO  jepsen.util - 0 :invoke :write 3 | process 0 begins something before it has ended",
+        "INFO  jepsen.util - 0 :invoke :write 3 | process 0 starts an operation before it has finished",
         "INFO  jepsen.util - 0 :fail :write :timed-out | only a read can time out",
         "INFO  jepsen.util - 1 :invoke :cas 3 | not a pair: 3",
         "INFO  jepsen.util - 1 :invoke :increment 3 | unknown function :increment",
         "INFO  jepsen.util - 1 :crash :read nil | unknown type :crash",
-        "INFO  jepsen.util - 1 :invoke | no event in a register log"
+        "INFO  jepsen.util - 1 :invoke | not an event in a register log"
       })
   void aDamagedRegisterLogIsNamedWithItsLine(String line, String complaint) throws IOException {
     assertThat(problem("INFO  jepsen.util - 0 :invoke :write 2\n" + line + "\n"))
@@ -216,7 +216,7 @@ class HistoryFilesTest {
         "{:process 0, :type :ok, :f :put, :key \"2\", :value \"a\"} | process 0 ends put a",
         "{:process 1, :type :invoke, :f :drop, :key \"1\", :value \"a\"} | unknown function :drop",
         "{:process 1, :type :fail, :f :put, :key \"1\", :value \"a\"} | unknown type :fail",
-        "{:process 1, :type :invoke | no event in a map log"
+        "{:process 1, :type :invoke | not an event in a map log"
       })
   void aDamagedMapLogIsNamedWithItsLine(String line, String complaint) throws IOException {
     String before = "{:process 0, :type :invoke, :f :put, :key \"1\", :value \"a\"}\n";
@@ -263,7 +263,7 @@ class HistoryFilesTest {
   }
 
   @Test
-  void theWriterRefusesWhatCannotBe() throws IOException {
+  void theWriterRejectsImpossibleEvents() throws IOException {
     try (HistoryWriter writer = HistoryWriter.create(folder.resolve("history.jsonl"))) {
       long id = writer.invoke("c", "n", new Invocation.Get(KEY));
       assertThatIllegalArgumentException()

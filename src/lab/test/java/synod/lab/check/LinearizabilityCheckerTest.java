@@ -15,7 +15,7 @@ import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.search.Budget;
 
-/** What a history of one key, or of a few, is allowed to look like. */
+/** Tests which histories of one or a few keys are linearizable. */
 class LinearizabilityCheckerTest {
   private final Scenario scenario = new Scenario();
 
@@ -132,7 +132,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void theRevisionOfAnUnknownWriteLiesBehindWhatWasThereBefore() {
+  void theRevisionOfAnUnknownWriteExceedsThePreviousOne() {
     scenario
         .put(1, 2, "a", 5)
         .openPut(3, "b", NONE)
@@ -190,7 +190,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void aFailedConditionTellsWhatTheKeyWasNot() {
+  void aFailedConditionExcludesAStateOfTheKey() {
     scenario
         .put(1, 2, "a", 1)
         .add(3, 4, scenario.putting("b", modRevision(1)), new Response.ConditionFailed(-1))
@@ -308,7 +308,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void keysThatBeginAlikeAreNotMixedUp() {
+  void keysWithACommonPrefixAreNotMixedUp() {
     String prefix = "k".repeat(200);
     scenario.onKey(prefix + 1).put(1, 2, "a", 1).onKey(prefix + 2).absent(3, 4).isLinearizable();
   }
@@ -324,7 +324,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void aBudgetThatIsUsedUpIsReportedAndNoVerdict() {
+  void anExhaustedBudgetLeavesTheHistoryUndecided() {
     for (int i = 1; i <= 20; i++) {
       scenario.put(10L * i, 10L * i + 1, "v" + i, i);
     }
@@ -347,7 +347,7 @@ class LinearizabilityCheckerTest {
     return Bytes.utf8(text);
   }
 
-  /** Builds a history operation by operation, each by a process of its own. */
+  /** Builds a history operation by operation, each by its own process. */
   static final class Scenario {
     static final Bytes KEY = Bytes.utf8("k");
 

@@ -9,7 +9,7 @@ import synod.lab.history.Invocation;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** What must hold of revisions across keys, and of reads that may be stale. */
+/** Tests the rules for revisions across keys and for stale reads. */
 class RevisionsAndStaleReadsTest {
   private final Scenario scenario = new Scenario();
 

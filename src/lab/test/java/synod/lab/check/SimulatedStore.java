@@ -15,17 +15,17 @@ import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
 /**
- * A correct store with one copy of everything and clients that talk to it in virtual time: every
- * operation takes effect at one moment between its call and its end, or, if its client gave up, at
- * any later one or never. All choices come from the given random numbers.
+ * A correct single-copy store with clients, in virtual time. Every operation takes effect at one
+ * moment between its call and its return. If its client gave up, it takes effect at any later
+ * moment or never. All choices come from the given random generator.
  */
 final class SimulatedStore {
   /**
-   * What to simulate.
+   * Parameters of the simulation.
    *
-   * @param lost the share of operations whose client isn't told the outcome
-   * @param conditional the share of writes with a condition
-   * @param stale the share of reads that may be stale
+   * @param lost the fraction of operations whose response is lost
+   * @param conditional the fraction of writes with a condition
+   * @param stale the fraction of reads that may be stale
    */
   record Load(
       int operations, int keys, int processes, double lost, double conditional, double stale) {}
@@ -152,9 +152,9 @@ final class SimulatedStore {
       return new Response.Read(seen(version), revision);
     }
     if (!holds(operation.condition(), version)) {
-      boolean told = random.nextBoolean();
+      boolean reported = random.nextBoolean();
       long at = version == null ? 0 : version.revision();
-      return new Response.ConditionFailed(told ? at : Response.UNREPORTED);
+      return new Response.ConditionFailed(reported ? at : Response.UNREPORTED);
     }
     if (operation instanceof Invocation.Delete && version == null) {
       return new Response.NotFound();

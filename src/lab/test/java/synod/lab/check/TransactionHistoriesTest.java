@@ -10,7 +10,7 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** Histories with a transaction that puts a key and another one together. */
+/** Histories with a transaction that puts two keys. */
 class TransactionHistoriesTest {
   private static final Bytes ONE = Bytes.utf8("one");
   private static final Bytes OTHER = Bytes.utf8("other");
@@ -18,7 +18,7 @@ class TransactionHistoriesTest {
   private final Scenario scenario = new Scenario();
 
   /**
-   * @param outcome null if the client isn't told any
+   * @param outcome null if the client gets no response
    */
   private Scenario putBoth(long from, long to, Response outcome) {
     OperationHistory history = scenario.history();
@@ -60,14 +60,14 @@ class TransactionHistoriesTest {
   }
 
   @Test
-  void ifNobodyWasToldItsOutcomeOneHalfStillShowsTheOther() {
+  void withAnUnknownOutcomeOneVisibleWriteImpliesTheOther() {
     putBoth(1, OperationHistory.NEVER, null);
     read(2, 3, ONE, seen("a", 1), 1);
     read(4, 5, OTHER, Seen.ABSENT, 1).isViolation("put \"b\"");
   }
 
   @Test
-  void ifNobodyWasToldItsOutcomeItMayTakeNone() {
+  void withAnUnknownOutcomeItMayHaveNoEffect() {
     putBoth(1, OperationHistory.NEVER, null);
     read(2, 3, ONE, Seen.ABSENT, 0);
     read(4, 5, OTHER, Seen.ABSENT, 0).isLinearizable();

@@ -72,7 +72,7 @@ class DemoChaosTest {
   }
 
   @Test
-  void whereOthersUseTheClusterAQuorumStaysUp() {
+  void inASharedClusterAQuorumStaysUp() {
     assertThat(orders).as("no schedule that would go on without this program").hasValue(0);
 
     chaos.proceed(5 * SECOND, up(4));

@@ -15,15 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.testkit.PackagedNodes;
 
-/**
- * The main job, small: three real processes lose their acceptors again and again, and nothing else.
- */
+/** A small demo run: the acceptors of three real processes stop repeatedly, and no data is lost. */
 class DemoCommandTest {
   @TempDir Path directory;
 
   @Tag("long")
   @Test
-  void aSmallDemoSucceedsAndItsChaosBites() throws Exception {
+  void aSmallDemoSucceedsAndChaosStopsRoles() throws Exception {
     PackagedNodes.use();
     Path result = directory.resolve("result.json");
 
@@ -58,7 +56,7 @@ class DemoCommandTest {
     "--nodes, 0, --nodes",
     "--rate, 0, --rate"
   })
-  void aWrongOptionIsNamedAndNothingStarts(String option, String value, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String option, String value, String named) {
     StringWriter err = new StringWriter();
     int exitCode =
         new CommandLine(new DemoCommand())

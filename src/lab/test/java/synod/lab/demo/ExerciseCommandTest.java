@@ -101,7 +101,7 @@ class ExerciseCommandTest {
 
   @Tag("long")
   @Test
-  void aClusterWithDataOfOthersKeepsJustThat(@TempDir Path directory) throws Exception {
+  void onlyPreexistingDataRemainsAfterTheExercise(@TempDir Path directory) throws Exception {
     PackagedNodes.use();
     LocalCluster cluster =
         LocalCluster.create(
@@ -117,7 +117,7 @@ class ExerciseCommandTest {
               "--cluster",
               directory.resolve("cluster/cluster.conf").toString(),
               "--duration",
-              "2s", // less than the planned stops take
+              "2s", // shorter than the planned stops need
               "--json",
               result.toString());
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.lab.machine.FaultKind;
 
-/** Which fault comes when. */
+/** Tests the order of faults. */
 class FaultScheduleTest {
   private record Named(FaultKind kind, String variant) implements Fault {
     @Override

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Certificates for nodes whose clocks are wrong, where libfaketime is installed. */
+/** Tests that certificates work for nodes with wrong clocks. Needs libfaketime. */
 class CertificateAuthorityTest {
   @TempDir Path directory;
 

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Clocks that can be set, where libfaketime is installed; making them looks that waits stay. */
+/**
+ * Tests adjustable clocks; creating them also checks that waits keep their length. Needs
+ * libfaketime.
+ */
 class ClocksTest {
   @TempDir Path directory;
 
@@ -26,7 +29,8 @@ class ClocksTest {
     long theirs =
         Long.parseLong(
             Shell.run(
-                Stream.concat(clocks.wearing(node).stream(), Stream.of("date", "+%s")).toList()));
+                Stream.concat(clocks.commandPrefix(node).stream(), Stream.of("date", "+%s"))
+                    .toList()));
     return theirs - System.currentTimeMillis() / 1_000;
   }
 

@@ -34,9 +34,9 @@ import synod.testkit.Certificates.Ended;
 import synod.testkit.PackagedNodes;
 
 /**
- * {@code scripts/deploy} against machines in network namespaces, each with an sshd: installs, runs
- * and removes a cluster there, and says of each machine what became of it. They share one file
- * system, so each node has a directory of its own in it.
+ * Tests {@code scripts/deploy} against machines in network namespaces, each with an sshd. The
+ * script installs, runs and removes a cluster, and reports the result for each machine. The
+ * machines share one file system, so each node has its own directory.
  */
 @Tag("long")
 @Tag("parallel")
@@ -91,7 +91,7 @@ class DeployScriptTest {
     }
   }
 
-  // What the machines are made of
+  // Setup of the machines
 
   private void makeKeys() throws IOException {
     for (String key : List.of("host.key", "user.key")) {
@@ -108,7 +108,7 @@ class DeployScriptTest {
         KexAlgorithms curve25519-sha256
         """
             .formatted(path("user.key"), path("known_hosts")));
-    // What sshd wants to be there, and a service manager would make.
+    // sshd needs this directory, which a service manager would normally create.
     Files.createDirectories(Path.of("/run/sshd"));
   }
 
@@ -162,7 +162,7 @@ class DeployScriptTest {
     return Files.writeString(directory.resolve(name), text + more);
   }
 
-  /** No time is spent on preparing fast starts. */
+  /** Skips building the class-data archive for fast starts, to save time. */
   private void skipArchive(String node) throws IOException {
     String app = directory.toRealPath().resolve("m-" + node + "/app").toString();
     Path archive = directory.resolve("m-" + node + "/cache/" + app.replace('/', '-') + ".jsa");
@@ -183,12 +183,12 @@ class DeployScriptTest {
     return new Ended(process.onExit().join().exitValue(), said);
   }
 
-  /** The line about a node. */
+  /** The output line for a node. */
   private static String line(Ended ended, String node) {
     return ended.said().lines().filter(line -> line.startsWith(node + " ")).findAny().orElse("");
   }
 
-  // The test
+  // Tests
 
   private String[] secured() throws IOException {
     Certificates.make(
@@ -252,7 +252,7 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
     kill("n2");
-    Files.writeString(directory.resolve("m-n3/node.log"), ""); // as just after its start
+    Files.writeString(directory.resolve("m-n3/node.log"), ""); // as right after the node's start
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
@@ -310,7 +310,9 @@ class DeployScriptTest {
     goOnAfterTheLossOfAMajority();
   }
 
-  /** As docs/operations.md tells it, with a survivor that didn't form the old cluster. */
+  /**
+   * Follows docs/operations.md, with a survivor that was not a founding member of the old cluster.
+   */
   private void goOnAfterTheLossOfAMajority() throws IOException {
     client(SPARE, "put", "last", "applied");
     kill("n2");
@@ -349,7 +351,7 @@ class DeployScriptTest {
   }
 
   @Test
-  void whatIsWrongInTheFileOrTheCommandIsOneLine() throws IOException {
+  void errorsInTheFileOrTheCommandAreReportedInOneLine() throws IOException {
     Path wrong = hosts("wrong.txt", "n4 10.0.0.4 memory=4g\n");
     assertThat(deploy(wrong, "status").said())
         .contains("wrong.txt: line 5: \"memory=4g\" is none of");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Small disks, where this machine allows them. */
+/** Tests small disks, if this machine allows mounting them. */
 class DisksTest {
   private static final long BYTES = 8 << 20;
 
@@ -63,7 +63,7 @@ class DisksTest {
   }
 
   @Test
-  void whatIsRescuedOutlivesTheDisk() throws IOException {
+  void rescuedFilesOutliveTheDisk() throws IOException {
     Files.writeString(directory.resolve("n1/log"), "evidence");
     disks.fill("n1", 2 << 20);
     disks.rescue(directory.resolve("rescued"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import synod.cli.io.CommandFailedException;
 import synod.lab.machine.Network.Drop;
 
-/** Machines in network namespaces, where this machine allows them. */
+/** Tests machines in network namespaces, if this machine allows them. */
 class NetworkTest {
   private static final int TIMEOUT_MILLIS = 700;
   private static final int NOBODY_LISTENS = 9;
@@ -29,7 +29,7 @@ class NetworkTest {
     try {
       network = Network.create(name, List.of("n1", "n2"));
     } catch (CommandFailedException e) {
-      // One that could be made has to work.
+      // If the network could be created, it must work.
       assertThat(e).hasMessageNotContaining("isn't reached");
       abort("no network namespaces here: " + e.getMessage());
     }
@@ -42,7 +42,7 @@ class NetworkTest {
     }
   }
 
-  /** A machine that is reached refuses; one that isn't keeps silent. */
+  /** Tries to connect. A reachable machine refuses the connection; an unreachable one times out. */
   private void knock(String node) throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(network.address(node), NOBODY_LISTENS), TIMEOUT_MILLIS);
@@ -50,7 +50,7 @@ class NetworkTest {
   }
 
   @Test
-  void whatIsCutIsSilentAndCountedAndTheRestIsNot() {
+  void onlyCutLinksDropAndCountPackets() {
     assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
     List<Drop> drops = List.of(new Drop("n1", network.clients(), 1));
 
@@ -89,7 +89,7 @@ class NetworkTest {
   }
 
   @Test
-  void nothingIsLeftOfIt() {
+  void closingLeavesNothingBehind() {
     assertThat(Shell.run(List.of("ip", "netns", "list"))).contains(name + "-n1");
     network.close();
     assertThat(Shell.run(List.of("ip", "netns", "list"))).doesNotContain(name);

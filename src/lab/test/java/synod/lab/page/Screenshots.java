@@ -21,12 +21,12 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 
 /**
- * Takes the pictures of docs/images from the real page of clusters of five processes, by doing what
- * docs/tutorial.md tells to do. Usage: Screenshots WORK DIRECTORY
+ * Takes the screenshots in docs/images from the real page of five-process clusters, by following
+ * docs/tutorial.md. Usage: Screenshots WORK DIRECTORY
  */
 public final class Screenshots {
-  /** All nodes that are heard are shown to have applied the same. */
-  private static final String PROGRESS_LINE =
+  /** A condition: the page shows the same applied slot for all reachable nodes. */
+  private static final String PROGRESS_AGREES =
       """
       new Set(
         [...document.querySelectorAll('#roles tbody tr:last-child > *')]
@@ -180,7 +180,7 @@ public final class Screenshots {
     take("duel", "timeline", "timeline", 1000, "light");
   }
 
-  /** Whether two candidates were at work at once, later than at the start. */
+  /** Whether two candidates campaigned at the same time, other than in the first election. */
   private boolean isDuel() {
     Object news =
         browser.driver().executeScript("return document.getElementById('news').textContent");
@@ -189,13 +189,13 @@ public final class Screenshots {
   }
 
   private void open(String node) {
-    // Also asks for less motion: what is followed is shown at once.
+    // Also requests reduced motion, so that a followed write is shown immediately.
     browser.colours("light");
     browser.driver().get(cluster.node(node).url() + "/#/paxos");
     browser.await("connection", "live, from " + node, TIMEOUT);
   }
 
-  /** Writes, and shows the message sequence of it. */
+  /** Performs a write and shows its message sequence. */
   private void follow() {
     browser.driver().executeScript("document.getElementById('motion-note').textContent = ''");
     browser.id("follow").click();
@@ -216,17 +216,19 @@ public final class Screenshots {
     System.out.println(file);
   }
 
-  /** Higher than any page, and with the mouse outside, under which the log would stand still. */
+  /**
+   * Makes the window taller than any page and moves the mouse away, since hovering pauses the log.
+   */
   private void show(int width, String scheme) {
     browser.colours(scheme);
     browser.size(width, 4500);
     browser.leave();
-    // Plots are made anew for other colours and widths, at the next drawing.
+    // After a change of colours or width, plots are rebuilt at the next redraw.
     browser.await(PLOTTED, TIMEOUT);
     browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
     browser.await(PLOTTED, TIMEOUT);
-    // Progress is told once a second, by each node when its second is over.
-    browser.await(PROGRESS_LINE, TIMEOUT);
+    // Each node reports its progress once a second, at its own time.
+    browser.await(PROGRESS_AGREES, TIMEOUT);
   }
 
   private String leader() {

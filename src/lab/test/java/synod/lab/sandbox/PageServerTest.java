@@ -40,7 +40,7 @@ class PageServerTest {
   }
 
   @Test
-  void aFileThatIsNoRecordingIsNotServed(@TempDir Path directory) throws IOException {
+  void aFileThatIsNotARecordingIsNotServed(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("notes");
     assertThatThrownBy(() -> PlaybackCommand.serve(file))
         .hasMessageContaining("not a readable file");

@@ -21,7 +21,7 @@ class SandboxTest {
   }
 
   @Test
-  void whoKeepsEveryRuleLosesNothing() {
+  void nothingIsLostIfEveryRuleIsObeyed() {
     assertThat(losing(null)).isEmpty();
   }
 
@@ -46,7 +46,7 @@ class SandboxTest {
     assertThat(Sandbox.play(steps, null).lost()).isEmpty();
   }
 
-  /** docs/course asks for it. */
+  /** An exercise in docs/course depends on this. */
   @Test
   void oneSeedOfTheFirstHundredLosesAWriteWithoutAnyOfThreeRules() {
     assertThat(
@@ -60,7 +60,7 @@ class SandboxTest {
   }
 
   @Test
-  void aForgetfulAcceptorTellsTheNextLeaderNothing() {
+  void aForgetfulAcceptorReportsNothingToTheNextLeader() {
     List<Step> steps =
         Step.parse("p leads A B, p writes A B, B restarts, q leads B C, q writes B C");
 
@@ -78,7 +78,7 @@ class SandboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"p leads", "A leads B C", "p restarts", "B restarts A", "p leads D", ""})
-  void whatIsNoStepIsNamed(String wrong) {
+  void anInvalidStepIsReported(String wrong) {
     assertThatThrownBy(() -> Step.parse("p leads A B, " + wrong))
         .hasMessageStartingWith("\"" + wrong + "\" is not a step");
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When a lease must be open, and when it must have ended. */
+/** Tests when a lease must be alive and when it must have expired. */
 class LeaseTermTest {
   private static final long MILLIS = 1_000_000;
 
@@ -47,7 +47,7 @@ class LeaseTermTest {
       lease.lateNanos(sent * MILLIS, 560 * MILLIS);
     }
 
-    // Only the first second after the last write has counted, and the time since writes are back.
+    // Only the first second after the last write counts, plus the time since writes resumed.
     assertThat(lateWhileWritten(8_660)).isEqualTo(-400 * MILLIS);
   }
 

@@ -22,7 +22,7 @@ import synod.lab.machine.FaultKind;
 import synod.lab.machine.Shell;
 import synod.testkit.PackagedNodes;
 
-/** A short run on real processes, with as many kinds of faults as this machine can do. */
+/** A short run on real processes, with as many kinds of faults as this machine supports. */
 class TortureCommandTest {
   @TempDir Path directory;
 
@@ -115,7 +115,7 @@ class TortureCommandTest {
   }
 
   @Test
-  void theHelpTellsOfEveryFault() {
+  void theHelpListsEveryFault() {
     List<String> help = new CommandLine(new TortureCommand()).getUsageMessage().lines().toList();
 
     for (FaultKind kind : FaultKind.values()) {
@@ -136,7 +136,7 @@ class TortureCommandTest {
         "--interface=zookeeper | --interface",
         "--dir=/ | exists already"
       })
-  void aWrongOptionIsNamedAndNothingStarts(String option, String named) {
+  void anInvalidOptionIsReportedAndNothingStarts(String option, String named) {
     StringWriter err = new StringWriter();
     int exitCode = command(new PrintWriter(err)).execute(option.strip());
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** For how long nothing could be written. */
+/** Tests the measurement of gaps between acknowledged writes. */
 class AvailabilityTest {
   private final Availability availability = new Availability();
 
@@ -22,7 +22,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void theEndsOfTheTimeAreEndsOfGaps() {
+  void gapsAreClippedToTheInterval() {
     acknowledged(50, 60);
     assertThat(availability.longestGapNanos(0, 70)).isEqualTo(50);
     assertThat(availability.longestGapNanos(40, 100)).isEqualTo(40);
@@ -30,7 +30,7 @@ class AvailabilityTest {
   }
 
   @Test
-  void theOrderInWhichThreadsTellDoesNotMatter() {
+  void theOrderInWhichThreadsReportDoesNotMatter() {
     acknowledged(30, 10, 20);
     assertThat(availability.longestGapNanos(10, 30)).isEqualTo(10);
   }

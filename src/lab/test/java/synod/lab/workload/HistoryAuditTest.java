@@ -21,7 +21,7 @@ class HistoryAuditTest {
   }
 
   @Test
-  void whatTheHistoryLacksOrHasOtherwiseIsMissing() throws IOException {
+  void absentOrDifferentWritesCountAsMissing() throws IOException {
     Acknowledged acknowledged = new Acknowledged();
     acknowledged.add(3, put("a", "compacted"));
     acknowledged.add(5, put("a", "x"));

@@ -24,7 +24,7 @@ class NodeStatusesTest {
                 "roles", Map.of("acceptor", Map.of("state", state, "backInMillis", backInMillis))));
   }
 
-  /** What failed by itself, or takes long to come back, is the store's own fault. */
+  /** An acceptor that failed by itself, or is slow to restart, counts against the store. */
   @Test
   void onlyAcceptorsThatChaosStoppedExcuseTheLackOfAQuorum() {
     assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", STOPPED, "n3", UP)).lacksQuorum(THREE))

@@ -30,7 +30,7 @@ import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.node.config.Ports;
 
-/** How the answers to transactions come into the history. */
+/** Tests how responses to transactions are recorded in the history. */
 class StoreClientTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");
@@ -42,7 +42,7 @@ class StoreClientTest {
   private final OperationHistory history = new OperationHistory();
   private final Acknowledged acknowledged = new Acknowledged();
 
-  /** Those to transactions. */
+  /** The responses to transactions. */
   private final Deque<Answer> answers = new ArrayDeque<>();
 
   private final List<String> sequences = new ArrayList<>();
@@ -111,7 +111,7 @@ class StoreClientTest {
   }
 
   @Test
-  void aFailedConditionTellsOfItsOwnKeyAlone() {
+  void aFailedConditionConstrainsOnlyItsOwnKey() {
     String answer =
         "{\"revision\":7,\"succeeded\":false,\"results\":[{\"entries\":[{\"modRevision\":3}],\"more\":false}]}";
 

@@ -26,13 +26,13 @@ class TallyTest {
   }
 
   @Test
-  void timeWithoutAQuorumIsNobodysFault() {
+  void timeWithoutAQuorumIsExcluded() {
     tally.start(0);
     tally.withoutQuorum(0, 300 * MILLI);
     tally.withoutQuorum(400 * MILLI, 600 * MILLI);
     succeedAt(600);
     succeedAt(900);
-    // Of this 50 ms lie before a success.
+    // 50 ms of this interval lie before a success.
     tally.withoutQuorum(850 * MILLI, 950 * MILLI);
     tally.stop(1_250 * MILLI);
 
