@@ -34,9 +34,9 @@ import synod.storage.snapshot.SnapshotFile;
     synopsisSubcommandLabel = "COMMAND",
     description = "Run a cluster of real processes on this machine.")
 final class ClusterCommand implements Runnable {
-  private static final int MOST_NODES = 15;
-  private static final Duration START_PATIENCE = Duration.ofSeconds(60);
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+  private static final int MAX_NODES = 15;
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   @Spec private CommandSpec spec;
 
@@ -74,7 +74,7 @@ final class ClusterCommand implements Runnable {
           if (cluster.nodes().stream().allMatch(LocalNode::isAlive)) {
             say("all %d nodes are running already", cluster.nodes().size());
           }
-          cluster.start(START_PATIENCE, this::say);
+          cluster.start(START_TIMEOUT, this::say);
         });
     say("serving after %.1f s", (System.nanoTime() - begin) / 1e9);
     for (LocalNode node : cluster.nodes()) {
@@ -103,11 +103,11 @@ final class ClusterCommand implements Runnable {
         .orElseGet(() -> LocalCluster.create(directory, options.ports(), "", launcher));
   }
 
-  /** The cluster in the directory, which must have this size if one is given. */
+  /** Opens the existing cluster, if any, and checks that it has the requested size. */
   private Optional<LocalCluster> existing(Integer nodes) {
-    if (nodes != null && (nodes < 1 || nodes > MOST_NODES)) {
+    if (nodes != null && (nodes < 1 || nodes > MAX_NODES)) {
       throw new ParameterException(
-          spec.commandLine(), "--nodes must lie between 1 and " + MOST_NODES + ", not " + nodes);
+          spec.commandLine(), "--nodes must lie between 1 and " + MAX_NODES + ", not " + nodes);
     }
     if (!LocalCluster.exists(directory)) {
       return Optional.empty();
@@ -137,14 +137,14 @@ final class ClusterCommand implements Runnable {
     } else {
       say("stopping %s", LocalCluster.names(running));
     }
-    requireNone(cluster.stop(STOP_PATIENCE));
+    requireNone(cluster.stop(STOP_TIMEOUT));
   }
 
   private static void requireNone(List<String> killed) {
     if (!killed.isEmpty()) {
       throw new CommandFailedException(
           "%s did not stop within %d s and was killed"
-              .formatted(String.join(", ", killed), STOP_PATIENCE.toSeconds()));
+              .formatted(String.join(", ", killed), STOP_TIMEOUT.toSeconds()));
     }
   }
 
@@ -202,17 +202,17 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "restart",
       mixinStandardHelpOptions = true,
-      description = "Restart nodes, one after the other, each once the one before serves again.")
+      description = "Restart nodes one at a time, waiting for each to be ready again.")
   void restart(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     LocalCluster cluster = open();
     each(
         names,
         node -> {
-          if (node.isAlive() && !node.stop(STOP_PATIENCE)) {
+          if (node.isAlive() && !node.stop(STOP_TIMEOUT)) {
             say("%s did not stop in time and was killed", node.name());
           }
           node.start();
-          cluster.awaitServing(List.of(node), START_PATIENCE, this::say);
+          cluster.awaitServing(List.of(node), START_TIMEOUT, this::say);
           say("restarted %s", node.name());
         });
   }
@@ -221,7 +221,7 @@ final class ClusterCommand implements Runnable {
       name = "rolling-restart",
       mixinStandardHelpOptions = true,
       description = {
-        "Restart all nodes, one after the other, while the cluster serves.",
+        "Restart all nodes one at a time, without downtime.",
         "Applies changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
       })
   void rollingRestart() {
@@ -230,14 +230,14 @@ final class ClusterCommand implements Runnable {
         () ->
             requireNone(
                 new RollingRestart(
-                        cluster, LocalNode::start, START_PATIENCE, STOP_PATIENCE, this::say)
+                        cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)
                     .run()));
   }
 
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Add a node while the cluster serves, and give it a vote.")
+      description = "Add a voting node to the running cluster.")
   void add() {
     changeMembers(members -> say("%s votes", members.add()));
   }
@@ -245,8 +245,7 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "replace",
       mixinStandardHelpOptions = true,
-      description =
-          "Let a new node take the place of another, which may be dead, while the cluster serves.")
+      description = "Replace a node, which may be dead, with a new node, without downtime.")
   void replace(@Parameters(paramLabel = "NODE") String old) {
     changeMembers(members -> say("%s has taken the place of %s", members.replace(old), old));
   }
@@ -254,7 +253,7 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Remove nodes while the cluster serves, and stop them. Their data is kept.")
+      description = "Remove nodes from the running cluster and stop them. Their data is kept.")
   void remove(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     changeMembers(
         members -> {

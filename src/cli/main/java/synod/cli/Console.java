@@ -32,12 +32,12 @@ final class Console {
   private final Path historyFile;
   private volatile LineReader reader;
 
-  /** The thread that runs a command; null between commands. */
+  /** The thread that is running a command; null between commands. */
   private Thread running;
 
   /**
-   * @param coloured false for no colours even if the terminal supports them
-   * @param historyFile file that keeps the history of lines between runs
+   * @param coloured false to disable colours even if the terminal supports them
+   * @param historyFile file that stores the command history between runs
    */
   Console(Terminal terminal, boolean coloured, Path historyFile) {
     this.terminal = terminal;
@@ -129,13 +129,13 @@ final class Console {
 
   private synchronized void interrupt() {
     if (running != null) {
-      // The terminal shows the key as ^C, and doesn't begin a new line.
+      // The terminal echoes ^C without starting a new line.
       print("");
       running.interrupt();
     }
   }
 
-  /** JLine's own, for completion; it is for {@link Words} to say whether a line is complete. */
+  /** JLine's parser, used for completion. {@link Words} decides whether a line is complete. */
   private static final class LineParser extends DefaultParser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {

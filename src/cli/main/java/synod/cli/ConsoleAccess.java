@@ -24,7 +24,7 @@ final class ConsoleAccess implements ClusterAccess, AutoCloseable {
 
   /**
    * @param failovers called from another thread when the client fails over to another node
-   * @throws UsageException if the options for the nodes are wrong
+   * @throws UsageException if the connection options are invalid
    */
   ConsoleAccess(HttpAccess http, Consumer<Failover> failovers) {
     this.http = http;

@@ -36,8 +36,8 @@ import synod.client.exception.RefusedException;
     description = {
       "Read commands until Ctrl-D: put, get, delete, list, cas, txn, lock, lease, watch, status, move-leader,"
           + " chaos, kill, help.",
-      "Keys go through the Java client, or over HTTP if --http is given. From a pipe, a line is a"
-          + " command, and many puts in a row take effect together, in one revision."
+      "Keys go through the Java client, or over HTTP if --http is given. With piped input, each line is a"
+          + " command, and long runs of puts are batched into one revision."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
@@ -71,7 +71,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try {
-      return streams.isForPerson() ? converse() : obey();
+      return streams.isForPerson() ? runInteractive() : runPiped();
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (RefusedException e) {
@@ -81,7 +81,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     }
   }
 
-  private int converse() throws IOException {
+  private int runInteractive() throws IOException {
     // Probing for grapheme clusters would consume input that was typed or pasted ahead.
     TerminalBuilder builder = TerminalBuilder.builder().name("synod").graphemeCluster(false);
     try (Terminal terminal = builder.dumb(true).build()) {
@@ -93,7 +93,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   }
 
   /** Runs the commands line by line, and continues after a failure. */
-  private int obey() throws IOException {
+  private int runPiped() throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     Consumer<String> complain =
         line -> {
@@ -108,14 +108,14 @@ public final class ConsoleCommand implements Callable<Integer> {
       LineRunner runner = new LineRunner(access, printed, complain, List::of);
       Optional<PipedPuts> puts =
           access.client().map(client -> new PipedPuts(client, printed, complain, runner::run));
-      return obey(lines, runner, puts, complain);
+      return runPiped(lines, runner, puts, complain);
     }
   }
 
   /**
-   * @param puts carries out puts together; empty to run each line by itself
+   * @param puts batches consecutive puts; empty to run each line separately
    */
-  private static int obey(
+  private static int runPiped(
       BufferedReader lines, LineRunner runner, Optional<PipedPuts> puts, Consumer<String> complain)
       throws IOException {
     List<Integer> exitCodes = new ArrayList<>();
@@ -134,7 +134,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       } else {
         words.map(runner::run).ifPresent(exitCodes::add);
       }
-      // Whoever writes to the pipe may wait for an answer before the next line.
+      // The writer of the pipe may wait for the result before it sends the next line.
       if (isPut && !lines.ready()) {
         exitCodes.add(puts.get().run());
       }

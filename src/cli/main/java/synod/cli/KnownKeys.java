@@ -13,7 +13,7 @@ import synod.model.KeyValue;
 import synod.model.Query.KeyAnswer;
 import synod.model.Query.PageAnswer;
 
-/** Wraps a store and remembers the latest thousand keys that were used, for completion. */
+/** Wraps a store and remembers the 1,000 most recently used keys, for completion. */
 final class KnownKeys implements Store {
   private static final int MAX = 1_000;
 
@@ -24,7 +24,7 @@ final class KnownKeys implements Store {
     this.store = store;
   }
 
-  /** The remembered keys that are text, the latest last. */
+  /** Returns the remembered keys, most recent last. Binary keys are not remembered. */
   List<String> keys() {
     return List.copyOf(keys);
   }

@@ -54,7 +54,7 @@ final class LineRunner {
   }
 
   /**
-   * @param words the words of a line, as split by {@link Words}; without any, nothing happens
+   * @param words the words of a line, as split by {@link Words}; an empty list does nothing
    * @return the command's exit code
    */
   int run(List<String> words) {
@@ -137,7 +137,7 @@ final class LineRunner {
                 List.of(name, command.get().getCommandSpec().usageMessage().description()[0])));
     lines.add(List.of(HISTORY, "Show the history of typed lines."));
     lines.add(List.of(HELP, "Show this list, or the options of a command."));
-    lines.add(List.of(String.join(", ", LEAVE), "Leave, as Ctrl-D does."));
+    lines.add(List.of(String.join(", ", LEAVE), "Exit the console (or press Ctrl-D)."));
     return Table.render(lines);
   }
 }

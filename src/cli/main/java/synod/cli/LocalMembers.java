@@ -26,31 +26,31 @@ import synod.node.config.Ports;
 import synod.storage.file.DurableFiles;
 
 /**
- * Changes the members of a local cluster while it serves, with their processes and its {@code
- * cluster.conf}. What {@code synod member} does is done by that. The public methods leave processes
- * alone, and may be repeated after a failure.
+ * Changes the membership of a running local cluster, and updates its processes and {@code
+ * cluster.conf} to match. The changes themselves are delegated to {@code synod member}. The methods
+ * that only change membership start and stop no processes, and can be retried after a failure.
  */
 public final class LocalMembers {
   private static final String HOST = "127.0.0.1";
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final LocalFiles files;
   private final NodeLauncher launcher;
-  private final Duration patience;
+  private final Duration timeout;
   private final Consumer<String> progress;
 
   public LocalMembers(Path directory, NodeLauncher launcher, Consumer<String> progress) {
-    this(directory, launcher, PATIENCE, progress);
+    this(directory, launcher, TIMEOUT, progress);
   }
 
   /**
-   * @param patience how long to wait for a new node to start and catch up
+   * @param timeout how long to wait for a new node to start and catch up
    */
   public LocalMembers(
-      Path directory, NodeLauncher launcher, Duration patience, Consumer<String> progress) {
+      Path directory, NodeLauncher launcher, Duration timeout, Consumer<String> progress) {
     this.files = new LocalFiles(directory);
     this.launcher = launcher;
-    this.patience = patience;
+    this.timeout = timeout;
     this.progress = progress;
   }
 
@@ -59,27 +59,27 @@ public final class LocalMembers {
   }
 
   /**
-   * Adds a node that votes.
+   * Adds a voting node.
    *
-   * @return its name
+   * @return the new node's name
    */
   String add() {
-    return bring(name -> promote(List.of(name)));
+    return startVoter(name -> promote(List.of(name)));
   }
 
   /**
-   * Lets a new node take the place of another, which may be dead.
+   * Replaces a node, which may be dead, with a new node.
    *
-   * @return its name
+   * @return the new node's name
    */
   public String replace(String old) {
     LocalNode leaving = cluster().node(old);
-    String name = bring(successor -> replace(old, successor));
+    String name = startVoter(successor -> replace(old, successor));
     leaving.terminate();
     return name;
   }
 
-  /** Removes nodes and ends their processes. Their data is kept. */
+  /** Removes nodes and stops their processes. Their data is kept. */
   void remove(List<String> names) {
     List<LocalNode> leaving = names.stream().map(cluster()::node).toList();
     dismiss(names);
@@ -87,9 +87,9 @@ public final class LocalMembers {
   }
 
   /**
-   * Makes a new node a member without a vote. It may be started then.
+   * Adds a node as a non-voting member, after which it can be started.
    *
-   * @throws CommandFailedException if the cluster doesn't take it, as for all other changes
+   * @throws CommandFailedException if the cluster refuses the change
    */
   public void admit(String name, String host, Ports ports) {
     List<String> words = new ArrayList<>(List.of("add", name, "--host", host));
@@ -101,13 +101,13 @@ public final class LocalMembers {
     write(member(words));
   }
 
-  /** Gives votes to members, as soon as they have caught up. */
+  /** Promotes members to voters once they have caught up. */
   public void promote(List<String> names) {
     member(words("promote", names));
     remember(names.get(0));
   }
 
-  /** Gives a member's place to one that was admitted, as soon as that has caught up. */
+  /** Replaces a member with an admitted node once that node has caught up. */
   public void replace(String old, String successor) {
     member(List.of("replace", old, successor));
     remember(successor);
@@ -125,8 +125,8 @@ public final class LocalMembers {
     remember(staying);
   }
 
-  /** Starts a new node and gives it its vote. After a failure it goes on with the same node. */
-  private String bring(Consumer<String> giveVote) {
+  /** Starts a new node and makes it a voter. A retry after a failure resumes with the same node. */
+  private String startVoter(Consumer<String> giveVote) {
     Path note = files.joining();
     try {
       String unfinished = Files.exists(note) ? Files.readString(note) : "";
@@ -152,7 +152,7 @@ public final class LocalMembers {
         .orElseThrow();
   }
 
-  /** Has the cluster's file name those who are members now. Repeating an addition prints it. */
+  /** Rewrites cluster.conf with the current members. Adding an existing member prints that file. */
   private void remember(String member) {
     write(member(List.of("add", member)));
   }
@@ -174,7 +174,7 @@ public final class LocalMembers {
     List<String> arguments = new ArrayList<>(List.of("member"));
     arguments.addAll(words);
     arguments.addAll(List.of("--cluster", files.cluster().toString()));
-    arguments.addAll(List.of("--wait", patience.toSeconds() + "s"));
+    arguments.addAll(List.of("--wait", timeout.toSeconds() + "s"));
     ConfigReader.localAccess(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load())
         .ca()
         .ifPresent(ca -> arguments.addAll(List.of("--ca", ca.toString())));

@@ -29,9 +29,8 @@ import synod.cli.node.RestoreCommand;
 import synod.cli.remote.StoreCommand;
 
 /**
- * The entry point: root of Synod's command line, with every command below it. Exit codes are
- * picocli's: 0 success, 1 the command failed, 2 the command line was wrong; each subcommand lists
- * those it adds.
+ * The entry point and root command of Synod's command line. Exit codes follow picocli: 0 for
+ * success, 1 if the command failed, 2 for wrong usage. Each subcommand lists its additional codes.
  */
 @Command(
     name = "synod",
@@ -46,7 +45,7 @@ public final class Main implements Runnable {
 
   private Main() {}
 
-  /** The whole command line, ready to execute; each call gives a fresh one. */
+  /** Returns a new command line with all commands. */
   public static CommandLine commandLine() {
     return commandLine(Streams.standard());
   }
@@ -61,8 +60,8 @@ public final class Main implements Runnable {
   }
 
   /**
-   * The command line for these arguments: with only the command that they begin with, if it is one
-   * of our own, since reading all of them takes longer than most commands.
+   * Returns a command line for these arguments. If they start with a built-in command, only that
+   * command is registered, because registering all commands takes longer than most commands run.
    */
   public static CommandLine commandLineFor(String... arguments) {
     CommandLine one =
@@ -75,9 +74,9 @@ public final class Main implements Runnable {
   }
 
   /**
-   * The command line without those of other jars.
+   * Builds the command line from the built-in commands only.
    *
-   * @param wanted chooses from the classes of the commands
+   * @param wanted selects commands by class
    */
   private static CommandLine own(Streams streams, Predicate<Class<?>> wanted) {
     CommandLine synod = new CommandLine(new Main());
@@ -98,7 +97,7 @@ public final class Main implements Runnable {
     return synod;
   }
 
-  /** Sets what holds for all commands, which must have been added before. */
+  /** Applies the settings common to all commands. Call it after the commands have been added. */
   private static CommandLine withHandlers(CommandLine synod) {
     return synod
         .setExpandAtFiles(false)
@@ -107,8 +106,8 @@ public final class Main implements Runnable {
   }
 
   /**
-   * Prints the error in one line, with what was most likely meant. A command group without a
-   * subcommand also lists its commands.
+   * Prints a one-line usage error with a spelling suggestion. For a command group without a
+   * subcommand, it also lists the group's commands.
    */
   private static int explain(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
@@ -140,11 +139,11 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] args) {
-    // Under a name of our own in the jar: an application that embeds Synod has its own logging.
+    // The file has a non-default name so that it does not affect an application that embeds Synod.
     if (System.getProperty(LOG) == null) {
       System.setProperty(LOG, "synod/logback.xml");
     }
-    // Some locales format numbers with other digits than those that addresses and files need.
+    // Some locales format numbers with non-ASCII digits, which would corrupt addresses and files.
     Locale.setDefault(Locale.ROOT);
     CommandLine synod = commandLineFor(args);
     int exitCode = synod.execute(args);
@@ -161,7 +160,7 @@ public final class Main implements Runnable {
         || command.getSubcommands().values().stream().anyMatch(Main::isClient);
   }
 
-  /** Without a subcommand the command line is wrong: prints an error and the usage. */
+  /** Reports a missing subcommand as a usage error. */
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "Missing command");

@@ -17,15 +17,14 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.model.KvLimits;
 
 /**
- * Lines of a pipe that only put a key. Many in a row are carried out together, as a transaction: so
- * they don't wait for an answer each, and still nobody sees what a line does without the lines
- * before it.
+ * Batches consecutive {@code put} lines from a pipe into one transaction. This saves a round trip
+ * per line, and no reader sees the effect of a line without the effects of earlier lines.
  */
 final class PipedPuts {
-  /** Fewer go one by one, and each makes a revision of its own. */
+  /** Minimum batch size. Shorter runs execute one by one, each in its own revision. */
   static final int MIN = 16;
 
-  /** Each takes two steps: to write the key, and to read its version. */
+  /** Maximum batch size. Each put needs two steps: writing the key and reading its version. */
   static final int MAX = KvLimits.MAX_TRANSACTION_STEPS / 2;
 
   private static final int MAX_CHARACTERS = KvLimits.MAX_TRANSACTION_BYTES / 8;
@@ -39,7 +38,7 @@ final class PipedPuts {
   private int characters;
 
   /**
-   * @param runner carries out one line, and returns its exit code
+   * @param runner runs one line and returns its exit code
    */
   PipedPuts(
       ClientStore store,
@@ -59,7 +58,7 @@ final class PipedPuts {
         && words.stream().noneMatch(word -> word.startsWith("-"));
   }
 
-  /** Whether a plain put can go together with those that wait. */
+  /** Whether a plain put can join the pending batch. */
   boolean hasRoomFor(List<String> put) {
     return lines.size() < MAX
         && characters + size(put) <= MAX_CHARACTERS
@@ -77,9 +76,9 @@ final class PipedPuts {
   }
 
   /**
-   * Carries out the lines that wait.
+   * Executes the pending puts.
    *
-   * @return the exit code of the first one that failed
+   * @return the exit code of the first put that failed
    */
   int run() {
     List<List<String>> puts = List.copyOf(lines);
@@ -97,7 +96,7 @@ final class PipedPuts {
       }
       return ExitCode.OK;
     } catch (RefusedException e) {
-      // Nothing is applied, perhaps because of a single line.
+      // Nothing was applied, possibly because of one bad line. Retry the lines separately.
       return oneByOne(puts);
     } catch (UnknownOutcomeException e) {
       puts.forEach(put -> complain.accept("synod: outcome unknown: " + e.getMessage()));

@@ -98,7 +98,7 @@ final class RehearseCommand implements Runnable {
     }
   }
 
-  /** Else a node's first call of gRPC loads hundreds of classes, while all its clients wait. */
+  /** Loads the hundreds of gRPC classes that would otherwise stall a node's first gRPC call. */
   private static void putOverGrpc(int port) {
     byte[] put =
         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();

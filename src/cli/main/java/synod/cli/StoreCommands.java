@@ -84,9 +84,9 @@ public final class StoreCommands {
   private StoreCommands() {}
 
   /**
-   * Adds them to the shell's command line, each with the options that select the nodes.
+   * Adds the commands to the top-level command line, each with the options that select the nodes.
    *
-   * @param wanted chooses from the classes of the commands
+   * @param wanted selects commands by class
    */
   public static void addOneShot(CommandLine parent, Streams streams, Predicate<Class<?>> wanted) {
     for (BiFunction<ClusterAccess, Streams, StoreCommand> command : COMMANDS) {
@@ -122,7 +122,7 @@ public final class StoreCommands {
   }
 
   /**
-   * The commands for the console, which has its access to the nodes already.
+   * Returns the commands for the console, which share its connection to the nodes.
    *
    * @return factories by command name; every use needs a new instance
    */

@@ -31,7 +31,7 @@ import synod.storage.file.DurableFiles;
 import synod.storage.snapshot.SnapshotException;
 import synod.storage.snapshot.SnapshotFile;
 
-/** {@code backup}: writes the whole store at one moment to a file. */
+/** {@code backup}: writes a point-in-time copy of the whole store to a file. */
 @Command(
     name = "backup",
     sortOptions = false,
@@ -40,7 +40,7 @@ import synod.storage.snapshot.SnapshotFile;
       "Contains keys, their history and sessions; synod restore creates a new cluster from it.",
       "--timeout limits how long each node that is tried may take to start sending."
     },
-    defaultValueProvider = BackupCommand.Patience.class,
+    defaultValueProvider = BackupCommand.DefaultTimeout.class,
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the backup is complete and durable",
@@ -48,8 +48,8 @@ import synod.storage.snapshot.SnapshotFile;
       "2:wrong usage"
     })
 public final class BackupCommand extends StoreCommand {
-  /** Default timeout: a node may have to read its whole state before it starts to send. */
-  static final class Patience implements IDefaultValueProvider {
+  /** A longer default timeout, since a node may have to read its whole state before it sends. */
+  static final class DefaultTimeout implements IDefaultValueProvider {
     @Override
     public String defaultValue(ArgSpec option) {
       return option instanceof OptionSpec known && known.longestName().equals("--timeout")
@@ -66,7 +66,7 @@ public final class BackupCommand extends StoreCommand {
 
   @Option(
       names = "--stale",
-      description = "Copy one node's replica without asking the others: may be outdated.")
+      description = "Copy one node's replica without contacting other nodes; may be outdated.")
   private boolean stale;
 
   public BackupCommand(ClusterAccess access, Streams streams) {

@@ -51,7 +51,7 @@ public final class ChaosCommand implements Runnable {
       super(access, streams);
     }
 
-    final int tell(List<Address> nodes, String method, String target, ObjectNode body) {
+    final int send(List<Address> nodes, String method, String target, ObjectNode body) {
       List<NodeAnswer> answers =
           NodeAnswers.ask(
               access().nodes(),
@@ -123,7 +123,7 @@ public final class ChaosCommand implements Runnable {
       put(body, "meanTimeBetweenFailures", schedule.every());
       put(body, "downtimeMin", schedule.downtimeMin());
       put(body, "downtimeMax", schedule.downtimeMax());
-      return tell(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
+      return send(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
     }
   }
 
@@ -137,7 +137,7 @@ public final class ChaosCommand implements Runnable {
   @Command(
       name = "off",
       sortOptions = false,
-      description = "Stop chaos. Roles that are down restart by themselves.")
+      description = "Stop chaos. Roles that are down restart automatically.")
   public static final class Off extends Chaos {
     public Off(ClusterAccess access, Streams streams) {
       super(access, streams);
@@ -147,7 +147,7 @@ public final class ChaosCommand implements Runnable {
     public int run() {
       ObjectNode body = JsonOutput.object();
       body.putArray("roles");
-      return tell(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
+      return send(PresentMembers.addresses(access()), "PUT", SCHEDULE, body);
     }
   }
 
@@ -203,8 +203,8 @@ public final class ChaosCommand implements Runnable {
         arity = "1..*",
         paramLabel = "WORDS",
         description =
-            "ROLE on NODE [for TIME]: without a time, the node picks one at random from the range that it"
-                + " has configured.")
+            "ROLE on NODE [for TIME]: without a time, the node picks a random downtime from its"
+                + " configured range.")
     private List<String> words;
 
     public Kill(ClusterAccess access, Streams streams) {
@@ -225,7 +225,7 @@ public final class ChaosCommand implements Runnable {
       }
       ObjectNode body = JsonOutput.object().put("role", kill.role().label());
       put(body, "downtime", kill.downtime());
-      return tell(node, "POST", KILL, body);
+      return send(node, "POST", KILL, body);
     }
   }
 }

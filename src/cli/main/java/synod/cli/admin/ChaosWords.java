@@ -17,7 +17,7 @@ import synod.paxos.Role;
  */
 final class ChaosWords {
   /**
-   * A chaos schedule; null stands for the node's configured value.
+   * A chaos schedule. A null duration selects the node's configured value.
    *
    * @param every mean time between two stops of a role
    */

@@ -14,8 +14,8 @@ import synod.cli.remote.StoreCommand;
     name = "compact",
     sortOptions = false,
     description = {
-      "Delete the history of changes up to a revision on all nodes: those can't be watched any more.",
-      "Keys keep their values. The leader's node also compacts by itself when the history grows too long"
+      "Delete the history of changes up to a revision on all nodes: they can no longer be watched.",
+      "Keys keep their values. The leader's node also compacts automatically when the history grows too long"
           + " (synod.history in application.conf)."
     },
     exitCodeListHeading = ExitCodes.HEADING,

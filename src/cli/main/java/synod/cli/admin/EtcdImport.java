@@ -28,12 +28,12 @@ import synod.model.Query.PageAnswer;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Copies the keys of an etcd into this store. Both are read side by side in the order of their
- * keys, and only what differs is written, so that it can be repeated at any time. A key is written
- * only if nobody has changed it here since it was read.
+ * Copies the keys of an etcd cluster into this store. It merges both key spaces in key order and
+ * writes only the differences, so it can be rerun at any time. Each write is conditional on the key
+ * being unchanged in this store since it was read.
  */
 final class EtcdImport {
-  /** Limit on the keys and values of one transaction, which has more room than this. */
+  /** Maximum bytes of keys and values per transaction, safely below the store's limit. */
   private static final int BATCH_BYTES = 256 << 10;
 
   private static final int CONFLICT = 409;
@@ -45,7 +45,7 @@ final class EtcdImport {
   private final Duration timeout;
   private final LongConsumer progress;
 
-  /** The leases that were copied; empty for those that had ended. */
+  /** The leases seen so far, by id; empty for leases that had already expired in etcd. */
   private final Map<Long, Optional<HeldLease>> leases = new HashMap<>();
 
   private ObjectNode batch;
@@ -53,19 +53,19 @@ final class EtcdImport {
 
   private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
 
-  /** The parameters of the next page; null after the last one. */
+  /** The query parameters for the next page; null after the last page. */
   private String nextPage;
 
   private long written;
   private long deleted;
   private long same;
   private long ended;
-  private final Left differing = new Left();
-  private final Left tooLarge = new Left();
+  private final Skipped differing = new Skipped();
+  private final Skipped tooLarge = new Skipped();
 
   /**
-   * @param mirror whether to replace keys that differ, and delete those that only this store has
-   * @param progress told the number of keys that are seen to, from time to time
+   * @param mirror whether to overwrite keys that differ and delete keys that etcd does not have
+   * @param progress called periodically with the number of keys processed
    */
   EtcdImport(
       EtcdSource source,
@@ -84,8 +84,8 @@ final class EtcdImport {
     startBatch();
   }
 
-  /** Keys that were left out. */
-  static final class Left {
+  /** Counts skipped keys and remembers the first few. */
+  static final class Skipped {
     private static final int NAMED = 3;
     private static final int SHOWN = 60;
 
@@ -108,21 +108,21 @@ final class EtcdImport {
       return count;
     }
 
-    /** The first keys, and how many more there are. */
+    /** Lists the first few keys and the number of remaining keys. */
     @Override
     public String toString() {
-      String names = first.stream().map(Left::shown).collect(Collectors.joining(", "));
+      String names = first.stream().map(Skipped::shown).collect(Collectors.joining(", "));
       return count <= NAMED ? names : names + " and " + (count - NAMED) + " more";
     }
   }
 
   /**
-   * What was done.
+   * The result of an import.
    *
-   * @param revision that of etcd
-   * @param ended the keys whose lease has ended meanwhile
-   * @param differing the keys that were left as they are
-   * @param tooLarge the keys that this store can't hold
+   * @param revision the etcd revision that was read
+   * @param ended the number of keys skipped because their lease had expired
+   * @param differing the keys that differ and were left unchanged
+   * @param tooLarge the keys that exceed this store's size limits
    */
   record Report(
       long revision,
@@ -131,8 +131,8 @@ final class EtcdImport {
       long same,
       long leases,
       long ended,
-      Left differing,
-      Left tooLarge) {}
+      Skipped differing,
+      Skipped tooLarge) {}
 
   Report run() {
     KeyValue theirs = source.next();
@@ -156,7 +156,7 @@ final class EtcdImport {
     }
     write();
     List<HeldLease> held = leases.values().stream().flatMap(Optional::stream).toList();
-    // Their owners have all of the ttl to come here.
+    // Renew at the end, so that the leases' owners have a full TTL to switch to this store.
     held.forEach(HeldLease::renew);
     return new Report(
         source.revision(), written, deleted, same, held.size(), ended, differing, tooLarge);
@@ -167,8 +167,8 @@ final class EtcdImport {
   }
 
   /**
-   * The next key of this store; null after the last one. Pages needn't be of one revision: what
-   * this writes is never behind the last key that was read.
+   * Returns this store's next key, or null after the last key. The pages need not share a revision,
+   * because the import never writes beyond the last key that it has read.
    */
   private KeyValue nextOurs() {
     while (!page.hasNext() && nextPage != null) {
@@ -188,7 +188,7 @@ final class EtcdImport {
   }
 
   /**
-   * @param seen the key's revision here; 0 if it doesn't exist
+   * @param seen the key's mod revision in this store; 0 if it doesn't exist
    */
   private void put(KeyValue entry, long seen) {
     Command put = new Command.Put(entry.key(), entry.value(), Command.Condition.NONE, false);
@@ -241,14 +241,14 @@ final class EtcdImport {
     Answer answer = nodes.sendAny(true, "POST", "/v1/txn", batch, timeout).expectWritten();
     if (!answer.json().path("succeeded").asBoolean()) {
       throw new RefusedException(
-          Reason.INVALID, "somebody else writes the same keys here; what is copied so far stays");
+          Reason.INVALID, "another client is writing the same keys; the keys copied so far remain");
     }
     startBatch();
     leases.values().stream().flatMap(Optional::stream).forEach(HeldLease::renewIfDue);
     progress.accept(written + deleted + same);
   }
 
-  /** Grants the lease here too, under the same id; returns whether it is still open at etcd. */
+  /** Grants the lease in this store under the same id. Returns false if it has expired in etcd. */
   private boolean hasLease(long id) {
     return leases
         .computeIfAbsent(id, known -> source.ttl(id).map(ttl -> grant(Long.toHexString(id), ttl)))

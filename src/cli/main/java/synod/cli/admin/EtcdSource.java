@@ -26,19 +26,19 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 
 /**
- * The keys of an etcd at one revision, in the order of their bytes, over the JSON form of its
- * interface. At most {@link #MAX_ANSWER_BYTES} of them are in memory.
+ * Reads the keys of an etcd cluster at one revision, in byte order, through etcd's JSON gateway.
+ * Holds at most {@link #MAX_ANSWER_BYTES} of them in memory.
  */
 final class EtcdSource {
   private static final int MAX_ANSWER_BYTES = 8 << 20;
 
-  /** Large pages take less time, since etcd counts all that follows for each. */
+  /** Large pages are faster, because etcd counts all remaining keys for every page. */
   private static final int MAX_LIMIT = 10_000;
 
   private static final int FIRST_LIMIT = 100;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** gRPC's code of a node that has no room for the answer. */
+  /** The gRPC status code for a response that is too large. */
   private static final int RESOURCE_EXHAUSTED = 8;
 
   private final URI address;
@@ -55,8 +55,8 @@ final class EtcdSource {
   private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
 
   /**
-   * @param address with the scheme, host and port alone
-   * @param timeout for each answer
+   * @param address only the scheme, host and port
+   * @param timeout the timeout of each request
    */
   EtcdSource(URI address, Optional<SSLContext> tls, byte[] prefix, Duration timeout) {
     this.address = address;
@@ -72,7 +72,7 @@ final class EtcdSource {
     token = call("auth/authenticate", request).path("token").asText();
   }
 
-  /** The revision that is read; known after the first key. */
+  /** The revision being read; known after the first call of {@link #next}. */
   long revision() {
     return revision;
   }
@@ -114,7 +114,7 @@ final class EtcdSource {
         key.path("lease").asLong());
   }
 
-  /** Fields without a value are left out. */
+  /** Decodes a bytes field. etcd omits empty fields. */
   private static byte[] bytes(JsonNode field) {
     try {
       return field.isMissingNode() ? new byte[0] : field.binaryValue();
@@ -123,7 +123,7 @@ final class EtcdSource {
     }
   }
 
-  /** The ttl that a lease was granted; empty if it has ended. */
+  /** Returns the TTL that a lease was granted with, or empty if the lease has expired. */
   Optional<Duration> ttl(long lease) {
     JsonNode answer = call("lease/timetolive", JsonOutput.object().put("ID", Long.toString(lease)));
     return answer.path("TTL").asLong() <= 0
@@ -131,7 +131,7 @@ final class EtcdSource {
         : Optional.of(Duration.ofSeconds(answer.path("grantedTTL").asLong()));
   }
 
-  /** Returns null if the answer is too large and a smaller one can be asked for. */
+  /** Calls etcd. Returns null if the response is too large and a smaller page can be requested. */
   private JsonNode call(String method, ObjectNode request) {
     HttpRequest.Builder post =
         HttpRequest.newBuilder(address.resolve("/v3/" + method))

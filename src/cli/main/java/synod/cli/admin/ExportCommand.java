@@ -23,13 +23,13 @@ import synod.model.KvLimits;
 import synod.model.Query.PageAnswer;
 import synod.storage.file.DurableFiles;
 
-/** {@code export}: writes keys to a file, which gets its name only once it is complete. */
+/** {@code export}: writes keys to a temporary file and renames it when it is complete. */
 @Command(
     name = "export",
     sortOptions = false,
     description = {
       "Write keys and values to a file for import, as of one revision.",
-      "Each key is a line of JSON. Keys of leases, such as locks, are left out: imported, they would never end."
+      "Each key is a line of JSON. Keys with a lease, such as locks, are skipped because they would never expire after an import."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:the file is complete", "1:no file was written", "2:wrong usage"})
@@ -41,7 +41,7 @@ public final class ExportCommand extends StoreCommand {
       names = "--prefix",
       paramLabel = "KEY",
       defaultValue = "",
-      description = "Only keys that begin with this.")
+      description = "Only keys with this prefix.")
   private String prefix;
 
   @Option(names = "--force", description = "Replace the file if it exists.")
@@ -57,7 +57,7 @@ public final class ExportCommand extends StoreCommand {
   @Override
   public int run() {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      return fail(ExitCode.SOFTWARE, file + " is no regular file");
+      return fail(ExitCode.SOFTWARE, file + " is not a regular file");
     } else if (Files.exists(file) && !force) {
       return fail(ExitCode.SOFTWARE, file + " exists; --force replaces it");
     } else if (!Files.isWritable(file.toAbsolutePath().getParent())) {

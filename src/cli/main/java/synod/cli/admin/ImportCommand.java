@@ -29,7 +29,7 @@ import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query.KeyAnswer;
 
-/** {@code import}: puts the keys of a file, many at a time. */
+/** {@code import}: puts the keys of an exported file, in batches. */
 @Command(
     name = "import",
     sortOptions = false,
@@ -71,9 +71,9 @@ public final class ImportCommand extends StoreCommand {
     if (!Files.isRegularFile(file)) {
       return fail(
           ExitCode.SOFTWARE,
-          file + (Files.exists(file) ? " is no regular file" : ": no such file"));
+          file + (Files.exists(file) ? " is not a regular file" : ": no such file"));
     }
-    // A mistake in the last line must not leave half an import.
+    // Validate the whole file first, so that a late error cannot leave a partial import.
     read(line -> {});
     try (SynodClient client = access().connect(timeout())) {
       read(line -> add(line, client));
@@ -107,7 +107,7 @@ public final class ImportCommand extends StoreCommand {
       }
     } catch (CharacterCodingException e) {
       throw new CommandFailedException(
-          file + " is no text in UTF-8; for a backup, see synod restore --help", e);
+          file + " is not UTF-8 text; for a backup, see synod restore --help", e);
     } catch (IOException e) {
       throw new CommandFailedException(file + " can't be read: " + e.getMessage(), e);
     }
@@ -122,7 +122,7 @@ public final class ImportCommand extends StoreCommand {
   }
 
   private void add(KeyLine line, SynodClient client) {
-    // Two lines for one key take effect in their order.
+    // Flush before a repeated key, so that its lines take effect in order.
     if (batch.size() == BATCH_KEYS
         || batchBytes > KvLimits.MAX_PAGE_BYTES
         || batch.containsKey(line.key())) {

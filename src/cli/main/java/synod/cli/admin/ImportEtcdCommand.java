@@ -21,7 +21,7 @@ import synod.cli.remote.StoreCommand;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
 
-/** {@code import-etcd}: copies the keys of an etcd, with their leases. */
+/** {@code import-etcd}: copies the keys and leases of an etcd cluster. */
 @Command(
     name = "import-etcd",
     sortOptions = false,
@@ -43,31 +43,31 @@ public final class ImportEtcdCommand extends StoreCommand {
 
   @Parameters(
       paramLabel = "ENDPOINT",
-      description = "Where etcd serves clients, as in 10.0.0.1:2379 or https://etcd1:2379.")
+      description = "etcd's client address, as in 10.0.0.1:2379 or https://etcd1:2379.")
   private String endpoint;
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
       defaultValue = "",
-      description = "Only keys that begin with this.")
+      description = "Only keys with this prefix.")
   private String prefix;
 
   @Option(
       names = "--mirror",
-      description = "Make this store the same: replace keys that differ, delete those etcd lacks.")
+      description = "Overwrite keys that differ, and delete keys that etcd does not have.")
   private boolean mirror;
 
   @Option(
       names = "--etcd-ca",
       paramLabel = "FILE",
-      description = "Trust an etcd with a certificate of this authority.")
+      description = "CA certificate for verifying etcd.")
   private Path ca;
 
   @Option(
       names = "--etcd-cert",
       paramLabel = "FILE",
-      description = "Show etcd this certificate; needs --etcd-key.")
+      description = "Client certificate for etcd; needs --etcd-key.")
   private Path certificate;
 
   @Option(names = "--etcd-key", paramLabel = "FILE", description = "The certificate's key.")
@@ -76,16 +76,16 @@ public final class ImportEtcdCommand extends StoreCommand {
   @Option(
       names = "--etcd-user",
       paramLabel = "NAME",
-      description = "Log in at etcd; needs --etcd-password-file.")
+      description = "User name for etcd; needs --etcd-password-file.")
   private String user;
 
   @Option(
       names = "--etcd-password-file",
       paramLabel = "FILE",
-      description = "File with the password, and nothing else.")
+      description = "File that contains only the password.")
   private Path passwordFile;
 
-  /** When to tell how far it is. */
+  /** When to report progress next. */
   private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
 
   public ImportEtcdCommand(ClusterAccess access, Streams streams) {
@@ -94,7 +94,7 @@ public final class ImportEtcdCommand extends StoreCommand {
 
   @Override
   public String whenCancelled() {
-    return ": what was copied stays, and repeating the command goes on";
+    return ": what was copied stays, and repeating the command resumes the import";
   }
 
   @Override

@@ -16,7 +16,7 @@ import synod.model.KvLimits;
  */
 record KeyLine(byte[] key, byte[] value) {
   /**
-   * @throws IllegalArgumentException if the line is malformed, or the store wouldn't take the key
+   * @throws IllegalArgumentException if the line is malformed or exceeds the store's limits
    */
   static KeyLine parse(String line) {
     JsonNode json;

@@ -41,8 +41,8 @@ import synod.node.status.MemberStates;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "list|add|promote|replace|remove|update",
     description = {
-      "Show and change the members of the cluster while it serves.",
-      "Each command may be repeated after a failure: what is done already is skipped."
+      "Show and change the members of a running cluster.",
+      "Each command may be repeated after a failure: completed steps are skipped."
     })
 public final class MemberCommand implements Runnable {
   private static final String TARGET = "/v1/members";
@@ -67,7 +67,7 @@ public final class MemberCommand implements Runnable {
         defaultValue = "10m",
         converter = Durations.class,
         description = "How long to wait for a new node to start and catch up (${DEFAULT-VALUE}).")
-    private Duration patience;
+    private Duration maxWait;
 
     @Option(
         names = "--phase1",
@@ -92,7 +92,7 @@ public final class MemberCommand implements Runnable {
       super(access, streams);
     }
 
-    /** Replaces the members, and waits while the new ones aren't fit to vote. */
+    /** Submits the new member list, retrying while the new members are not ready to vote. */
     final ObjectNode replace(ObjectNode members) {
       ObjectNode body = members.deepCopy();
       body.retain("members");
@@ -131,12 +131,12 @@ public final class MemberCommand implements Runnable {
     }
 
     /**
-     * Pauses before the next try.
+     * Pauses before the next attempt.
      *
-     * @throws RefusedException with the problem, if the command has waited long enough
+     * @throws RefusedException with the problem, if {@code --wait} has elapsed
      */
     final void waitBecause(String problem) {
-      if (System.nanoTime() - began > patience.toNanos()) {
+      if (System.nanoTime() - began > maxWait.toNanos()) {
         throw new RefusedException(Reason.INVALID, problem);
       }
       if (!problem.equals(said)) {
@@ -185,7 +185,7 @@ public final class MemberCommand implements Runnable {
         .orElseThrow(
             () ->
                 new UsageException(
-                    "%s is no member: the members are %s"
+                    "%s is not a member: the members are %s"
                         .formatted(
                             name,
                             String.join(
@@ -197,7 +197,7 @@ public final class MemberCommand implements Runnable {
         .anyMatch(role -> role.asText().equals("acceptor"));
   }
 
-  /** Whether a member says that it uses its vote. */
+  /** Whether a member reports that it is voting and has not failed. */
   private static boolean isVoting(JsonNode member) {
     JsonNode state = member.path("state");
     return state.path("votes").asBoolean() && !state.path("failed").asBoolean();
@@ -212,7 +212,7 @@ public final class MemberCommand implements Runnable {
           ? "up, but hasn't learned of its vote yet"
           : "without its vote: its disk isn't the one that has it, see member replace";
     } else if (state.path("failed").asBoolean()) {
-      return "a role has stopped for good, its /health/live says why";
+      return "a role has stopped permanently; its /health/live says why";
     }
     long behind = state.path("slotsBehind").asLong();
     return behind == 0 ? "up" : "up, " + behind + " slots behind";
@@ -238,8 +238,8 @@ public final class MemberCommand implements Runnable {
   }
 
   /**
-   * The cluster.conf of a new node. All nodes run all roles by it: another one that joins may start
-   * with it, and get a vote.
+   * Renders the cluster.conf for a new node. It gives every node all roles, so that any other
+   * joining node can also start with this file and become a voter.
    */
   public static String clusterConf(ObjectNode members, String name) {
     StringBuilder nodes = new StringBuilder();
@@ -253,7 +253,7 @@ public final class MemberCommand implements Runnable {
                             member.path("host").asText(),
                             member.path("akkaPort").asInt(),
                             member.path("httpPort").asInt(),
-                            // Unknown with the other one, and then not to be named.
+                            // If the HTTP port is unknown, so is the etcd port; omit it.
                             member.path("httpPort").asInt() == 0
                                 ? ""
                                 : ", etcd-port = " + member.path("etcdPort").asInt())));
@@ -284,7 +284,7 @@ public final class MemberCommand implements Runnable {
   @Command(
       name = "list",
       sortOptions = false,
-      description = "Show who takes part, who votes, and how far behind each node is.")
+      description = "List the members, whether they vote, and how far each lags.")
   public static final class ListMembers extends StoreCommand {
     public ListMembers(ClusterAccess access, Streams streams) {
       super(access, streams);
@@ -335,19 +335,19 @@ public final class MemberCommand implements Runnable {
     @Option(
         names = "--akka-port",
         paramLabel = "PORT",
-        description = "Port for other nodes (that of the first member).")
+        description = "Port for other nodes (same as the first member's).")
     private Integer akkaPort;
 
     @Option(
         names = "--http-port",
         paramLabel = "PORT",
-        description = "Port for clients (that of the first member).")
+        description = "Port for clients (same as the first member's).")
     private Integer httpPort;
 
     @Option(
         names = "--etcd-port",
         paramLabel = "PORT",
-        description = "Port for clients of etcd (that of the first member).")
+        description = "Port for etcd clients (same as the first member's).")
     private Integer etcdPort;
 
     private boolean isGiven() {
@@ -370,21 +370,21 @@ public final class MemberCommand implements Runnable {
     }
   }
 
-  /** Base of the commands that may bring a new node. */
-  abstract static class Bringing extends Change {
+  /** Base of the commands that may add a new node. */
+  abstract static class Adding extends Change {
     @Mixin private final AddressOptions address = new AddressOptions();
 
-    Bringing(ClusterAccess access, Streams streams) {
+    Adding(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
-    /** Adds a node that learns, unless it is a member. */
-    final ObjectNode bring(ObjectNode members, String name) {
+    /** Adds a node as a learner, unless it is already a member. */
+    final ObjectNode addLearner(ObjectNode members, String name) {
       if (find(members, name).isPresent()) {
         return members;
       }
       if (address.host == null) {
-        throw new UsageException(name + " is no member yet: --host names its address");
+        throw new UsageException(name + " is not a member yet: --host names its address");
       }
       ArrayNode list = (ArrayNode) members.path("members");
       ObjectNode member =
@@ -421,11 +421,11 @@ public final class MemberCommand implements Runnable {
       name = "add",
       sortOptions = false,
       description = {
-        "Add a node that learns and serves clients, without a vote, and print the cluster.conf to"
+        "Add a non-voting learner that serves clients, and print the cluster.conf to"
             + " start it with.",
         "member promote gives it a vote."
       })
-  public static final class Add extends Bringing {
+  public static final class Add extends Adding {
     @Parameters(paramLabel = "NODE", description = "The new node's name.")
     private String name;
 
@@ -439,7 +439,7 @@ public final class MemberCommand implements Runnable {
       if (find(members, name).isPresent()) {
         explain(members, name);
       } else {
-        bring(members, name);
+        addLearner(members, name);
       }
       return ExitCode.OK;
     }
@@ -449,9 +449,9 @@ public final class MemberCommand implements Runnable {
   @Command(
       name = "promote",
       sortOptions = false,
-      description = "Give votes to nodes that learn, all at once, as soon as they have caught up.")
+      description = "Promote learners to voters in one change, once they have caught up.")
   public static final class Promote extends Change {
-    @Parameters(arity = "1..*", paramLabel = "NODE", description = "Their names.")
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = "The nodes' names.")
     private List<String> names;
 
     public Promote(ClusterAccess access, Streams streams) {
@@ -477,11 +477,11 @@ public final class MemberCommand implements Runnable {
       name = "replace",
       sortOptions = false,
       description = {
-        "Let a new node take the place of another, which may be dead, as soon as it has caught up.",
-        "Without a new node: admit the same one again, which has lost its disk. It must run with"
+        "Replace a node, which may be dead, with a new node once that has caught up.",
+        "Without NEW, readmit OLD after it has lost its disk. It must run with"
             + " synod.storage.after-disk-loss = learn."
       })
-  public static final class Replace extends Bringing {
+  public static final class Replace extends Adding {
     @Parameters(index = "0", paramLabel = "OLD", description = "The node that leaves.")
     private String old;
 
@@ -489,7 +489,7 @@ public final class MemberCommand implements Runnable {
         index = "1",
         arity = "0..1",
         paramLabel = "NEW",
-        description = "The node that takes its place; needs --host if it is no member yet.")
+        description = "The replacement; needs --host if it is not a member yet.")
     private String successor;
 
     public Replace(ClusterAccess access, Streams streams) {
@@ -507,7 +507,7 @@ public final class MemberCommand implements Runnable {
         return done(members, successor + " has taken the place of " + old + " already");
       }
       boolean hadVote = votes(require(members, old));
-      ObjectNode joined = bring(members, successor);
+      ObjectNode joined = addLearner(members, successor);
       drop(joined, old);
       if (hadVote) {
         giveVote(require(joined, successor));
@@ -518,8 +518,8 @@ public final class MemberCommand implements Runnable {
     }
 
     /**
-     * Returns when the node itself says that it votes. A change alone doesn't prove it: one that is
-     * made while the node is still starting names the disk that was lost.
+     * Waits until the node itself reports that it votes. A successful membership change is not
+     * enough: a change made while the node is still starting registers the lost disk again.
      */
     private ObjectNode admitDisk(ObjectNode before) {
       if (!votes(require(before, old))) {
@@ -549,9 +549,9 @@ public final class MemberCommand implements Runnable {
   @Command(
       name = "remove",
       sortOptions = false,
-      description = "Remove nodes, all at once. Those that are left must be able to go on.")
+      description = "Remove nodes in one change. The remaining nodes must have a quorum.")
   public static final class Remove extends Change {
-    @Parameters(arity = "1..*", paramLabel = "NODE", description = "Their names.")
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = "The nodes' names.")
     private List<String> names;
 
     public Remove(ClusterAccess access, Streams streams) {
@@ -571,12 +571,9 @@ public final class MemberCommand implements Runnable {
   }
 
   /** {@code member update}. */
-  @Command(
-      name = "update",
-      sortOptions = false,
-      description = "Tell all nodes that one of them has another address.")
-  public static final class Update extends Bringing {
-    @Parameters(paramLabel = "NODE", description = "Its name.")
+  @Command(name = "update", sortOptions = false, description = "Change a member's address.")
+  public static final class Update extends Adding {
+    @Parameters(paramLabel = "NODE", description = "The node's name.")
     private String name;
 
     public Update(ClusterAccess access, Streams streams) {

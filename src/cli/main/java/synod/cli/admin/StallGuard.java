@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Aborts a stream from a node when it stalls, and reports how many bytes it received. */
 final class StallGuard extends FilterInputStream {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
   private volatile boolean reading;
@@ -23,7 +23,7 @@ final class StallGuard extends FilterInputStream {
   }
 
   private void look() {
-    if (reading && System.nanoTime() - readBegan > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+    if (reading && System.nanoTime() - readBegan > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
       stalled = true;
       try {
         in.close();
@@ -50,7 +50,7 @@ final class StallGuard extends FilterInputStream {
     } catch (IOException e) {
       throw new IOException(
           stalled
-              ? "sent nothing for " + PATIENCE_SECONDS + " s"
+              ? "sent nothing for " + TIMEOUT_SECONDS + " s"
               : "broke the connection off after " + received + " bytes",
           e);
     } finally {

@@ -45,7 +45,7 @@ public final class StatusCommand extends StoreCommand {
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
-  /** Tells how many acceptors may still fail; empty if not all nodes were asked. */
+  /** Describes how many more acceptors may fail; empty if not all nodes were queried. */
   private static Optional<String> tolerance(List<NodeAnswer> answers) {
     Optional<JsonNode> config =
         answers.stream()
@@ -68,11 +68,11 @@ public final class StatusCommand extends StoreCommand {
         present
             + (up == needed
                 ? "none of them may fail"
-                : up - needed + " more may fail while the store serves"));
+                : up - needed + " more may fail without an outage"));
   }
 
   private static boolean votes(NodeAnswer answer) {
-    // A node that has joined runs its acceptor before it has a vote.
+    // A newly joined node runs its acceptor before it becomes a voter.
     return answer.isOk()
         && StreamSupport.stream(answer.json().at("/config/acceptors").spliterator(), false)
             .anyMatch(answer.json().path("node")::equals)

@@ -1,6 +1,6 @@
 package synod.cli.io;
 
-/** Thrown when a command can't do its work; the message alone tells the user why. */
+/** Thrown when a command fails. The message is self-contained and is shown to the user. */
 public final class CommandFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

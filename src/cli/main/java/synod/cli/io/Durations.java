@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as people type them: {@code 500ms}, {@code 2s}, {@code 5m}, {@code 1h}. */
+/** Parses durations such as {@code 500ms}, {@code 2s}, {@code 5m} and {@code 1h}. */
 public final class Durations implements ITypeConverter<Duration> {
   private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
 
@@ -26,7 +26,7 @@ public final class Durations implements ITypeConverter<Duration> {
     };
   }
 
-  /** Formats a duration the same way. */
+  /** Formats a duration in the syntax that {@link #convert} accepts. */
   public static String text(Duration duration) {
     return duration.toMillis() % 1000 == 0
         ? duration.toSeconds() + "s"

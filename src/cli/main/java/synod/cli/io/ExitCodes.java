@@ -6,7 +6,7 @@ public final class ExitCodes {
   public static final int CONDITION_FAILED = 4;
   public static final int UNKNOWN_OUTCOME = 5;
 
-  /** As a shell reports a command ended by Ctrl-C. */
+  /** The code that shells report for a command interrupted by Ctrl-C. */
   public static final int CANCELLED = 130;
 
   public static final String HEADING = "Exit codes:%n";

@@ -25,8 +25,9 @@ public final class Http {
   }
 
   /**
-   * @param token gives the token for each request; empty for none. Its exceptions reach the caller
-   * @param trust decides which certificates to trust; for nodes with TLS
+   * @param token supplies the token for each request; empty for none. Its exceptions propagate to
+   *     the caller
+   * @param trust the TLS context, for nodes that use TLS
    */
   public Http(
       Duration connectTimeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
@@ -50,9 +51,9 @@ public final class Http {
   }
 
   /**
-   * Like {@link #send}, for commands that fail when they are interrupted.
+   * Like {@link #send}, but converts an interrupt into a command failure.
    *
-   * @throws CommandFailedException if the thread is interrupted, which it stays
+   * @throws CommandFailedException if the thread is interrupted; its interrupt status stays set
    */
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {

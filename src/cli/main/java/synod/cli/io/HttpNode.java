@@ -1,9 +1,9 @@
 package synod.cli.io;
 
-/** A node that answers over HTTP, wherever it runs. */
+/** A local or remote node that is reachable over HTTP. */
 public interface HttpNode {
   String name();
 
-  /** Base URL of the node's HTTP interface, without a slash at the end. */
+  /** Base URL of the node's HTTP API, without a trailing slash. */
   String url();
 }

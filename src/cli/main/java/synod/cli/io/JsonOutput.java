@@ -14,7 +14,7 @@ import synod.model.KeyValue;
 
 /** JSON output of the commands, with the field names of the HTTP interface. */
 public final class JsonOutput {
-  /** Loaded when it is needed first: that takes longer than many a command. */
+  /** Loaded lazily, because loading the mapper takes longer than many commands run. */
   private static final class Mapper {
     static final ObjectMapper INSTANCE = new ObjectMapper();
   }
@@ -24,10 +24,10 @@ public final class JsonOutput {
   private JsonOutput() {}
 
   /**
-   * Parses any JSON; a flat object of whole numbers, the answer to most writes, without loading the
-   * mapper.
+   * Parses JSON. A flat object of integers, which is the response to most writes, is parsed without
+   * loading the mapper.
    *
-   * @throws JsonProcessingException if it isn't JSON
+   * @throws JsonProcessingException if the input isn't JSON
    */
   public static JsonNode parse(byte[] json) throws IOException {
     try (JsonParser parser = PARSERS.createParser(json)) {
@@ -62,7 +62,7 @@ public final class JsonOutput {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** Key and value in base64 and, where they are UTF-8, as text. */
+  /** Renders an entry, with key and value in Base64 and also as text if they are valid UTF-8. */
   public static ObjectNode of(KeyValue entry) {
     ObjectNode json = object();
     text(json, "key", entry.key());
@@ -75,12 +75,12 @@ public final class JsonOutput {
     return entry.lease() == 0 ? json : json.put("lease", Long.toHexString(entry.lease()));
   }
 
-  /** A change as received from a node, with the value also as text if it is UTF-8. */
-  public static ObjectNode change(ObjectNode told) throws IOException {
-    if (told.has("value64")) {
-      text(told, "value", told.path("value64").binaryValue());
+  /** Adds the value as text to a change received from a node, if the value is valid UTF-8. */
+  public static ObjectNode change(ObjectNode change) throws IOException {
+    if (change.has("value64")) {
+      text(change, "value", change.path("value64").binaryValue());
     }
-    return told;
+    return change;
   }
 
   private static void text(ObjectNode json, String field, byte[] bytes) {

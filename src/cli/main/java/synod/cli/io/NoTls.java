@@ -13,8 +13,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * The TLS context of a client for plain HTTP. Java's HTTP client wants one in any case, and by
- * default reads all authorities that Java trusts: for a short command that is a fifth of its time.
+ * A stub TLS context for plain HTTP. Java's HTTP client always requires a context, and the default
+ * context loads all trusted CAs, which takes a fifth of a short command's run time.
  */
 final class NoTls extends SSLContextSpi {
   static SSLContext context() {

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the word that somebody most likely meant. */
+/** Suggests corrections for misspelled words. */
 public final class Spelling {
   private Spelling() {}
 
-  /** The known word that is most like the typed one; empty if none is like it. */
+  /** Returns the known word closest to the typed word, or empty if none is close. */
   public static Optional<String> nearest(String typed, Collection<String> known) {
     int most = Math.max(1, typed.length() / 3);
     return known.stream()
@@ -18,7 +18,7 @@ public final class Spelling {
                 .thenComparing(word -> word));
   }
 
-  /** The number of letters that are wrong, missing, too many, or swapped with the next one. */
+  /** The edit distance, counting substitutions, insertions, deletions and adjacent swaps. */
   private static int distance(String one, String other) {
     int[][] steps = new int[one.length() + 1][other.length() + 1];
     for (int i = 0; i <= one.length(); i++) {

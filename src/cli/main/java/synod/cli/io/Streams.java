@@ -63,7 +63,7 @@ public record Streams(InputStream in, OutputStream out, Format format) {
       return false;
     }
     try {
-      // From JDK 22 on a Console always exists; isTerminal says whether it is a real one.
+      // Since JDK 22 a Console always exists, and isTerminal says whether it is a terminal.
       return (boolean) Console.class.getMethod("isTerminal").invoke(console);
     } catch (ReflectiveOperationException e) {
       return true;

@@ -9,17 +9,15 @@ public final class Table {
 
   private Table() {}
 
-  /**
-   * Lines of equally many cells, each column as wide as its widest cell; no line break at the end.
-   */
+  /** Renders rows of equal length as left-aligned columns, without a trailing line break. */
   public static String render(List<List<String>> lines) {
     return renderNumbers(lines, Integer.MAX_VALUE);
   }
 
   /**
-   * The same with columns of numbers, whose ends are aligned.
+   * Like {@link #render(List)}, but right-aligns numeric columns.
    *
-   * @param from the first of them, from 0; the others are to the right of it
+   * @param from the zero-based index of the first numeric column; all later columns are numeric too
    */
   public static String renderNumbers(List<List<String>> lines, int from) {
     int[] widths = new int[lines.get(0).size()];

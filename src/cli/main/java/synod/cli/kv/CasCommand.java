@@ -16,7 +16,7 @@ import synod.cli.remote.ClusterAccess;
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:stored",
-      "1:certainly not stored",
+      "1:definitely not stored",
       "2:wrong usage",
       "4:the key is at another revision",
       "5:outcome unknown: may or may not be stored"

@@ -17,11 +17,11 @@ import synod.model.Command.Condition;
     name = "delete",
     aliases = "del",
     sortOptions = false,
-    description = "Delete a key, or with --prefix all that begin with it.",
+    description = "Delete a key, or with --prefix all keys that begin with it.",
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:deleted",
-      "1:certainly not deleted",
+      "1:definitely not deleted",
       "2:wrong usage",
       "3:the key did not exist",
       "4:the condition did not hold",
@@ -42,7 +42,7 @@ public final class DeleteCommand extends WriteCommand {
 
   @Option(
       names = "--prefix",
-      description = "Delete all keys that begin with KEY, together; '' stands for all there are.")
+      description = "Atomically delete all keys that begin with KEY; '' matches every key.")
   private boolean all;
 
   public DeleteCommand(ClusterAccess access, Streams streams) {

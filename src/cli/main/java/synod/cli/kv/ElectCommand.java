@@ -13,23 +13,23 @@ import synod.client.SynodClient;
 import synod.client.recipe.LeaderElection;
 import synod.model.KeyValue;
 
-/** {@code elect}: stands for election, or tells who was elected. */
+/** {@code elect}: campaigns for leadership, or prints the current leader. */
 @Command(
     name = "elect",
     sortOptions = false,
     description = {
       "Wait until elected, and lead until Ctrl-C or as long as a command runs: elect primary $(hostname)"
           + " -- ./serve.sh",
-      "Without a VALUE, print that of the present leader. The election is that of etcdctl elect."
+      "Without a VALUE, print the current leader's value. Compatible with etcdctl elect."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the leader's value was printed",
-      "1:not elected, or no longer",
+      "1:not elected, or leadership was lost",
       "2:wrong usage",
       "3:there is no leader",
       "130:cancelled",
-      "other:that of the command"
+      "other:the command's exit code"
     })
 public final class ElectCommand extends OwnerCommand {
   @Parameters(index = "0", paramLabel = "NAME")
@@ -39,7 +39,7 @@ public final class ElectCommand extends OwnerCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "What others are told of this leader, such as its address.")
+      description = "The value to publish as leader, such as an address.")
   private String value;
 
   @Parameters(

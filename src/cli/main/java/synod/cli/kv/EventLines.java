@@ -8,8 +8,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A response's lines as a stream, for a thread that waits for them. It requests the next line only
- * when one has been taken, so that a slow reader slows down the sender instead of filling the
+ * A blocking reader for the lines of a streamed response. It requests the next line only after the
+ * previous line has been taken, so that a slow reader exerts backpressure instead of filling
  * memory.
  */
 final class EventLines implements Flow.Subscriber<String> {
@@ -45,7 +45,7 @@ final class EventLines implements Flow.Subscriber<String> {
     lines.add(Optional.empty());
   }
 
-  /** The next line; empty if the stream has ended, or none came within the time. */
+  /** Returns the next line, or empty if the stream has ended or the timeout has elapsed. */
   Optional<String> next(Duration within) throws InterruptedException {
     Optional<String> line = lines.poll(within.toMillis(), TimeUnit.MILLISECONDS);
     if (line == null) {

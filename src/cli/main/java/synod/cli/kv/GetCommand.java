@@ -29,7 +29,7 @@ public final class GetCommand extends StoreCommand {
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "The value that it had at this revision of the store.")
+      description = "Read the value as of this store revision.")
   private Long revision;
 
   @Mixin private ReadOption read;

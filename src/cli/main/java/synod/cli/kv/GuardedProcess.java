@@ -16,9 +16,9 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Text;
 import synod.client.recipe.Ownership;
 
-/** A program that runs only as long as this one owns a name. */
+/** A child process that runs only while this process holds a lock or leadership. */
 final class GuardedProcess {
-  /** Limit on the time between the request to end and the end by force. */
+  /** Maximum time between SIGTERM and SIGKILL. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private static final String NO_INPUT = "/dev/null";
@@ -26,11 +26,11 @@ final class GuardedProcess {
   private GuardedProcess() {}
 
   /**
-   * Runs a program with this one's input and output, and ends it, with all that it has started, if
-   * the name is lost or this thread is interrupted.
+   * Runs a command with this process's input and output. Terminates it and its descendants if
+   * ownership is lost or this thread is interrupted.
    *
-   * @param hasInput whether it may read this program's standard input
-   * @return its exit code
+   * @param hasInput whether the command may read this process's standard input
+   * @return the command's exit code
    */
   static int run(List<String> command, boolean hasInput, Ownership owner) {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
@@ -61,7 +61,7 @@ final class GuardedProcess {
     }
   }
 
-  /** Asks the program to end, and forces it before somebody else may own the name. */
+  /** Sends SIGTERM, and then SIGKILL before another process can take over ownership. */
   private static void end(Process process, Ownership owner) {
     if (!process.isAlive()) {
       return;
@@ -74,9 +74,9 @@ final class GuardedProcess {
               all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
           .get(Math.min(GRACE.toNanos(), owner.remaining().toNanos()), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      // Those that are left are forced below.
+      // The remaining processes are killed below.
     } catch (InterruptedException e) {
-      // A second request to end is one not to wait.
+      // A second interrupt means: kill without waiting.
       Thread.currentThread().interrupt();
     }
     all.forEach(ProcessHandle::destroyForcibly);

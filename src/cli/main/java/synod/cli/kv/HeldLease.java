@@ -9,13 +9,13 @@ import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * A lease that this program keeps alive. It gives up a quarter of the ttl before the lease may end,
- * so that there is time to stop what depends on it. Belongs to one thread.
+ * A lease that this process keeps alive over HTTP. It gives up a quarter of the TTL before the
+ * lease can expire, which leaves time to stop dependent work. Not thread-safe.
  */
 public final class HeldLease {
   private static final int NOT_FOUND = 404;
 
-  /** Time limit of an attempt to renew, after which the thread looks after its own things again. */
+  /** Timeout of one renewal attempt, short so that the calling thread can resume its own work. */
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -24,16 +24,14 @@ public final class HeldLease {
   private final String id;
   private final Duration ttl;
 
-  /**
-   * A moment before the last successful renewal: the lease lasts for its ttl from here at least.
-   */
+  /** Time just before the last successful renewal was sent. The TTL starts no earlier. */
   private long renewedAt = System.nanoTime();
 
   /** When to renew next. */
   private long dueAt;
 
   /**
-   * @param id of a lease that was granted or renewed just now
+   * @param id the id of a lease that has just been granted or renewed
    */
   public HeldLease(HttpNodes nodes, String id, Duration ttl) {
     this.nodes = nodes;
@@ -59,7 +57,7 @@ public final class HeldLease {
     }
   }
 
-  /** Renews it if a third of the ttl is over. */
+  /** Renews the lease if a third of its TTL has elapsed. */
   public void renewIfDue() {
     if (System.nanoTime() - dueAt >= 0) {
       renew();
@@ -67,7 +65,7 @@ public final class HeldLease {
   }
 
   /**
-   * Renews it, or has it renewed soon if no node answers.
+   * Renews the lease. If no node responds, the next renewal becomes due shortly.
    *
    * @throws RefusedException if the lease has ended, or is about to
    */

@@ -28,7 +28,7 @@ import synod.cli.remote.StoreCommand;
     name = "lease",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "grant|list|show|renew|revoke",
-    description = "Leases: keys put with one are deleted unless it is renewed.")
+    description = "Manage leases. A lease's keys are deleted when it expires.")
 public final class LeaseCommand implements Runnable {
   public static final String LEASES = "/v1/leases";
 
@@ -49,17 +49,17 @@ public final class LeaseCommand implements Runnable {
     return Duration.ofMillis(millis.asLong()).toSeconds() + " s";
   }
 
-  /** Pages of leases or keys, until there are no more. */
+  /** Base of the lease commands, with support for paginated lists. */
   private abstract static class Leases extends StoreCommand {
     Leases(ClusterAccess access, Streams streams) {
       super(access, streams);
     }
 
     /**
-     * Reads a list to its end.
+     * Reads all pages of a list.
      *
      * @param field the name of the list in each page
-     * @return the last page, with the whole list
+     * @return the last page, with its list replaced by the complete list
      */
     final ObjectNode readAll(String path, String field) {
       ArrayNode all = JsonOutput.object().arrayNode();
@@ -90,7 +90,7 @@ public final class LeaseCommand implements Runnable {
     @Parameters(
         paramLabel = "TIME",
         converter = Durations.class,
-        description = "How long it lasts unless it is renewed, as in 30s; at least 1s.")
+        description = "The lease's TTL, as in 30s; at least 1s.")
     private Duration ttl;
 
     public Grant(ClusterAccess access, Streams streams) {
@@ -138,7 +138,7 @@ public final class LeaseCommand implements Runnable {
   @Command(
       name = "show",
       sortOptions = false,
-      description = "Show when a lease ends, and its keys, a line each.")
+      description = "Show a lease's remaining TTL and its keys, one per line.")
   public static final class Show extends Leases {
     @Parameters(paramLabel = "ID")
     private String id;
@@ -172,7 +172,7 @@ public final class LeaseCommand implements Runnable {
   @Command(
       name = "renew",
       sortOptions = false,
-      description = "Renew a lease: its time begins anew. With --keep, again and again.")
+      description = "Renew a lease, resetting its TTL. With --keep, renew it continuously.")
   public static final class Renew extends Leases {
     @Parameters(paramLabel = "ID")
     private String id;
@@ -199,7 +199,10 @@ public final class LeaseCommand implements Runnable {
   }
 
   /** {@code lease revoke}. */
-  @Command(name = "revoke", sortOptions = false, description = "End a lease now, with its keys.")
+  @Command(
+      name = "revoke",
+      sortOptions = false,
+      description = "Revoke a lease and delete its keys.")
   public static final class Revoke extends Leases {
     @Parameters(paramLabel = "ID")
     private String id;

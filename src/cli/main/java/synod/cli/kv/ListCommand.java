@@ -26,7 +26,7 @@ import synod.model.Query.PageAnswer;
     aliases = "ls",
     sortOptions = false,
     description = {
-      "Print the keys that begin with a prefix, or those of a range, in order, with their values.",
+      "Print the keys that begin with a prefix, or the keys of a range, in order, with their values.",
       "Bytes that aren't printable text are escaped as \\n, \\t, \\\\ or \\xNN."
     },
     exitCodeListHeading = ExitCodes.HEADING,
@@ -105,7 +105,7 @@ public final class ListCommand extends StoreCommand {
     return ExitCode.OK;
   }
 
-  /** The keys in question, as parameters of {@code GET /v1/kv}. */
+  /** The selected key range, as query parameters of {@code GET /v1/kv}. */
   private String range() {
     if (!prefix.isEmpty() && (from != null || to != null)) {
       throw new UsageException("give a PREFIX, or --from and --to, and not both");

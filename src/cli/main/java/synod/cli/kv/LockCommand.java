@@ -8,22 +8,22 @@ import synod.cli.io.Streams;
 import synod.cli.remote.ClusterAccess;
 import synod.client.recipe.Lock;
 
-/** {@code lock}: runs a program while nobody else holds the lock. */
+/** {@code lock}: runs a command while holding a lock. */
 @Command(
     name = "lock",
     sortOptions = false,
     description = {
       "Wait for a lock, and run a command while holding it: lock backup -- ./backup.sh",
-      "Without a command, hold it until Ctrl-C. The lock is that of etcdctl lock.",
-      "The command is ended if the lock is lost. SYNOD_LOCK_REVISION grows from holder to holder: what"
-          + " the command writes elsewhere can carry it, so that late writes are recognized."
+      "Without a command, hold it until Ctrl-C. Compatible with etcdctl lock.",
+      "The command is terminated if the lock is lost. SYNOD_LOCK_REVISION is a fencing token that"
+          + " increases with each holder: pass it to other systems so that they can reject late writes."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "1:no lock, or it was lost",
       "2:wrong usage",
       "130:cancelled",
-      "other:that of the command"
+      "other:the command's exit code"
     })
 public final class LockCommand extends OwnerCommand {
   @Parameters(index = "0", paramLabel = "NAME")

@@ -23,10 +23,10 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.Ownership;
 import synod.model.request.Outcome;
 
-/** Base of the commands that own a name, for as long as another program runs or until Ctrl-C. */
+/** Base of the commands that hold a lock or leadership while a command runs, or until Ctrl-C. */
 abstract class OwnerCommand extends StoreCommand {
-  /** Time limit of the cleaning up when this process is told to end. */
-  private static final Duration LAST_WORDS = Duration.ofSeconds(10);
+  /** How long the shutdown hook waits for ownership to be released. */
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
 
   @Option(
       names = "--ttl",
@@ -34,10 +34,10 @@ abstract class OwnerCommand extends StoreCommand {
       defaultValue = "10s",
       converter = Durations.class,
       description =
-          "How long others wait if this machine dies or is cut off, at least 3s (${DEFAULT-VALUE}).")
+          "How long waiters are blocked if this machine dies or is cut off, at least 3s (${DEFAULT-VALUE}).")
   private Duration ttl;
 
-  /** Gets in line for a name. */
+  /** Requests a lock or leadership. */
   interface Competition {
     Pending<Ownership> enter(SynodClient client, Duration ttl);
   }
@@ -47,7 +47,7 @@ abstract class OwnerCommand extends StoreCommand {
   }
 
   /**
-   * Waits until this program owns the name, then runs the command; without one, waits for Ctrl-C.
+   * Acquires ownership and then runs the command, or waits for Ctrl-C if there is no command.
    *
    * @return the command's exit code
    */
@@ -57,32 +57,32 @@ abstract class OwnerCommand extends StoreCommand {
     }
     Thread owner = Thread.currentThread();
     CountDownLatch released = new CountDownLatch(1);
-    Thread atTheEnd =
+    Thread shutdownHook =
         new Thread(
             () -> {
               owner.interrupt();
               try {
-                released.await(LAST_WORDS.toNanos(), TimeUnit.NANOSECONDS);
+                released.await(RELEASE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
             });
-    Runtime.getRuntime().addShutdownHook(atTheEnd);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     try {
       return compete(competition, command);
     } finally {
       released.countDown();
-      if (!atTheEnd.isAlive()) {
-        forget(atTheEnd);
+      if (!shutdownHook.isAlive()) {
+        forget(shutdownHook);
       }
     }
   }
 
-  private static void forget(Thread atTheEnd) {
+  private static void forget(Thread shutdownHook) {
     try {
-      Runtime.getRuntime().removeShutdownHook(atTheEnd);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // It runs just now, and has nothing left to wait for.
+      // The hook is already running, and its latch has been released.
       return;
     }
   }
@@ -111,7 +111,7 @@ abstract class OwnerCommand extends StoreCommand {
     try {
       return turn.get();
     } catch (InterruptedException e) {
-      // Closing the client gives the place in the line up.
+      // Closing the client removes the request from the queue.
       turn.cancel(false);
       throw new CancelledException(e);
     } catch (ExecutionException e) {
@@ -135,7 +135,7 @@ abstract class OwnerCommand extends StoreCommand {
 
   private void release(Ownership owned) {
     if (!owned.isHeld()) {
-      // It is lost. If a node can be reached, closing the client ends what is left of it.
+      // Already lost. Closing the client revokes the lease if a node is reachable.
       return;
     }
     boolean wasInterrupted = Thread.interrupted();
@@ -143,7 +143,7 @@ abstract class OwnerCommand extends StoreCommand {
     try {
       owned.release().await();
     } catch (RefusedException | UnknownOutcomeException e) {
-      say("not released, but ends by itself in " + remaining.toSeconds() + " s");
+      say("not released, but expires in " + remaining.toSeconds() + " s");
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();

@@ -24,7 +24,7 @@ import synod.model.Command.Condition;
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:stored",
-      "1:certainly not stored",
+      "1:definitely not stored",
       "2:wrong usage",
       "4:the condition did not hold",
       "5:outcome unknown: may or may not be stored"
@@ -96,7 +96,9 @@ public final class PutCommand extends WriteCommand {
         previous);
   }
 
-  /** An empty input is more likely a mistake in a script than a value. */
+  /**
+   * Reads the value from a pipe. Empty input is refused, since it is likely a scripting mistake.
+   */
   private byte[] piped() {
     byte[] bytes =
         streams().in() == null || streams().isForPerson()

@@ -8,7 +8,8 @@ import synod.client.ReadOptions;
 final class ReadOption {
   @Option(
       names = "--stale",
-      description = "Read one node's replica without asking the others: fast, but may be outdated.")
+      description =
+          "Read one node's replica without contacting other nodes: fast, but may be outdated.")
   private boolean stale;
 
   @Option(

@@ -14,7 +14,7 @@ import synod.cli.io.Text;
 import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
-/** {@code txn}: takes several steps together, if what they are compared with holds. */
+/** {@code txn}: runs a conditional transaction. */
 @Command(
     name = "txn",
     sortOptions = false,
@@ -27,10 +27,10 @@ import synod.cli.remote.StoreCommand;
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
-      "0:the steps of then are taken",
-      "1:certainly nothing changed",
+      "0:the then steps were applied",
+      "1:definitely not applied",
       "2:wrong usage",
-      "4:a condition did not hold: the steps of else are taken",
+      "4:a condition did not hold: the else steps were applied",
       "5:outcome unknown: may or may not be applied"
     })
 public final class TxnCommand extends StoreCommand {

@@ -8,12 +8,12 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
 
 /**
- * The words of {@code txn} as the JSON of a transaction: {@code [if CONDITION...] then STEP...
- * [else STEP...]}. Every condition and step begins with a word that says how many follow, so that
- * keys may be called anything.
+ * Parses the arguments of {@code txn} into a JSON transaction: {@code [if CONDITION...] then
+ * STEP... [else STEP...]}. Every condition and step starts with a keyword that has a fixed number
+ * of arguments, so keys never clash with keywords.
  */
 final class TxnWords {
-  /** The fields that a condition may compare, by their words. */
+  /** The JSON field that each condition keyword compares. */
   private static final Map<String, String> FIELDS =
       Map.of(
           "value", "value",
@@ -29,7 +29,7 @@ final class TxnWords {
   }
 
   /**
-   * @throws UsageException that says where the words stop making sense
+   * @throws UsageException describing the first syntax error
    */
   static ObjectNode transaction(List<String> words) {
     return new TxnWords(words).read();
@@ -110,7 +110,7 @@ final class TxnWords {
     return !isOver() && words.get(at).equals(word);
   }
 
-  /** Passes this word, if it is the next one. */
+  /** Consumes the next word if it equals {@code word}. */
   private boolean at(String word) {
     boolean isNext = isNext(word);
     at += isNext ? 1 : 0;
@@ -119,7 +119,7 @@ final class TxnWords {
 
   private String next(String what) {
     if (isOver()) {
-      throw new UsageException("the words end where " + what + " should follow");
+      throw new UsageException("the arguments end where " + what + " should follow");
     }
     return words.get(at++);
   }

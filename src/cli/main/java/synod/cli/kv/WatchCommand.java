@@ -27,8 +27,8 @@ import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * {@code watch}: prints changes as they are applied, each once and in the order of revisions. If
- * its node fails it continues at another, after the last printed change.
+ * {@code watch}: prints each change once, in revision order. If its node fails, it resumes on
+ * another node after the last printed change.
  */
 @Command(
     name = "watch",
@@ -72,7 +72,7 @@ public final class WatchCommand extends StoreCommand {
   private long printed;
   private String trouble = "";
 
-  /** Time at which the command gives up if no node can be watched until then. */
+  /** When the command gives up if it still cannot connect to any node. */
   private long deadline;
 
   public WatchCommand(ClusterAccess access, Streams streams) {
@@ -105,7 +105,7 @@ public final class WatchCommand extends StoreCommand {
   }
 
   /**
-   * Prints a node's stream of changes until it ends. Returns true if no more changes are wanted.
+   * Prints a node's stream of changes until it ends. Returns true once {@code --count} is reached.
    */
   private boolean watch(Address node) throws InterruptedException {
     EventLines lines = new EventLines();
@@ -119,8 +119,8 @@ public final class WatchCommand extends StoreCommand {
         access().nodes().stream(node, request, lines);
     response.whenComplete(
         (answer, failure) -> {
-          // A response completes while lines are still buffered; the subscriber learns of their
-          // end itself.
+          // A successful response may complete while lines are buffered. The subscriber is notified
+          // of their end separately.
           if (failure != null || answer.statusCode() != 200) {
             lines.end();
           }
@@ -187,7 +187,7 @@ public final class WatchCommand extends StoreCommand {
     }
   }
 
-  /** Handles one event. Returns whether it was the last one wanted. */
+  /** Handles one event. Returns true once {@code --count} is reached. */
   private boolean take(String event, ObjectNode data) throws IOException {
     long revision = data.path("revision").asLong();
     if (event.equals("compacted")) {

@@ -29,7 +29,7 @@ public abstract class WriteCommand extends StoreCommand {
     return ": the write may or may not be applied";
   }
 
-  /** Only if the key is at this revision; 0 for one that doesn't exist. */
+  /** The condition that the key is at this revision, or does not exist if the revision is 0. */
   static Condition ifRevision(long revision) {
     return revision == 0 ? Condition.ABSENT : new Condition.ModRevision(revision);
   }
@@ -60,7 +60,7 @@ public abstract class WriteCommand extends StoreCommand {
   }
 
   /**
-   * @param version 0 for a key that is gone
+   * @param version 0 for a deleted key
    */
   public static String text(long revision, long version, long slot) {
     return "revision " + revision + (version == 0 ? "" : ", version " + version) + ", slot " + slot;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import synod.cli.io.Table;
 
-/** Status of a local cluster's nodes at one moment: their processes, and their own answers. */
+/** A snapshot of a local cluster's status: each node's process state and reported status. */
 public record ClusterStatus(Path directory, List<Row> rows) {
   private static final List<String> HEADINGS =
       List.of(
@@ -87,14 +87,14 @@ public record ClusterStatus(Path directory, List<Row> rows) {
         cluster.directory(), cluster.nodes().stream().map(node -> Row.of(cluster, node)).toList());
   }
 
-  /** A table for people, without a line break at the end. */
+  /** Renders a human-readable table, without a trailing line break. */
   public String table() {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
     rows.forEach(row -> lines.add(row.cells()));
     return Table.render(lines);
   }
 
-  /** One JSON object, with each node's status as it answered. */
+  /** Renders one JSON object that includes each node's reported status. */
   public String json() {
     ObjectMapper mapper = new ObjectMapper();
     ObjectNode json = mapper.createObjectNode().put("directory", directory.toString());

@@ -40,7 +40,7 @@ import synod.storage.snapshot.SnapshotFile;
  * the directory. No other process is ever signalled.
  */
 public final class LocalCluster {
-  /** The directory of the cluster that commands mean if none is named. */
+  /** The default cluster directory. */
   public static final String DIRECTORY = ".synod-cluster";
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -50,7 +50,7 @@ public final class LocalCluster {
   /** Local clusters are for demonstrations and tests, so chaos may be controlled over HTTP. */
   private static final String CHAOS =
       """
-      # Lets chaos be told over HTTP what to stop, which is off by default.
+      # Allows controlling chaos over HTTP, which is off by default.
       synod.chaos.http = on
       """;
 
@@ -64,7 +64,9 @@ public final class LocalCluster {
     this.nodes = List.copyOf(nodes);
   }
 
-  /** The cluster file that {@code cluster start} has made here, if it has. */
+  /**
+   * Returns the cluster file that {@code cluster start} created in the working directory, if any.
+   */
   public static Optional<Path> clusterFileHere() {
     Path directory = Path.of(DIRECTORY);
     return exists(directory) ? Optional.of(new LocalFiles(directory).cluster()) : Optional.empty();
@@ -78,8 +80,8 @@ public final class LocalCluster {
   /**
    * Writes the configuration of a cluster in which every node has every role; starts nothing.
    *
-   * @param ports those of each node, which are named n1, n2 and so on
-   * @param settings differences from the defaults, in the format of {@code application.conf}
+   * @param ports the ports of each node; the nodes are named n1, n2 and so on
+   * @param settings overrides of the defaults, in the format of {@code application.conf}
    * @throws CommandFailedException if the directory holds a cluster already or can't be written
    */
   public static LocalCluster create(
@@ -89,9 +91,9 @@ public final class LocalCluster {
   }
 
   /**
-   * Creates it with a separate address for each node. This machine must reach all of them.
+   * Creates a cluster with a separate address for each node. This machine must reach all of them.
    *
-   * @param hosts one for each node
+   * @param hosts one host per node
    */
   public static LocalCluster create(
       Path directory,
@@ -116,7 +118,7 @@ public final class LocalCluster {
   }
 
   /**
-   * The cluster in a directory.
+   * Opens the cluster in a directory.
    *
    * @throws CommandFailedException if there is none
    * @throws ConfigurationException if its configuration is invalid
@@ -196,16 +198,16 @@ public final class LocalCluster {
    * writes.
    *
    * @param progress receives progress messages, one line each
-   * @throws CommandFailedException if that takes longer, or a process exits; the nodes started by
+   * @throws CommandFailedException if the timeout elapses or a process exits; the nodes started by
    *     this call are then stopped again
    */
-  public void start(Duration patience, Consumer<String> progress) {
+  public void start(Duration timeout, Consumer<String> progress) {
     List<LocalNode> started = nodes.stream().filter(LocalNode::start).toList();
     if (!started.isEmpty()) {
       progress.accept("starting " + names(started) + " in " + directory());
     }
     try {
-      awaitServing(nodes, patience, progress);
+      awaitServing(nodes, timeout, progress);
     } catch (RuntimeException e) {
       started.forEach(LocalNode::terminate);
       started.forEach(node -> node.stop(Duration.ofSeconds(5)));
@@ -214,25 +216,25 @@ public final class LocalCluster {
   }
 
   /**
-   * Waits until each of these nodes serves reads and writes, or, without a gateway, answers.
+   * Waits until each of these nodes serves reads and writes or, if it has no gateway, is live.
    *
-   * @throws CommandFailedException if that takes longer, or a process exits; the message has the
-   *     last lines of its log
+   * @throws CommandFailedException if the timeout elapses or a process exits; the message includes
+   *     the last lines of the node's log
    */
-  public void awaitServing(List<LocalNode> awaited, Duration patience, Consumer<String> progress) {
-    await(awaited, patience, progress, this::whyNotServing);
+  public void awaitServing(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
+    await(awaited, timeout, progress, this::whyNotServing);
   }
 
   /**
-   * Like {@link #awaitServing}, and until all roles of each node have recovered, so that the
-   * cluster can tolerate the loss of another node.
+   * Like {@link #awaitServing}, but also waits until all roles of each node have recovered, so that
+   * the cluster can tolerate the loss of another node.
    *
-   * @throws CommandFailedException as above
+   * @throws CommandFailedException as for {@link #awaitServing}
    */
-  public void awaitHealthy(List<LocalNode> awaited, Duration patience, Consumer<String> progress) {
+  public void awaitHealthy(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
     await(
         awaited,
-        patience,
+        timeout,
         progress,
         node -> whyNotServing(node).or(() -> probe.whyRecovering(node)));
   }
@@ -250,10 +252,10 @@ public final class LocalCluster {
 
   private static void await(
       List<LocalNode> awaited,
-      Duration patience,
+      Duration timeout,
       Consumer<String> progress,
       Function<LocalNode, Optional<String>> whyNot) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     // One node at a time: requests to nodes that are starting slow them down.
     Deque<LocalNode> pending = new ArrayDeque<>(awaited);
     String said = "";
@@ -268,7 +270,7 @@ public final class LocalCluster {
       String waiting = "waiting for " + node.name() + " (" + reason.get() + ")";
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException(
-            "gave up after " + patience.toSeconds() + " s " + waiting + logTail(node));
+            "gave up after " + timeout.toSeconds() + " s " + waiting + logTail(node));
       }
       if (!waiting.equals(said)) {
         progress.accept(waiting);
@@ -300,14 +302,14 @@ public final class LocalCluster {
   }
 
   /**
-   * Stops all nodes at the same time and waits; those that don't stop in time are killed.
+   * Stops all nodes concurrently, and kills the nodes that have not exited within the timeout.
    *
    * @return the names of the killed nodes
    */
-  public List<String> stop(Duration patience) {
+  public List<String> stop(Duration timeout) {
     List<LocalNode> running = nodes.stream().filter(LocalNode::isAlive).toList();
     running.forEach(LocalNode::terminate);
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     List<String> killed = new ArrayList<>();
     for (LocalNode node : nodes) {
       boolean wasRunning = running.contains(node);
@@ -320,9 +322,10 @@ public final class LocalCluster {
   }
 
   /**
-   * Runs the work while no other command starts or stops nodes in this directory.
+   * Runs the work while holding the directory's lock, which excludes other commands that start or
+   * stop nodes.
    *
-   * @throws CommandFailedException if another command is doing so
+   * @throws CommandFailedException if another command holds the lock
    */
   public void exclusively(Runnable work) {
     try {

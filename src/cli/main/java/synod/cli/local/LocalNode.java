@@ -19,7 +19,7 @@ import synod.node.config.NodeConfig;
 
 /**
  * One node of a local cluster: its process, found through its pid file, and its files. Signals only
- * a process that was started here. May be called from any thread.
+ * the process that was started for this node. Thread-safe.
  */
 public final class LocalNode implements HttpNode {
   /** State of a node's process. */
@@ -31,7 +31,7 @@ public final class LocalNode implements HttpNode {
     DEAD,
     STOPPED;
 
-    /** The state in lower case, for people. */
+    /** The state in lower case, for display. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -40,7 +40,7 @@ public final class LocalNode implements HttpNode {
   private static final Duration POLL = Duration.ofMillis(20);
 
   /** Time within which an uncatchable signal must take effect. */
-  private static final Duration SIGNAL_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int TAIL_BYTES = 16 << 10;
 
@@ -117,7 +117,7 @@ public final class LocalNode implements HttpNode {
     }
     try {
       Files.createDirectories(log().getParent());
-      // A variable rather than a setting, which nodes of an older build would refuse.
+      // An environment variable, because nodes of an older build would reject an unknown setting.
       Map<String, String> environment =
           Map.of("SYNOD_OPERATOR_TOKENS_FILE", files.tokens().toString());
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);
@@ -131,19 +131,19 @@ public final class LocalNode implements HttpNode {
   /** Kills the process (SIGKILL), as a power failure would, and waits until it has exited. */
   public synchronized void kill() {
     signal("KILL");
-    await(() -> !isAlive(), SIGNAL_PATIENCE);
+    await(() -> !isAlive(), SIGNAL_TIMEOUT);
   }
 
   /** Freezes the process (SIGSTOP), like a long pause of the whole machine. */
   public synchronized void pause() {
     signal("STOP");
-    await(() -> state() != State.RUNNING, SIGNAL_PATIENCE);
+    await(() -> state() != State.RUNNING, SIGNAL_TIMEOUT);
   }
 
   /** Resumes a paused process. */
   public synchronized void resume() {
     signal("CONT");
-    await(() -> state() != State.PAUSED, SIGNAL_PATIENCE);
+    await(() -> state() != State.PAUSED, SIGNAL_TIMEOUT);
   }
 
   /** Sends SIGTERM, and resumes the process if it is paused; doesn't wait. */
@@ -153,13 +153,13 @@ public final class LocalNode implements HttpNode {
   }
 
   /**
-   * Waits until a terminated process has exited; kills it when the time is up.
+   * Terminates the process and waits for it to exit; kills it after the timeout.
    *
    * @return false if it was killed
    */
-  public synchronized boolean stop(Duration patience) {
+  public synchronized boolean stop(Duration timeout) {
     terminate();
-    boolean ended = await(() -> !isAlive(), patience);
+    boolean ended = await(() -> !isAlive(), timeout);
     if (!ended) {
       kill();
     }
@@ -180,8 +180,8 @@ public final class LocalNode implements HttpNode {
     }
   }
 
-  private static boolean await(BooleanSupplier condition, Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  private static boolean await(BooleanSupplier condition, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         return false;

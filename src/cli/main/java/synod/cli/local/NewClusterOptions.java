@@ -14,7 +14,7 @@ public final class NewClusterOptions {
       description = "Number of nodes, at the first start (5).")
   private Integer nodes;
 
-  @Option(names = "--free-ports", description = "Take free ports instead of the usual ones.")
+  @Option(names = "--free-ports", description = "Use free ports instead of the default ports.")
   private boolean freePorts;
 
   @Option(

@@ -21,9 +21,9 @@ import synod.cli.io.CommandFailedException;
  *
  * @param mainClass main class that accepts {@code node NAME ...}
  * @param jvmFlags additional JVM flags
- * @param wrappers by node name, words to put before the command: a program that replaces itself
- *     with the command, as env and nsenter do
- * @param build the {@code synod.jar} of the build to start; null for the one that runs
+ * @param wrappers a command prefix for each node name. It must exec the command, as env and nsenter
+ *     do
+ * @param build the {@code synod.jar} of the build to start; null for the running build
  */
 public record NodeLauncher(
     String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers, Path build) {
@@ -44,7 +44,8 @@ public record NodeLauncher(
               "-XX:Tier4MinInvocationThreshold=6000",
               "-XX:Tier4CompileThreshold=100000",
               "-XX:Tier4BackEdgeThreshold=200000",
-              // Less inlining: a quicker first minute of load, for a quarter of the later speed.
+              // Less inlining speeds up the first minute of load but costs a quarter of the later
+              // speed.
               "-XX:FreqInlineSize=60",
               "-XX:InlineSmallCode=500",
               "-XX:MaxInlineLevel=6"));
@@ -66,10 +67,10 @@ public record NodeLauncher(
   }
 
   /**
-   * Starts nodes of another build.
+   * Returns a launcher for nodes of another build.
    *
-   * @param jar its synod.jar, with the libraries beside it
-   * @throws CommandFailedException if it isn't one
+   * @param jar that build's synod.jar, with the libraries beside it
+   * @throws CommandFailedException if the jar is not a build of Synod
    */
   public static NodeLauncher ofBuild(Path jar) {
     NodeLauncher launcher = new NodeLauncher(REAL.mainClass(), List.of(), Map.of(), jar);
@@ -96,7 +97,7 @@ public record NodeLauncher(
 
   private List<String> command(String node, List<String> arguments) {
     List<String> command = new ArrayList<>();
-    // Else Ctrl-C in the terminal would reach the node too.
+    // Without setsid, Ctrl-C in the terminal would reach the node too.
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
     }
@@ -152,7 +153,7 @@ public record NodeLauncher(
     try {
       return new URL(jar + "synod/" + FLAGS).openStream();
     } catch (FileNotFoundException e) {
-      // Builds up to 0.1.0 have it here.
+      // Builds up to 0.1.0 keep the file in the jar's root.
       return new URL(jar + FLAGS).openStream();
     }
   }

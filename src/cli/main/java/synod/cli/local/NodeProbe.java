@@ -16,12 +16,12 @@ import synod.cli.io.Http;
 import synod.node.security.LocalAccess;
 
 /**
- * Checks the health of nodes over HTTP, with TLS and a token if the nodes' configuration has them.
- * Throws only if a file named in the configuration can't be used, never because of a node's answer
- * or silence. May be called from any thread; blocks for two seconds at most.
+ * Checks the health of nodes over HTTP, using TLS and a token if they are configured. Throws only
+ * if a configured file is unusable, never because of a node's response or lack of one. Thread-safe.
+ * Each request blocks for at most two seconds.
  */
 public final class NodeProbe {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int GONE = 410;
 
   /** No session ever gets this id. */
@@ -40,7 +40,7 @@ public final class NodeProbe {
   private synchronized Http http() {
     if (http == null) {
       try {
-        http = new Http(PATIENCE, access.token().map(token -> () -> token), access.trust());
+        http = new Http(TIMEOUT, access.token().map(token -> () -> token), access.trust());
       } catch (IOException e) {
         throw new CommandFailedException("can't connect to the nodes: " + e.getMessage(), e);
       }
@@ -49,9 +49,9 @@ public final class NodeProbe {
   }
 
   /**
-   * Why the node can't serve reads and writes now; empty if it can. Tests this by closing a session
-   * that doesn't exist, which goes through the log like every write, even if the disk quota is used
-   * up.
+   * Returns why the node can't serve reads and writes now, or empty if it can. The probe closes a
+   * nonexistent session, which goes through the log like any write but is allowed even when the
+   * disk quota is exceeded.
    */
   public Optional<String> whyNotServing(LocalNode node) {
     Optional<String> notReady = whyNotReady(node);
@@ -68,12 +68,12 @@ public final class NodeProbe {
     return whyNot(request(node, "/health/ready"), 200, "isn't ready yet");
   }
 
-  /** Why the node needs an operator; empty if it is healthy, ready or not. */
+  /** Returns why the node fails its liveness check, or empty if it is live (ready or not). */
   Optional<String> whyNotLive(LocalNode node) {
-    return whyNot(request(node, "/health/live"), 200, "isn't well");
+    return whyNot(request(node, "/health/live"), 200, "isn't healthy");
   }
 
-  /** A role that is still recovering its state from disk; empty if none is. */
+  /** Describes a role that is still recovering its state from disk; empty if there is none. */
   Optional<String> whyRecovering(LocalNode node) {
     return status(node)
         .flatMap(
@@ -109,7 +109,7 @@ public final class NodeProbe {
     }
   }
 
-  /** The reason in an answer of type problem+json. */
+  /** Extracts the reason from a problem+json response. */
   private Optional<String> reason(String body) {
     try {
       JsonNode answer = json.readTree(body);
@@ -122,7 +122,7 @@ public final class NodeProbe {
   }
 
   private static HttpRequest.Builder request(LocalNode node, String path) {
-    return HttpRequest.newBuilder(URI.create(node.url() + path)).timeout(PATIENCE);
+    return HttpRequest.newBuilder(URI.create(node.url() + path)).timeout(TIMEOUT);
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws IOException {

@@ -8,32 +8,32 @@ import java.util.function.Consumer;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Restarts the nodes of a local cluster one after the other without downtime: each only while all
- * others are healthy, and the leader last, so that leadership moves only once.
+ * Restarts the nodes of a local cluster one at a time, without downtime. A node is restarted only
+ * while all other nodes are healthy. The leader is last, so that leadership moves only once.
  */
 public final class RollingRestart {
   private final LocalCluster cluster;
   private final Consumer<LocalNode> starting;
-  private final Duration startPatience;
-  private final Duration stopPatience;
+  private final Duration startTimeout;
+  private final Duration stopTimeout;
   private final Consumer<String> progress;
 
   /**
    * @param starting starts a node's process; throws if no more nodes may be started
-   * @param startPatience time limit for a node to serve again
-   * @param stopPatience time limit for a node to stop before it is killed
+   * @param startTimeout how long a node may take to serve again
+   * @param stopTimeout how long a node may take to stop before it is killed
    * @param progress receives progress messages, one line each
    */
   public RollingRestart(
       LocalCluster cluster,
       Consumer<LocalNode> starting,
-      Duration startPatience,
-      Duration stopPatience,
+      Duration startTimeout,
+      Duration stopTimeout,
       Consumer<String> progress) {
     this.cluster = cluster;
     this.starting = starting;
-    this.startPatience = startPatience;
-    this.stopPatience = stopPatience;
+    this.startTimeout = startTimeout;
+    this.stopTimeout = stopTimeout;
     this.progress = progress;
   }
 
@@ -50,7 +50,7 @@ public final class RollingRestart {
                 .formatted(node.name(), node.state().label()));
       }
     }
-    cluster.awaitHealthy(cluster.nodes(), startPatience, progress);
+    cluster.awaitHealthy(cluster.nodes(), startTimeout, progress);
     List<String> killed = new ArrayList<>();
     for (LocalNode node : leaderLast()) {
       if (!restart(node)) {
@@ -75,10 +75,10 @@ public final class RollingRestart {
   /** Returns whether the node stopped in time, without being killed. */
   private boolean restart(LocalNode node) {
     long begin = System.nanoTime();
-    boolean ended = node.stop(stopPatience);
+    boolean ended = node.stop(stopTimeout);
     long stopped = System.nanoTime();
     starting.accept(node);
-    cluster.awaitHealthy(List.of(node), startPatience, progress);
+    cluster.awaitHealthy(List.of(node), startTimeout, progress);
     progress.accept(
         String.format(
             Locale.ROOT,

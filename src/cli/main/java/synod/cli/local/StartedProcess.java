@@ -55,8 +55,8 @@ record StartedProcess(long pid, String birth) {
 
   /**
    * Whether the process is running, paused or still exiting. The main thread of a killed process
-   * may be gone while others still wait for the disk; until the last one has exited, the process
-   * keeps its files open and locked. A zombie isn't alive.
+   * may be gone while other threads still wait for the disk, and the process keeps its files open
+   * and locked until the last thread exits. A zombie isn't alive.
    */
   boolean isAlive() {
     return handle().isPresent() && !hasEnded(stat(pid));

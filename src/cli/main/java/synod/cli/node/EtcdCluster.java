@@ -26,12 +26,13 @@ import synod.node.config.NodeConfig;
 import synod.storage.file.DurableFiles;
 
 /**
- * The cluster of a node that is started by etcd's flags: one that it forms with the members named
- * there, or a running one to which it was added. As with etcd, the flags tell it only until the
- * node has served for the first time. From then on it is kept in the data directory.
+ * Determines the cluster of a node started with etcd's flags: either a new cluster of the listed
+ * members, or a running cluster to which the node was added. As in etcd, these flags apply only
+ * until the node has served for the first time. After that, the membership is read from the data
+ * directory.
  */
 final class EtcdCluster {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final String NODES = "synod.cluster.nodes";
 
@@ -44,15 +45,13 @@ final class EtcdCluster {
   private final Optional<URI> advertised;
   private final int clientPort;
 
-  /**
-   * This node's name in the cluster. A running cluster has given one to a member that was added.
-   */
+  /** This node's name in the cluster. When it joins a running cluster, that cluster assigns it. */
   private String node;
 
   /**
-   * @param members peer URLs by name, with this node's
+   * @param members peer URLs by name, including this node
    * @param isRunning whether the node was added to a running cluster
-   * @param advertised the peer URL that the node has now; empty for the one that it had before
+   * @param advertised the node's current peer URL; empty to keep the stored URL
    */
   EtcdCluster(
       Path data,
@@ -79,10 +78,10 @@ final class EtcdCluster {
   }
 
   /**
-   * The node's whole configuration. Blocks while a running cluster is asked for its members.
+   * Returns the node's complete configuration. Blocks while querying a running cluster's members.
    *
-   * @param settings all but those of the cluster
-   * @throws CommandFailedException if the node is no member of the running cluster
+   * @param settings all settings except the cluster's
+   * @throws CommandFailedException if the node is not a member of the running cluster
    */
   Config config(Map<String, String> settings) {
     if (isKept()) {
@@ -106,12 +105,12 @@ final class EtcdCluster {
     return config(settings, Optional.of(running.joins()), running.members());
   }
 
-  /** Earlier versions could leave an empty file after a power cut. */
+  /** Whether the cluster file has been stored. An empty file counts as missing. */
   private boolean isKept() {
     return file.toFile().length() > 0;
   }
 
-  /** The node itself may have another address and port for clients than before. */
+  /** Loads the stored cluster file, overriding this node's peer address and client port. */
   private Config kept(Map<String, String> others) {
     Config kept = ConfigFactory.parseFile(file.toFile());
     node = kept.getString("node");
@@ -146,7 +145,8 @@ final class EtcdCluster {
     settings.put("synod.cluster.acceptors", list(voters));
     settings.put(
         "synod.cluster.seed-nodes",
-        // The first seed would found a cluster of its own if the others don't answer at once.
+        // A joining node must not be its own seed: as first seed, it would form a new cluster if
+        // its peers were slow to respond.
         list(voters.stream().filter(seed -> joins.isEmpty() || !seed.equals(node)).toList()));
     return new ConfigFiles(null, null, settings).load();
   }
@@ -155,7 +155,7 @@ final class EtcdCluster {
     return names.stream().map(EtcdSettings::quoted).collect(Collectors.joining(",", "[", "]"));
   }
 
-  /** All clients come to one port. That of other members isn't known here. */
+  /** Renders a member. This node has one port for all clients; other members' ports are unknown. */
   private String node(Member member) {
     boolean isSelf = member.name().equals(node);
     return "{ name = "
@@ -172,7 +172,7 @@ final class EtcdCluster {
   }
 
   /**
-   * Asks the other members for all of them, and finds this node by its peer URL.
+   * Queries the other members for the member list, and finds this node by its peer URL.
    *
    * @param formed a configuration with the addresses of the members that the flags name
    */
@@ -190,7 +190,7 @@ final class EtcdCluster {
                 ConfigReader.akkaConfig(formed, config),
                 others,
                 found -> memberAt(own, found).isPresent(),
-                PATIENCE)
+                TIMEOUT)
             .orElseThrow(
                 () ->
                     new CommandFailedException(
@@ -232,7 +232,7 @@ final class EtcdCluster {
         .findFirst();
   }
 
-  /** Keeps the cluster for later starts, once the node takes part in it. */
+  /** Stores the cluster's configuration for later starts. Called once the node has joined. */
   void keep(Config config) {
     if (isKept()) {
       return;

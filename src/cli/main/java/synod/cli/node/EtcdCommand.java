@@ -19,7 +19,7 @@ import synod.node.config.NodeConfig;
  * {@code synod etcd}: runs a node that takes etcd's flags, until it is stopped. The client URLs
  * serve both etcd's API and Synod's own HTTP interface.
  */
-@Command(name = "etcd", description = "Run one node by etcd's flags, in the place of etcd.")
+@Command(name = "etcd", description = "Run one node as a replacement for etcd, with etcd's flags.")
 public final class EtcdCommand implements Runnable {
   private static final String HELP =
       """
@@ -40,9 +40,9 @@ public final class EtcdCommand implements Runnable {
         --initial-cluster-token TOKEN       the cluster's name (etcd-cluster)
         --initial-cluster-state existing    for a member that "etcdctl member add" has added
         --quota-backend-bytes BYTES         limit on its disk space, 128 MiB at least (none)
-        --auth-token-ttl SECONDS            after which an unused token ends, 3600 at most (300)
-        --max-concurrent-streams N          limit on the calls of one connection (4000)
-        --watch-progress-notify-interval D  how often idle watches hear how far they are (10m)
+        --auth-token-ttl SECONDS            idle time until a token expires, 3600 at most (300)
+        --max-concurrent-streams N          maximum concurrent calls per connection (4000)
+        --watch-progress-notify-interval D  interval of progress notifications to idle watches (10m)
         --heartbeat-interval MS, --election-timeout MS, --log-level LEVEL
 
       For client URLs with https:
@@ -51,7 +51,7 @@ public final class EtcdCommand implements Runnable {
       For peer URLs with https, all three:
         --peer-cert-file, --peer-key-file, --peer-trusted-ca-file
 
-      Other flags of etcd are named on stderr and have no effect. docs/etcd.md says what differs.
+      Other flags of etcd are listed on stderr and have no effect. docs/etcd.md says what differs.
       """;
 
   @Spec private CommandSpec spec;

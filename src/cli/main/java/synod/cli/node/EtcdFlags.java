@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 
 /**
- * The flags of {@code etcd}, by their names without dashes. As with etcd, they come from the
- * command line, else from the environment, or all of them from a configuration file.
+ * The flags of {@code etcd}, by name without dashes. As in etcd, the command line overrides the
+ * environment, and a configuration file replaces both.
  */
 final class EtcdFlags {
-  /** Flags with an effect here that need a value. */
+  /** Supported flags that take a value. */
   private static final Set<String> VALUES =
       Set.of(
           "name",
@@ -54,10 +54,10 @@ final class EtcdFlags {
           "log-level",
           "config-file");
 
-  /** Flags with an effect here that are on or off. */
+  /** Supported boolean flags. */
   private static final Set<String> SWITCHES = Set.of("client-cert-auth");
 
-  /** Flags that are obeyed anyway, or that concern only how etcd itself starts. */
+  /** Flags that are accepted silently: Synod always behaves that way, or they are etcd-internal. */
   private static final Set<String> OBEYED =
       Set.of(
           "strict-reconfig-check",
@@ -68,7 +68,7 @@ final class EtcdFlags {
           "logger",
           "log-outputs");
 
-  /** Flags without an effect here; so are those that begin with "experimental-". */
+  /** Flags that are ignored with a warning, as are flags that start with "experimental-". */
   private static final Set<String> WITHOUT_EFFECT =
       Set.of(
           "wal-dir",
@@ -113,7 +113,7 @@ final class EtcdFlags {
           "bootstrap-defrag-threshold-megabytes",
           "memory-mlock");
 
-  /** Flags that can't be ignored, with what to do instead. */
+  /** Flags that are refused because ignoring them would be wrong, each with an alternative. */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
           Map.entry("auto-tls", "give certificates with --cert-file and --key-file"),
@@ -123,9 +123,9 @@ final class EtcdFlags {
                   + " --peer-trusted-ca-file"),
           Map.entry(
               "client-cert-allowed-hostname", "only --trusted-ca-file limits who may connect"),
-          Map.entry("peer-crl-file", "give the cluster an authority of its own"),
-          Map.entry("peer-cert-allowed-cn", "give the cluster an authority of its own"),
-          Map.entry("peer-cert-allowed-hostname", "give the cluster an authority of its own"),
+          Map.entry("peer-crl-file", "use a dedicated CA for the cluster"),
+          Map.entry("peer-cert-allowed-cn", "use a dedicated CA for the cluster"),
+          Map.entry("peer-cert-allowed-hostname", "use a dedicated CA for the cluster"),
           Map.entry("discovery", "name the members with --initial-cluster"),
           Map.entry("discovery-srv", "name the members with --initial-cluster"),
           Map.entry("force-new-cluster", "docs/operations.md shows how to restore a cluster"),
@@ -145,7 +145,7 @@ final class EtcdFlags {
   private EtcdFlags() {}
 
   /**
-   * @throws CommandFailedException with what is wrong
+   * @throws CommandFailedException if a flag is unknown, unsupported or malformed
    */
   static EtcdFlags read(List<String> arguments, Map<String, String> environment) {
     EtcdFlags flags = new EtcdFlags();
@@ -155,7 +155,7 @@ final class EtcdFlags {
           if (variable.startsWith(ENVIRONMENT)) {
             String name =
                 variable.substring(ENVIRONMENT.length()).toLowerCase(Locale.ROOT).replace('_', '-');
-            // Other variables with this beginning aren't etcd's flags.
+            // Other variables with this prefix aren't etcd flags.
             if (isKnown(name) && !flags.given.containsKey(name) && !value.isEmpty()) {
               flags.set(name, value);
             }
@@ -175,7 +175,7 @@ final class EtcdFlags {
       Matcher flag = FLAG.matcher(arguments.get(i));
       if (!flag.matches()) {
         throw new CommandFailedException(
-            "\"" + arguments.get(i) + "\" is no flag of etcd; --help lists them");
+            "\"" + arguments.get(i) + "\" is not an etcd flag; --help lists them");
       }
       String name = flag.group(1);
       String value = flag.group(2);
@@ -219,7 +219,9 @@ final class EtcdFlags {
     }
   }
 
-  /** Reads the part of YAML that etcd's sample has: names with values, and two groups of them. */
+  /**
+   * Parses the subset of YAML that etcd's sample file uses: scalar settings and two nested groups.
+   */
   private void readFile(Path file) {
     List<String> lines;
     try {
@@ -281,12 +283,13 @@ final class EtcdFlags {
               try {
                 return Long.valueOf(value);
               } catch (NumberFormatException e) {
-                throw new CommandFailedException("--" + name + ": " + value + " is no number", e);
+                throw new CommandFailedException(
+                    "--" + name + ": " + value + " is not a number", e);
               }
             });
   }
 
-  /** A list that is separated by commas. */
+  /** Returns the elements of a comma-separated flag. */
   List<String> list(String name) {
     List<String> list = new ArrayList<>();
     text(name).ifPresent(value -> list.addAll(List.of(value.strip().split("\\s*,\\s*"))));

@@ -27,13 +27,13 @@ final class EtcdSettings {
   private static final String PEER_URL = "http://localhost:2380";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
 
-  /** The configuration takes no longer times. Clients log in again when a token has ended. */
+  /** The longest duration that the configuration accepts. Clients log in again after expiry. */
   private static final long MAX_TOKEN_SECONDS = 3_600;
 
-  /** A smaller quota is exceeded before anything is stored. */
+  /** Even an empty data directory would exceed a smaller quota. */
   private static final long MIN_QUOTA_BYTES = 128 << 20;
 
-  /** The directory of etcd's own data in its --data-dir. */
+  /** The subdirectory of --data-dir in which etcd stores its data. */
   private static final String DATA_OF_ETCD = "member";
 
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
@@ -50,7 +50,7 @@ final class EtcdSettings {
   private final EtcdCluster cluster;
 
   /**
-   * @throws CommandFailedException with what is wrong
+   * @throws CommandFailedException if the flags are invalid
    */
   EtcdSettings(EtcdFlags flags) {
     this.flags = flags;
@@ -97,7 +97,7 @@ final class EtcdSettings {
         return url;
       }
     } catch (IllegalArgumentException e) {
-      // Has no better explanation than ours.
+      // The message below is more helpful than the parser's.
     }
     throw new CommandFailedException(
         "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT");
@@ -110,7 +110,7 @@ final class EtcdSettings {
       if (end < 1) {
         throw new CommandFailedException("--initial-cluster: " + member + " must be like NAME=URL");
       }
-      // A member may have several; the others aren't needed.
+      // A member may have several peer URLs; only the first is used.
       members.putIfAbsent(
           member.substring(0, end), url("initial-cluster", member.substring(end + 1)));
     }
@@ -157,7 +157,7 @@ final class EtcdSettings {
   }
 
   /**
-   * The node's whole configuration.
+   * Returns the node's complete configuration.
    *
    * @throws synod.node.config.ConfigurationException if it can't be read
    */
@@ -173,7 +173,7 @@ final class EtcdSettings {
     settings.put("synod.data-directory", quoted(data.toString()));
     settings.put("synod.listen.host", quoted(Hosts.bare(peerUrl.getHost())));
     settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
-    // Whoever starts etcd without certificates lets everybody in, too.
+    // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
     addPeerTls(settings);
     addClientTls(settings);
@@ -204,7 +204,7 @@ final class EtcdSettings {
     return cluster.config(settings);
   }
 
-  /** The token may hold more characters than a name. */
+  /** Derives the cluster name from the token, replacing characters that a name cannot contain. */
   private String clusterName() {
     String token = flags.text("initial-cluster-token").orElse("etcd-cluster");
     return token.replaceAll("[^a-zA-Z0-9_-]", "-").replaceFirst("^[_-]", "c");
@@ -254,7 +254,7 @@ final class EtcdSettings {
     return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
-  /** How the node serves clients. */
+  /** Returns the options of the node's etcd server. */
   EtcdOptions options() {
     return new EtcdOptions(
         name,

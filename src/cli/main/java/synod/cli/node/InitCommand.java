@@ -18,16 +18,16 @@ import synod.storage.file.Identity;
 import synod.storage.rocksdb.NativeLibrary;
 
 /**
- * {@code synod init}: makes an empty data directory a member's, on the operator's word that it
- * never held data. Without it, a cluster forms by itself as soon as all acceptors say that they
- * have never run.
+ * {@code synod init}: marks an empty data directory as a cluster member's, trusting the operator
+ * that it never held data. Without this command, a cluster forms automatically once all acceptors
+ * report that they have never run.
  */
 @Command(
     name = "init",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Declare a node that has never run a member of a cluster, before its first start.",
+      "Mark a node that has never run as a cluster member, before its first start.",
       "Needed only to form a cluster while some of its acceptors are unreachable. Give every acceptor the same cluster id.",
       "Never use it for a node that has lost its data: its acceptor has forgotten its promises, and the store could lose writes."
     })
@@ -66,7 +66,7 @@ public final class InitCommand implements Runnable {
                 + " of the cluster "
                 + identity.clusterId().orElse("(none)"));
       }
-      // Creates the log. A member without one has lost it, and is refused at its start.
+      // Create the log. A member without a log is assumed to have lost it and refuses to start.
       directory.openAcceptor().close();
       identity.advance(Standing.MEMBER, id);
     }

@@ -25,21 +25,21 @@ import synod.storage.file.DurableFiles;
  * kept beside the node's data directory, so that later starts don't need that member.
  */
 public final class Joining {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private Joining() {}
 
   /**
-   * The node's cluster file. Blocks while the member is asked.
+   * Returns the node's cluster file, blocking while it is fetched from the member.
    *
-   * @param member its HTTP address, as {@code HOST:PORT}
-   * @param settings of the node, which name its data directory, authority and tokens
+   * @param member the member's HTTP address, as {@code HOST:PORT}
+   * @param settings the node's settings, which name its data directory, CA and tokens
    * @throws CommandFailedException if the member doesn't answer, or the node wasn't added
    */
   public static Path clusterFile(String name, String member, Config settings) {
     Path data = Path.of(settings.getString("synod.data-directory"), name);
     Path file = data.resolveSibling(name + ".cluster.conf");
-    // Until the node has data, the members may have changed, so they are asked again.
+    // Until the node has data, fetch the file again, since the members may have changed.
     if (Files.exists(data) && Files.exists(file)) {
       return file;
     }
@@ -51,7 +51,7 @@ public final class Joining {
     } catch (UsageException e) {
       throw new ConfigurationException(List.of(e.getMessage()));
     } catch (IOException | RefusedException e) {
-      // A node has no such option as the commands.
+      // The error may suggest --ca, an option that only client commands have.
       String problem = e.getMessage().replace("--ca", "synod.security.tls, as by --config");
       throw new CommandFailedException(name + " can't join: " + problem, e);
     }
@@ -61,10 +61,10 @@ public final class Joining {
     Address address = HttpAccess.address("--join", member, access.ca().isPresent());
     HttpNodes nodes =
         new HttpNodes(List.of(address), access.token().map(token -> () -> token), access.trust());
-    ObjectNode members = MemberCommand.members(nodes, PATIENCE);
+    ObjectNode members = MemberCommand.members(nodes, TIMEOUT);
     if (MemberCommand.find(members, name).isEmpty()) {
       throw new CommandFailedException(
-          "%1$s is no member yet; add it first: synod member add %1$s --host HOST --http %2$s"
+          "%1$s is not a member yet; add it first: synod member add %1$s --host HOST --http %2$s"
               .formatted(name, member));
     } else if (members.path("epoch").asLong() == 0) {
       throw new CommandFailedException(

@@ -43,7 +43,7 @@ final class NodeOptions {
     return name;
   }
 
-  /** Takes the cluster file from a running member, whose address is {@code HOST:PORT}. */
+  /** Fetches the cluster file from a running member, whose address is {@code HOST:PORT}. */
   void join(String member) {
     if (clusterFile != null) {
       throw new ConfigurationException(List.of("give --join or --cluster, and not both"));
@@ -52,7 +52,7 @@ final class NodeOptions {
   }
 
   /**
-   * @throws synod.node.config.ConfigurationException if it can't be read
+   * @throws synod.node.config.ConfigurationException if the configuration can't be read
    */
   Config load() {
     if (data != null) {

@@ -9,28 +9,26 @@ import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 
-/** A node that has this process to itself, until Ctrl-C or SIGTERM. */
+/** Runs a node as this process's only task, until Ctrl-C or SIGTERM. */
 final class NodeProcess {
-  /**
-   * Time limit for a shutdown after the drain: longer than all phases in application.conf together.
-   */
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(18);
+  /** Shutdown timeout after draining. Longer than the sum of all phases in application.conf. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
   private final Synod node;
-  private final Duration patience;
-  private volatile boolean told;
+  private final Duration timeout;
+  private volatile boolean stopRequested;
 
-  private NodeProcess(Synod node, Duration patience) {
+  private NodeProcess(Synod node, Duration timeout) {
     this.node = node;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
    * Runs the node until it is stopped.
    *
-   * @param akka its actor system's whole configuration
-   * @param whenReady called once it serves
-   * @throws CommandFailedException if it ends by itself
+   * @param akka the complete configuration of the node's actor system
+   * @param whenReady called once the node is ready
+   * @throws CommandFailedException if the node stops unexpectedly
    */
   static void run(NodeConfig config, Config akka, HttpEndpoint face, Runnable whenReady) {
     String name = config.self().name();
@@ -38,33 +36,32 @@ final class NodeProcess {
     System.setProperty("synod.node", name);
     NodeProcess process =
         new NodeProcess(
-            Synod.start(config, akka, face), STOP_PATIENCE.plus(config.timing().drainTime()));
+            Synod.start(config, akka, face), STOP_TIMEOUT.plus(config.timing().drainTime()));
     Signals.register("TERM", process::stop);
     Signals.register("INT", process::stop);
     if (process.node.awaitReady()) {
       whenReady.run();
     }
     process.node.awaitEnd();
-    if (!process.told) {
+    if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
     }
   }
 
   private void stop() {
-    told = true;
+    stopRequested = true;
     node.stop();
-    Thread last = new Thread(this::endAnyway, "stop-deadline");
+    Thread last = new Thread(this::haltAfterTimeout, "stop-deadline");
     last.setDaemon(true);
     last.start();
   }
 
   /**
-   * Ends the process if shutdown hangs. That is as safe as a crash: everything acknowledged is
-   * durable.
+   * Halts the JVM if shutdown hangs. Like a crash, this is safe: acknowledged writes are durable.
    */
-  private void endAnyway() {
-    Waiting.pause(patience);
-    System.err.println("synod: the node did not stop within " + patience.toSeconds() + " s");
+  private void haltAfterTimeout() {
+    Waiting.pause(timeout);
+    System.err.println("synod: the node did not stop within " + timeout.toSeconds() + " s");
     Runtime.getRuntime().halt(1);
   }
 }

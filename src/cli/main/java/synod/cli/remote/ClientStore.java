@@ -33,8 +33,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * Accesses the store through the client actor, which retries writes safely in its session. It
- * starts in the background, since that takes a second.
+ * Accesses the store through the client actor, which retries writes safely in its session. The
+ * actor system starts in the background, since that takes a second.
  */
 public final class ClientStore implements Store, AutoCloseable {
   private static final Config QUIET =
@@ -66,9 +66,9 @@ public final class ClientStore implements Store, AutoCloseable {
                             QUIET.withFallback(ConfigFactory.defaultReference())))));
   }
 
-  /** Has the client actor carry out what the console asks. */
+  /** A worker that forwards the console's operations to the client actor. */
   private record Actor(ActorSystem<ClientActor.Command> system) implements Worker {
-    /** The actor answers every operation by its own deadline, which is earlier. */
+    /** The ask timeout. It is only a backstop: the actor answers each operation by its deadline. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
     @Override
@@ -101,8 +101,8 @@ public final class ClientStore implements Store, AutoCloseable {
   /**
    * Puts several keys in one revision.
    *
-   * @param puts lines of the console: the command, key and value
-   * @return with two steps for each put, of which the second one has the key without its value
+   * @param puts console lines, each with the command, key and value
+   * @return a result with two steps per put; the second step holds the key's metadata
    */
   public TxnResult putAll(List<List<String>> puts) {
     return await(

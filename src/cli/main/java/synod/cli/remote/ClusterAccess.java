@@ -11,13 +11,13 @@ public interface ClusterAccess {
   /** Talks to individual nodes, for status and administration. */
   HttpNodes nodes();
 
-  /** Whether the user means all members, and hasn't picked nodes by name or address. */
+  /** Whether the command targets all members, because no nodes were selected by name or address. */
   boolean isWholeCluster();
 
   /**
-   * A client for what lasts, such as locks. The caller closes it.
+   * Creates a client for long-running work such as locks. The caller must close it.
    *
-   * @param timeout of a request
+   * @param timeout the request timeout
    */
   SynodClient connect(Duration timeout);
 }

@@ -41,7 +41,7 @@ public final class HttpAccess implements ClusterAccess {
       order = 51,
       paramLabel = "FILE",
       description =
-          "The nodes. If not given, those that cluster start has made in this directory, or else the"
+          "The cluster file. Defaults to the file that cluster start created in this directory, or else the"
               + " built-in cluster.conf.")
   private Path clusterFile;
 
@@ -59,7 +59,7 @@ public final class HttpAccess implements ClusterAccess {
       paramLabel = "FILE",
       defaultValue = "${env:SYNOD_TOKEN_FILE}",
       description =
-          "File with the access token for the nodes' HTTP interface, and nothing else (or set"
+          "File that contains only the access token for the nodes' HTTP API (or set"
               + " SYNOD_TOKEN_FILE).")
   private Path tokenFile;
 
@@ -87,16 +87,15 @@ public final class HttpAccess implements ClusterAccess {
       order = 56,
       paramLabel = "FILE",
       defaultValue = "${env:SYNOD_CA}",
-      description =
-          "Use TLS, and trust nodes with a certificate of this authority (or set SYNOD_CA).")
+      description = "Use TLS, and verify the nodes with this CA certificate (or set SYNOD_CA).")
   private Path ca;
 
   private HttpNodes nodes;
 
-  /** What is shown to the nodes, once they are known. */
+  /** Supplies the bearer token. Set by {@link #nodes()}. */
   private Optional<Supplier<String>> token;
 
-  /** Null until it is needed: it may have to be typed. */
+  /** Read lazily, because it may require a prompt. */
   private String password;
 
   @Override
@@ -122,7 +121,7 @@ public final class HttpAccess implements ClusterAccess {
 
   @Override
   public SynodClient connect(Duration timeout) {
-    // A program that has just started may be slow itself, which is no reason to leave a node.
+    // A JVM that has just started may itself be slow, which should not trigger a failover.
     return SynodClient.connect(
         settings()
             .requestTimeout(timeout)
@@ -135,7 +134,7 @@ public final class HttpAccess implements ClusterAccess {
     return nodes().addresses();
   }
 
-  /** A client for requests of one's own to these nodes. */
+  /** Returns an HTTP client with these nodes' token and TLS settings, for custom requests. */
   public Http http(Duration connectTimeout) {
     nodes();
     return new Http(connectTimeout, token, trust());
@@ -158,7 +157,9 @@ public final class HttpAccess implements ClusterAccess {
     return settings;
   }
 
-  /** The token to show to the nodes. A wrong password is refused here, before any command. */
+  /**
+   * Returns the token supplier. Logs in eagerly, so that a wrong password fails before any command.
+   */
   private Optional<Supplier<String>> shown(List<Address> addresses) {
     if (user == null) {
       return token().map(token -> () -> token);
@@ -179,7 +180,7 @@ public final class HttpAccess implements ClusterAccess {
     } else if (password == null) {
       java.io.Console terminal = System.console();
       if (terminal == null) {
-        throw new UsageException("--user needs --password-file where nobody can type a password");
+        throw new UsageException("--user needs --password-file when there is no terminal");
       }
       char[] typed = terminal.readPassword("Password of %s: ", user);
       password = typed == null ? "" : new String(typed);
@@ -187,7 +188,7 @@ public final class HttpAccess implements ClusterAccess {
     return password;
   }
 
-  /** The token of the file; empty if there is none. */
+  /** Reads the token file; empty if none was given. */
   private Optional<String> token() {
     if (tokenFile == null) {
       return Optional.empty();
@@ -219,7 +220,7 @@ public final class HttpAccess implements ClusterAccess {
   }
 
   /**
-   * @throws synod.node.config.ConfigurationException if the file can't be read or is wrong
+   * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
    */
   private List<Address> configured() {
     Path file = clusterFile == null ? LocalCluster.clusterFileHere().orElse(null) : clusterFile;
@@ -249,7 +250,7 @@ public final class HttpAccess implements ClusterAccess {
     return address("--http", hostAndPort, ca != null);
   }
 
-  /** Parses the value of an option. */
+  /** Parses a {@code HOST:PORT} option value. */
   public static Address address(String option, String hostAndPort, boolean hasTls) {
     int colon = hostAndPort.lastIndexOf(':');
     try {

@@ -39,9 +39,9 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Client for the nodes' HTTP interfaces, with failover. A request tries one node after the other,
- * starting at a random one, until one answers; a write is tried again only while it is certain that
- * no node has received it. May be used by one thread at a time.
+ * Client for the nodes' HTTP API, with failover. A request tries the nodes in turn, starting at a
+ * random node, until one answers. A write is retried only if it definitely was not applied. Not
+ * thread-safe.
  */
 public final class HttpNodes {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -82,7 +82,7 @@ public final class HttpNodes {
     }
 
     /**
-     * This answer, if it is a success.
+     * Returns this answer if it is a success.
      *
      * @throws RefusedException otherwise
      */
@@ -94,10 +94,10 @@ public final class HttpNodes {
     }
 
     /**
-     * This answer to a write, if it is a success.
+     * Returns this answer to a write if it is a success.
      *
-     * @throws RefusedException if the write is certainly not applied
-     * @throws UnknownOutcomeException if it may be
+     * @throws RefusedException if the write was definitely not applied
+     * @throws UnknownOutcomeException if it may have been applied
      */
     public Answer expectWritten() {
       if (isOk()) {
@@ -117,8 +117,8 @@ public final class HttpNodes {
   }
 
   /**
-   * @param token gives the token for each request
-   * @param trust decides which certificates to trust; for nodes with TLS
+   * @param token supplies the token for each request
+   * @param trust the TLS context, for nodes that use TLS
    */
   public HttpNodes(
       List<Address> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
@@ -132,7 +132,7 @@ public final class HttpNodes {
     return addresses;
   }
 
-  /** Asks one node. */
+  /** Sends a request to one node. */
   Answer ask(Address node, HttpRequest.Builder request, Duration timeout) throws IOException {
     try {
       HttpResponse<byte[]> response =
@@ -143,17 +143,17 @@ public final class HttpNodes {
     }
   }
 
-  /** Consumes a long answer. */
+  /** Consumes a streamed response body. */
   public interface BodyReader {
     void take(InputStream body) throws IOException;
   }
 
   /**
-   * Downloads something long from one node.
+   * Streams a large response from one node.
    *
-   * @param timeout time limit until the answer begins
-   * @param reader gets the body if the status is 200
-   * @return the problem, for any other status
+   * @param timeout how long to wait for the response to start
+   * @param reader receives the body if the status is 200
+   * @return the error message for any other status
    */
   public Optional<String> fetch(
       Address node, HttpRequest.Builder request, Duration timeout, BodyReader reader)
@@ -260,7 +260,7 @@ public final class HttpNodes {
   /**
    * Sends an idempotent request to any node.
    *
-   * @param target path and perhaps query, to which the timeout is added
+   * @param target the path and optional query, to which the timeout is appended
    * @throws RefusedException if no node has served it in time
    */
   public Answer sendAny(String method, String target, Duration timeout) {
@@ -271,7 +271,7 @@ public final class HttpNodes {
    * Sends a request to any node.
    *
    * @param isWrite see {@link #askAny}
-   * @param target path and perhaps query, to which the timeout is added
+   * @param target the path and optional query, to which the timeout is appended
    * @param body null for none
    */
   public Answer sendAny(

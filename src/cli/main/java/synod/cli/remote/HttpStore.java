@@ -42,7 +42,7 @@ public final class HttpStore implements Store {
   }
 
   /**
-   * @param lease the lease that the key is to belong to; null for none
+   * @param lease the id of the lease to attach the key to; null for none
    */
   public WriteResult put(byte[] key, byte[] value, String lease, WriteOptions options) {
     refuse(KvLimits.check(new Command.Put(key, value, options.condition(), false)));
@@ -138,7 +138,7 @@ public final class HttpStore implements Store {
   }
 
   /**
-   * @param parameters of {@code GET /v1/kv}
+   * @param parameters the query parameters of {@code GET /v1/kv}
    */
   public PageAnswer list(String parameters, ReadOptions options) {
     Answer answer = read("/v1/kv?" + parameters + "&", options).expectOk();
@@ -149,9 +149,9 @@ public final class HttpStore implements Store {
   }
 
   /**
-   * The number of keys.
+   * Counts keys.
    *
-   * @param parameters of {@code GET /v1/kv}
+   * @param parameters the query parameters of {@code GET /v1/kv}
    */
   public long count(String parameters, ReadOptions options) {
     Answer answer = read("/v1/kv?count=true&" + parameters + "&", options).expectOk();

@@ -20,10 +20,10 @@ import synod.cli.remote.HttpNodes.Answer;
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {
   /**
-   * One node's answer, or the reason for having none.
+   * One node's answer, or the reason why there is none.
    *
-   * @param json the answer; null if there was none or it was an error
-   * @param problem the reason for a missing answer; null if there is one
+   * @param json the answer; null if the request failed
+   * @param problem why the request failed; null if it succeeded
    */
   public record NodeAnswer(Address node, JsonNode json, String problem) {
     public boolean isOk() {
@@ -33,7 +33,7 @@ public final class NodeAnswers {
 
   private NodeAnswers() {}
 
-  /** The answers in the order of the nodes, each within the time. */
+  /** Returns the answers in the order of the nodes. The timeout applies to each node. */
   public static List<NodeAnswer> ask(
       HttpNodes http,
       List<Address> nodes,
@@ -62,7 +62,7 @@ public final class NodeAnswers {
   private static NodeAnswer ask(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout) {
     try {
-      Answer answer = askPatiently(http, node, request, timeout);
+      Answer answer = askWithRetry(http, node, request, timeout);
       return answer.status() == 200
           ? new NodeAnswer(node, answer.json(), null)
           : new NodeAnswer(node, null, answer.problem());
@@ -75,8 +75,8 @@ public final class NodeAnswers {
     }
   }
 
-  /** On a busy machine, a program's first TLS handshake outlasts the time limit of a connection. */
-  private static Answer askPatiently(
+  /** Retries connect timeouts, which a JVM's first TLS handshake can exceed on a busy machine. */
+  private static Answer askWithRetry(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout)
       throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -10,19 +10,19 @@ import java.util.Optional;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 
 /**
- * Finds the nodes for a command that goes to all of them. A cluster file may be older than the
- * latest change of members, so its nodes are asked who the members are.
+ * Finds the current members, for commands that address all nodes. The cluster file may predate a
+ * membership change, so the nodes that it lists are queried for the current members.
  */
 public final class PresentMembers {
-  /** A node that hangs shall not hold up an order to the others for long. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** Short, so that a hung node does not delay the command for the other nodes. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private PresentMembers() {}
 
-  /** The nodes that the user has picked, or else all members. */
+  /** The nodes that the user selected, or else all members. */
   public static List<Address> addresses(ClusterAccess access) {
     return access.isWholeCluster()
-        ? statuses(access, PATIENCE).stream().map(NodeAnswer::node).toList()
+        ? statuses(access, TIMEOUT).stream().map(NodeAnswer::node).toList()
         : access.nodes().addresses();
   }
 

@@ -8,10 +8,10 @@ import synod.model.Query.KeyAnswer;
 import synod.model.Query.PageAnswer;
 
 /**
- * The store as commands see it, over HTTP or through the Java client. Every method blocks until the
- * answer, or throws {@link synod.client.exception.RefusedException} or, writes only, {@link
- * synod.client.exception.UnknownOutcomeException}, and {@link CancelledException} when its thread
- * is interrupted.
+ * The store as commands see it, over HTTP or through the Java client. Every method blocks until it
+ * has a result. It throws {@link synod.client.exception.RefusedException} if the operation was not
+ * applied, {@link synod.client.exception.UnknownOutcomeException} if a write may have been applied,
+ * and {@link CancelledException} if the thread is interrupted.
  */
 public interface Store {
   WriteResult put(byte[] key, byte[] value, WriteOptions options);

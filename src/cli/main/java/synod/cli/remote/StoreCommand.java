@@ -17,8 +17,8 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
 /**
- * Base of all commands that use a running cluster: a timeout, output for people or programs, and
- * for each kind of failure one line on the error output and a separate exit code.
+ * Base of all commands that use a running cluster. Provides the timeout and JSON options, and maps
+ * each kind of failure to one line on stderr and its own exit code.
  */
 public abstract class StoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

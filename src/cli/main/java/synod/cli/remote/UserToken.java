@@ -11,8 +11,8 @@ import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Gets tokens for a user's password: a new one now and then, since a node forgets a token five
- * minutes after its last use there. Thread-safe.
+ * Obtains tokens with a user's password. It logs in again periodically, since a node expires a
+ * token five minutes after its last use there. Thread-safe.
  */
 final class UserToken implements Supplier<String> {
   private static final Duration RENEWED_AFTER = Duration.ofMinutes(2);
@@ -23,13 +23,13 @@ final class UserToken implements Supplier<String> {
   private final String user;
   private final String credentials;
 
-  /** Null if there is none. */
+  /** Null until a login has succeeded. */
   private String token;
 
   private long since;
 
   /**
-   * @param nodes are asked without a token
+   * @param nodes a client that sends no token
    */
   UserToken(HttpNodes nodes, String user, String password) {
     this.nodes = nodes;
@@ -39,14 +39,14 @@ final class UserToken implements Supplier<String> {
   }
 
   /**
-   * The token; empty if the nodes have no users, or can't look for one now, as without a quorum:
-   * what they tell everybody is to be had then too.
+   * Returns the token. It is empty if the cluster has no users, or if login is currently
+   * impossible, as without a quorum, so that endpoints that need no token still work.
    *
    * @throws RefusedException if the password is wrong
    */
   @Override
   public synchronized String get() {
-    // Without users there is no token to keep: they may be enabled at any time.
+    // Don't cache the absence of users: authentication may be enabled at any time.
     if (token == null || token.isEmpty() || System.nanoTime() - since > RENEWED_AFTER.toNanos()) {
       token = login();
       since = System.nanoTime();
@@ -54,9 +54,7 @@ final class UserToken implements Supplier<String> {
     return token == null ? "" : token;
   }
 
-  /**
-   * @return null if no node can say now
-   */
+  /** Logs in. Returns null if no node can check the password now. */
   private String login() {
     HttpNodes.Answer answer;
     try {

@@ -218,7 +218,7 @@ class OneShotTest {
       value = {
         "txn put a 1                 | txn takes [if CONDITION...] then STEP...",
         "txn if stock = 4 then get a | a condition begins with exists, absent, value",
-        "txn then put a              | the words end where its value should follow",
+        "txn then put a              | the arguments end where its value should follow",
         "txn then set a 1            | a step begins with put, get, delete, list or delete-all, not set",
         "txn if version a = x then   | 'x' is not a whole number",
         "lock a --ttl 1s             | --ttl is at least 3s",
@@ -481,7 +481,7 @@ class OneShotTest {
     Reply up = Reply.json(200, status.formatted("n1"));
     String two = node(up).address() + "," + node(up).address();
     runAsIs("status", "--http", two + "," + node(up).address());
-    assertThat(printed()).endsWith("are a quorum: 1 more may fail while the store serves\n");
+    assertThat(printed()).endsWith("are a quorum: 1 more may fail without an outage\n");
     runAsIs("status", "--http", two + "," + closedAddress());
     assertThat(printed())
         .endsWith("2 of 3 acceptors are up, and 2 are a quorum: none of them may fail\n");

@@ -162,7 +162,7 @@ class EtcdSettingsTest {
       value = {
         "--nmae x | etcd has no flag --nmae",
         "--name | --name needs a value",
-        "start | \"start\" is no flag",
+        "start | \"start\" is not an etcd flag",
         "--auto-tls | --auto-tls isn't supported here",
         "--listen-client-urls localhost:2379 | --listen-client-urls: localhost:2379 must be like",
         "--listen-client-urls http://a:1,https://a:1 | a:1 is used twice",
@@ -170,7 +170,7 @@ class EtcdSettingsTest {
         "--initial-cluster a=http://h:1 | lacks this member, --name default: it has a",
         "--listen-client-urls https://a:1 | client URLs with https need --cert-file",
         "--listen-peer-urls https://a:1 | peer URLs with https need --peer-",
-        "--heartbeat-interval fast | --heartbeat-interval: fast is no number",
+        "--heartbeat-interval fast | --heartbeat-interval: fast is not a number",
       })
   void badInputIsExplained(String arguments, String message) {
     assertThatThrownBy(
