@@ -134,7 +134,7 @@ class TortureCommandTest {
         "--rate=0 | --rate",
         "--nodes=4 | --nodes",
         "--interface=zookeeper | --interface",
-        "--dir=/ | exists already"
+        "--dir=/ | already exists"
       })
   void anInvalidOptionIsReportedAndNothingStarts(String option, String named) {
     StringWriter err = new StringWriter();
