@@ -1,6 +1,7 @@
 package synod.cli.node;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +22,7 @@ import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.node.config.Hosts;
+import synod.node.security.SecretFile;
 
 /** Translates etcd's flags into the settings of a node. */
 final class EtcdSettings {
@@ -141,14 +144,33 @@ final class EtcdSettings {
     }
   }
 
-  /** Names each URL that serves the store without TLS although the flags ask for certificates. */
+  /**
+   * Names each URL that serves the store without TLS although the flags ask for certificates, and
+   * each key file that is open to every user.
+   */
   List<String> warnings() {
     boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
-    return listeners.stream()
-        .filter(each -> wantsTls && !each.hasTls())
-        .filter(each -> !each.services().contains(Service.MONITORING))
-        .map(each -> each.url() + " serves clients without TLS and without client certificates")
-        .toList();
+    Stream<String> plainUrls =
+        listeners.stream()
+            .filter(each -> wantsTls && !each.hasTls())
+            .filter(each -> !each.services().contains(Service.MONITORING))
+            .map(
+                each -> each.url() + " serves clients without TLS and without client certificates");
+    Stream<String> openKeys =
+        Stream.of("key-file", "peer-key-file")
+            .flatMap(flag -> flags.text(flag).stream())
+            .distinct()
+            .flatMap(file -> exposure(file).stream());
+    return Stream.concat(plainUrls, openKeys).toList();
+  }
+
+  private static Optional<String> exposure(String file) {
+    try {
+      return SecretFile.exposure(Path.of(file));
+    } catch (IOException e) {
+      return Optional
+          .empty(); // If the file is needed, reading the configuration reports the error.
+    }
   }
 
   /** As with etcd, a CA for clients is enough to require their certificates. */
@@ -175,6 +197,8 @@ final class EtcdSettings {
     settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
     // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
+    // etcd accepts such keys, and Kubernetes mounts Secrets with mode 644 by default.
+    settings.put("synod.security.allow-open-key-files", "on");
     addPeerTls(settings);
     addClientTls(settings);
     flags

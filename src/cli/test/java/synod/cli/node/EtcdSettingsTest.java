@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -117,6 +118,29 @@ class EtcdSettingsTest {
     assertThatThrownBy(() -> node(flags(Map.of(), arguments.split(" "))))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void aKeyFileThatIsOpenToEveryUserGetsAWarning() throws Exception {
+    Certificates lab = Certificates.make(directory, "default=127.0.0.1");
+    Path key = lab.key("default");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+    EtcdFlags flags =
+        flags(
+            Map.of(),
+            "--listen-client-urls=https://127.0.0.1:2379",
+            "--cert-file=" + lab.certificate("default"),
+            "--key-file=" + key,
+            "--listen-peer-urls=https://127.0.0.1:2380",
+            "--initial-advertise-peer-urls=https://127.0.0.1:2380",
+            "--peer-cert-file=" + lab.certificate("default"),
+            "--peer-key-file=" + key,
+            "--peer-trusted-ca-file=" + lab.ca());
+    assertThat(node(flags).security().tls()).isPresent();
+    assertThat(new EtcdSettings(flags).warnings())
+        .singleElement()
+        .asString()
+        .contains("chmod 600 " + key);
   }
 
   @Test

@@ -33,14 +33,15 @@ final class ClientTlsReader {
   /**
    * @param file maps a setting to the path that it contains, or to null if the setting is empty
    */
-  ClientTlsReader(Settings settings, Function<String, Path> file) {
+  ClientTlsReader(Settings settings, Function<String, Path> file, boolean keyMayBeOpen) {
     this.settings = settings;
     files =
         new ClientTls.Sources(
             file.apply(PATH + ".certificate"),
             file.apply(PATH + ".key"),
             file.apply(PATH + ".ca"),
-            file.apply(PATH + ".crl"));
+            file.apply(PATH + ".crl"),
+            keyMayBeOpen);
   }
 
   /**

@@ -59,9 +59,11 @@ final class SecurityReader {
     String operatorFile = text(OPERATOR_TOKENS);
     List<String> hostNames = settings.words(SECURITY + ".host-names");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
-    Optional<Tls> tls = self == null ? Optional.empty() : tls(tlsFiles);
+    boolean keyMayBeOpen = settings.flag(SECURITY + ".allow-open-key-files");
+    Optional<Tls> tls = self == null ? Optional.empty() : tls(tlsFiles, keyMayBeOpen);
     Optional<ClientTls> clientTls =
-        new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null)).read(tls);
+        new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null), keyMayBeOpen)
+            .read(tls);
     if (self == null) {
       return NodeConfig.Security.NONE;
     }
@@ -123,7 +125,7 @@ final class SecurityReader {
     }
   }
 
-  private Optional<Tls> tls(List<String> files) {
+  private Optional<Tls> tls(List<String> files, boolean keyMayBeOpen) {
     if (files.stream().allMatch(String::isEmpty)) {
       return Optional.empty();
     }
@@ -133,7 +135,8 @@ final class SecurityReader {
     }
     try {
       return Optional.of(
-          Tls.read(Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2))));
+          Tls.read(
+              Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2)), keyMayBeOpen));
     } catch (IOException e) {
       settings.problem(TLS, e.getMessage());
       return Optional.empty();

@@ -35,7 +35,7 @@ public final class ClientTls implements X509TrustManager {
   private final Supplier<List<X509CRL>> revocations;
 
   /** Paths of the files for clients; null for a file that is not configured. */
-  public record Sources(Path certificate, Path key, Path ca, Path crl) {}
+  public record Sources(Path certificate, Path key, Path ca, Path crl, boolean keyMayBeOpen) {}
 
   /**
    * @param node supplies the certificate and the default CAs if no certificate is configured
@@ -46,7 +46,9 @@ public final class ClientTls implements X509TrustManager {
     own =
         shared != null
             ? shared::own
-            : file(from.certificate, () -> PemFiles.own(from.certificate, from.key));
+            : file(
+                from.certificate,
+                () -> PemFiles.own(from.certificate, from.key, from.keyMayBeOpen));
     Supplier<List<X509Certificate>> defaultCas = shared != null ? shared::cas : List::of;
     cas = from.ca == null ? defaultCas : file(from.ca, () -> PemFiles.cas(from.ca));
     revocations =

@@ -41,11 +41,11 @@ final class PemFiles {
   private PemFiles() {}
 
   /** Reads a certificate that is valid now, any intermediate CAs after it, and its key. */
-  static OwnCertificate own(Path certificate, Path key) throws IOException {
+  static OwnCertificate own(Path certificate, Path key, boolean keyMayBeOpen) throws IOException {
     List<X509Certificate> chain = certificates(certificate);
     requireOneValid(certificate, chain.subList(0, 1));
     PublicKey shown = chain.get(0).getPublicKey();
-    PrivateKey secret = key(key, shown);
+    PrivateKey secret = key(key, keyMayBeOpen, shown);
     try {
       if (!isPair(secret, shown)) {
         throw new IOException(key + ": is not the key of the certificate in " + certificate);
@@ -121,8 +121,8 @@ final class PemFiles {
     throw new IOException(file + ": the certificate " + problem);
   }
 
-  private static PrivateKey key(Path file, PublicKey shown) throws IOException {
-    String pem = SecretFile.read(file);
+  private static PrivateKey key(Path file, boolean mayBeOpen, PublicKey shown) throws IOException {
+    String pem = SecretFile.read(file, mayBeOpen);
     try {
       PEMDecoder.DERData key = PEMDecoder.decode(blocks(pem, "[A-Z ]*PRIVATE KEY").get(0));
       return switch (key.label()) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,12 +24,14 @@ public final class SecretFile {
    * @throws IOException if the file is unreadable or insecure; the message names it and says why
    */
   public static String read(Path file) throws IOException {
+    return read(file, false);
+  }
+
+  static String read(Path file, boolean mayBeOpen) throws IOException {
     requireReadable(file);
-    Set<PosixFilePermission> permissions = permissions(file);
-    if (permissions.contains(PosixFilePermission.OTHERS_READ)
-        || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-      throw new IOException(
-          file + ": is open to every user of this machine; close it: chmod 600 " + file);
+    Optional<String> exposure = mayBeOpen ? Optional.empty() : exposure(file);
+    if (exposure.isPresent()) {
+      throw new IOException(exposure.get());
     }
     if (Files.size(file) > LARGEST) {
       throw new IOException(file + ": is larger than " + (LARGEST >> 10) + " KiB");
@@ -38,6 +41,15 @@ public final class SecretFile {
     } catch (CharacterCodingException e) {
       throw new IOException(file + ": is not a text file", e);
     }
+  }
+
+  /** A message with advice if every user of the machine may read or write the file. */
+  public static Optional<String> exposure(Path file) throws IOException {
+    Set<PosixFilePermission> permissions = permissions(file);
+    return permissions.contains(PosixFilePermission.OTHERS_READ)
+            || permissions.contains(PosixFilePermission.OTHERS_WRITE)
+        ? Optional.of(file + ": is open to every user of this machine; close it: chmod 600 " + file)
+        : Optional.empty();
   }
 
   static void requireReadable(Path file) throws IOException {

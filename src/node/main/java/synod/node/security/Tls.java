@@ -50,11 +50,11 @@ public final class Tls implements Encryption {
   /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
   private volatile SSLContext context;
 
-  private Tls(Path certificate, Path key, Path ca) throws IOException {
+  private Tls(Path certificate, Path key, Path ca, boolean keyMayBeOpen) throws IOException {
     certificateFile = certificate.toAbsolutePath();
     keyFile = key.toAbsolutePath();
     caFile = ca.toAbsolutePath();
-    contents = new Reloadable<>(certificate, () -> load(certificate, key, ca));
+    contents = new Reloadable<>(certificate, () -> load(certificate, key, ca, keyMayBeOpen));
     context = context(contents.get());
   }
 
@@ -67,7 +67,13 @@ public final class Tls implements Encryption {
    * @throws IOException if a file is invalid; the message names it and says why
    */
   public static Tls read(Path certificate, Path key, Path ca) throws IOException {
-    return new Tls(certificate, key, ca);
+    return read(certificate, key, ca, false);
+  }
+
+  /** Like {@link #read(Path, Path, Path)}, but can accept a key file that is open to every user. */
+  public static Tls read(Path certificate, Path key, Path ca, boolean keyMayBeOpen)
+      throws IOException {
+    return new Tls(certificate, key, ca, keyMayBeOpen);
   }
 
   /**
@@ -84,8 +90,9 @@ public final class Tls implements Encryption {
     return isNew;
   }
 
-  private static Contents load(Path certificate, Path key, Path ca) throws IOException {
-    OwnCertificate own = PemFiles.own(certificate, key);
+  private static Contents load(Path certificate, Path key, Path ca, boolean keyMayBeOpen)
+      throws IOException {
+    OwnCertificate own = PemFiles.own(certificate, key, keyMayBeOpen);
     List<X509Certificate> cas = PemFiles.cas(ca);
     if (own.chain().stream().noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
       throw new IOException(certificate + ": was not issued by a CA in " + ca);
