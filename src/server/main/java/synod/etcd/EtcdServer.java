@@ -265,7 +265,7 @@ public final class EtcdServer {
     String path = Objects.requireNonNullElse(request.path(), "");
     boolean hasJson = served.contains(Service.JSON);
     if (isGrpc) {
-      grpc(request, stream, served.contains(Service.GRPC));
+      grpc(request, path, stream, served.contains(Service.GRPC));
     } else if (path.equals("/health") && (hasJson || served.contains(Service.MONITORING))) {
       health(request.response());
     } else if (path.equals("/version") && hasJson) {
@@ -281,8 +281,9 @@ public final class EtcdServer {
     }
   }
 
-  private void grpc(HttpServerRequest request, Clients.OpenStream stream, boolean isServed) {
-    String name = request.path().substring(1);
+  private void grpc(
+      HttpServerRequest request, String path, Clients.OpenStream stream, boolean isServed) {
+    String name = path.startsWith("/") ? path.substring(1) : path;
     Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
     if (method.isPresent()) {
       calls.open(request, stream, GRPC, method.get(), timeout(request));

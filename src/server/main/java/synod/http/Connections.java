@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.http.io.HttpExchange;
@@ -26,7 +24,9 @@ import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.NettyAdapter;
 import synod.http.io.Problem;
+import synod.http.io.RequestTarget;
 import synod.server.EventLoop;
+import synod.server.RequestMemory;
 import synod.server.Sockets;
 
 /**
@@ -41,6 +41,9 @@ final class Connections {
   /** Connections for probes and operators beyond the limit, while all others are busy. */
   static final int RESERVE = 64;
 
+  /** Limit on the headers of a request, each of which takes far more memory when parsed. */
+  static final int MAX_HEADERS = 100;
+
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
   /** All methods of HTTP; a resource refuses those that it doesn't support itself. */
@@ -50,6 +53,13 @@ final class Connections {
   private final EventLoop loop;
   private final Routes routes;
   private final int maxConnections;
+
+  // Memory for unfinished requests without their bodies. No kind can use up that of another.
+  // docs/operations.md lists the sum.
+  private final RequestMemory ofClients = new RequestMemory(10 << 20);
+  private final RequestMemory ofStrangers = new RequestMemory(3 << 20);
+  private final RequestMemory ofOperators = new RequestMemory(2 << 20);
+  private final RequestMemory ofProbes = new RequestMemory(1 << 20);
 
   /** Least recently used first. */
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
@@ -141,15 +151,35 @@ final class Connections {
   }
 
   /** Answers a request that came to a port whose server counts its connections itself. */
-  void requestElsewhere(
-      HttpServerRequest wire, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
+  void requestElsewhere(HttpServerRequest wire, boolean isMonitoringPort) {
     if (!isRefused(wire)) {
-      HttpExchange exchange = new HttpExchange(loop, wire, ended -> {});
-      router.apply(exchange.request()).thenAccept(exchange::send);
+      serve(new HttpExchange(loop, wire, ended -> {}), isMonitoringPort);
     }
   }
 
+  private void serve(HttpExchange exchange, boolean isMonitoringPort) {
+    HttpRequest request = exchange.request();
+    RequestMemory memory;
+    if (RequestTarget.path(request).startsWith("/health/")) {
+      memory = ofProbes;
+    } else if (isMonitoringPort || routes.isForOperators(request)) {
+      memory = ofOperators;
+    } else {
+      memory = routes.isAuthenticated(request) ? ofClients : ofStrangers;
+    }
+    exchange.serve(memory, isMonitoringPort ? routes::monitor : routes::answer);
+  }
+
   private boolean isRefused(HttpServerRequest wire) {
+    if (wire.headers().entries().size() > MAX_HEADERS) {
+      refuse(
+          wire,
+          Problem.plain(
+              431,
+              "Request Header Fields Too Large",
+              "a request may have at most " + MAX_HEADERS + " headers"));
+      return true;
+    }
     if (!METHODS.contains(wire.method().name())) {
       refuse(wire, Problem.plain(501, "Not Implemented", "there is no method of this name"));
       return true;
@@ -187,7 +217,7 @@ final class Connections {
               .toResponse());
       return;
     }
-    routes.answer(exchange.request()).thenAccept(exchange::send);
+    serve(exchange, false);
   }
 
   /**

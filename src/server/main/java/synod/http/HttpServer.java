@@ -138,8 +138,8 @@ public final class HttpServer {
                   callers,
                   requests,
                   budgets.answers(),
-                  wire -> connections.requestElsewhere(wire, routes::answer),
-                  wire -> connections.requestElsewhere(wire, routes::monitor)));
+                  wire -> connections.requestElsewhere(wire, false),
+                  wire -> connections.requestElsewhere(wire, true)));
         });
   }
 

@@ -167,7 +167,7 @@ final class Routes {
             services.members(),
             services.config().timing().requestTimeoutMax());
     login = new LoginHandler(gateway, authorization, callers, options);
-    sessions = new SessionHandler(gateway, bodies, options);
+    sessions = new SessionHandler(gateway, reads, bodies, options);
     watch = new WatchHandler(services, gateway, budgets.answers());
     compact = new CompactHandler(gateway, options);
     leader = new LeaderHandler(services, options);
@@ -232,6 +232,11 @@ final class Routes {
    */
   boolean isForOperators(HttpRequest request) {
     return FOR_OPERATORS.contains(RequestTarget.path(request));
+  }
+
+  /** Whether the request has valid credentials, or the node requires none. */
+  boolean isAuthenticated(HttpRequest request) {
+    return authorization.isAuthenticated(request);
   }
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {

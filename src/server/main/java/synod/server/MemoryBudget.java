@@ -1,13 +1,12 @@
 package synod.server;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A limit on the memory of large responses. A response reserves memory before its data is read from
@@ -29,7 +28,7 @@ public final class MemoryBudget {
   private long inUse;
 
   private final Set<Reservation> reservations = new LinkedHashSet<>();
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final Set<Waiting> waiting = new LinkedHashSet<>();
 
   private boolean isTicking;
 
@@ -124,13 +123,39 @@ public final class MemoryBudget {
     CompletableFuture<Reservation> reservation = new CompletableFuture<>();
     loop.execute(
         () -> {
-          waiting.add(new Waiting(bytes, reservation));
+          Waiting entry = new Waiting(bytes, reservation);
+          waiting.add(entry);
+          reservation.exceptionally(
+              failure -> {
+                loop.execute(() -> waiting.remove(entry));
+                return null;
+              });
           admit();
           if (!waiting.isEmpty() && !isTicking) {
             isTicking = true;
             loop.after(TICK, this::tick);
           }
         });
+    return reservation;
+  }
+
+  /**
+   * Like {@link #reserve(long)}, with a limit on the wait.
+   *
+   * @param late supplies the failure of the future when the time is up
+   */
+  public CompletableFuture<Reservation> reserve(
+      long bytes, Duration timeout, Supplier<RuntimeException> late) {
+    CompletableFuture<Reservation> reservation = reserve(bytes);
+    if (!reservation.isDone()) {
+      long timer =
+          loop.vertx()
+              .setTimer(
+                  Math.max(1, timeout.toMillis()),
+                  id -> reservation.completeExceptionally(late.get()));
+      // The timer would keep the reservation, and with it the request, in memory.
+      reservation.whenComplete((reserved, failure) -> loop.vertx().cancelTimer(timer));
+    }
     return reservation;
   }
 
@@ -154,11 +179,12 @@ public final class MemoryBudget {
   }
 
   private void admit() {
-    while (!waiting.isEmpty()
-        && (waiting.peek().reservation.isDone()
-            || inUse == 0
-            || inUse + waiting.peek().bytes <= size)) {
-      Waiting next = waiting.remove();
+    while (!waiting.isEmpty()) {
+      Waiting next = waiting.iterator().next();
+      if (inUse > 0 && inUse + next.bytes > size) {
+        return;
+      }
+      waiting.remove(next);
       if (!next.reservation.isDone()) {
         next.reservation.complete(add(next.bytes));
       }
@@ -166,6 +192,7 @@ public final class MemoryBudget {
   }
 
   private void tick() {
+    admit(); // The first in the queue may have given up.
     if (waiting.isEmpty()) {
       isTicking = false;
       return;
@@ -179,9 +206,5 @@ public final class MemoryBudget {
       }
     }
     loop.after(TICK, this::tick);
-  }
-
-  public EventLoop loop() {
-    return loop;
   }
 }

@@ -6,6 +6,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,9 +27,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.Compare;
+import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.TxnRequest;
@@ -275,5 +282,69 @@ class HostileClientsTest {
     } catch (Exception e) {
       throw new AssertionError(e);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CONNECT,", "POST, ?query", "POST, *"})
+  void aCallWithoutAPathIsUnknown(String method, String path) throws Exception {
+    RawHttp2 client = connect(WINDOW);
+    assertThat(client.ending(client.open(method, path, "content-type", "application/grpc")))
+        .startsWith("12 unknown method");
+  }
+
+  @Test
+  void anEmptyRequestNeedsRoomToo() throws Exception {
+    HttpRequest empty =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.etcd() + "/v3/lease/leases"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .header("Authorization", TOKEN)
+            .POST(BodyPublishers.noBody())
+            .build();
+    Runnable undo = leaveRequestMemory(0);
+    try {
+      assertThat(HttpClient.newHttpClient().send(empty, BodyHandlers.ofString()).body())
+          .contains("too many requests");
+    } finally {
+      undo.run();
+    }
+  }
+
+  @Test
+  void aCancelledObserverCountsUntilItsReadIsDone() throws Exception {
+    ByteString name = ByteString.copyFromUtf8("election");
+    PutRequest.Builder leader =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("election/1"));
+    assertThat(
+            call("KV/Put", TOKEN, leader.setValue(ByteString.copyFrom(new byte[12_000])).build()))
+        .isEqualTo(OK);
+    MemoryBudget answers = resources.answers();
+    MemoryBudget.Reservation all = answers.reserve(answers.size()).get(20, TimeUnit.SECONDS);
+    try {
+      RawHttp2 client = connect(WINDOW);
+      int stream =
+          client.open(
+              "POST",
+              "/v3electionpb.Election/Observe",
+              "content-type",
+              "application/grpc",
+              "token",
+              TOKEN);
+      client.send(stream, LeaderRequest.newBuilder().setName(name).build(), true);
+      client.endings();
+      EtcdServerTest.await(
+          () ->
+              CompletableFuture.supplyAsync(() -> answers.tryReserve(0), resources.loop()).join()
+                  == null);
+      client.cancel(stream);
+      client.endings();
+      assertThat(heldBytes()).isPositive();
+    } finally {
+      all.release();
+    }
+    EtcdServerTest.await(() -> heldBytes() == 0);
+  }
+
+  private static long heldBytes() {
+    return CompletableFuture.supplyAsync(resources.requests()::held, resources.loop()).join();
   }
 }

@@ -54,8 +54,10 @@ final class RawHttp2 implements AutoCloseable {
 
   /** Sends the headers of a request; further headers are given as names and values. */
   int open(String method, String path, String... more) throws IOException, Http2Exception {
-    Http2Headers headers =
-        new DefaultHttp2Headers().method(method).scheme("http").authority("localhost").path(path);
+    Http2Headers headers = new DefaultHttp2Headers().method(method).authority("localhost");
+    if (!method.equals("CONNECT")) {
+      headers.scheme("http").path(path);
+    }
     for (int i = 0; i < more.length; i += 2) {
       headers.add(more[i], more[i + 1]);
     }

@@ -1,8 +1,10 @@
 package synod.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ class AuthorizationHttpTest {
   private static final String WRITE = "writer-0123456789";
   private static final String CHAOS = "wrecker-0123456789";
   private static final String BACKUP = "keeper-0123456789";
+  private static final String TEMPORARY = "temporary-0123456789";
 
   @TempDir private static Path directory;
   private static AccessTokens tokens;
@@ -177,6 +180,52 @@ class AuthorizationHttpTest {
         new ServerFixture(ServerFixture.config(0, NodeConfig.Security.NONE))) {
       assertThat(send(byDefault, "GET", "/v1/chaos").problem()).isEqualTo("chaos-off");
       assertThat(send(byDefault, "GET", "/v1/status").status()).isEqualTo(200);
+    }
+  }
+
+  private static void setTemporaryToken(boolean isValid) {
+    Path file = directory.resolve("tokens");
+    String line = "write " + TEMPORARY + "\n";
+    try {
+      Files.writeString(file, Files.readString(file).replace(line, "") + (isValid ? line : ""));
+      tokens.renew();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void aTokenThatIsWithdrawnBeforeTheBodyArrivesWritesNothing() throws IOException {
+    setTemporaryToken(true);
+    try (Socket socket = server.connect()) {
+      String head =
+          "PUT /v1/kv/late HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\nExpect: 100-continue\r\n";
+      socket
+          .getOutputStream()
+          .write((head.formatted(TEMPORARY) + "Content-Length: 1\r\n\r\n").getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8)).endsWith(" 100");
+      setTemporaryToken(false);
+      socket.getOutputStream().write('v');
+      socket.shutdownOutput();
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .contains("HTTP/1.1 401");
+    }
+    assertThat(server.get("/v1/kv/late", bearer(READ)).status()).isEqualTo(404);
+  }
+
+  @Test
+  void aTokenIsCheckedAgainAfterAWaitForARevision() {
+    setTemporaryToken(true);
+    server.gateway.answer =
+        request -> {
+          setTemporaryToken(false);
+          return server.gateway.serve(request);
+        };
+    try {
+      String target = "/v1/kv/a?consistency=stale&min-revision=1000&timeout=50ms";
+      assertThat(server.get(target, bearer(TEMPORARY)).status()).isEqualTo(401);
+    } finally {
+      server.gateway.answer = null;
     }
   }
 }

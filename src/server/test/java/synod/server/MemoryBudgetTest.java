@@ -74,6 +74,26 @@ class MemoryBudgetTest {
     last.get(10, TimeUnit.SECONDS);
   }
 
+  @Test
+  void aReservationThatIsGivenUpLeavesNeitherATimerNorAPlaceInTheQueue() throws Exception {
+    budget.reserve(60).get(10, TimeUnit.SECONDS);
+    AtomicBoolean hasTimerRun = new AtomicBoolean();
+    CompletableFuture<MemoryBudget.Reservation> rest = new CompletableFuture<>();
+    LOOP.execute(
+        () -> {
+          Supplier<RuntimeException> late =
+              () -> {
+                hasTimerRun.set(true);
+                return new IllegalStateException();
+              };
+          budget.reserve(60, Duration.ofMillis(1), late).cancel(false);
+          LOOP.after(Duration.ofMillis(20), () -> rest.complete(budget.tryReserve(40)));
+        });
+
+    assertThat(rest.get(10, TimeUnit.SECONDS)).isNotNull();
+    assertThat(hasTimerRun).isFalse();
+  }
+
   /** Waits until the loop has run all queued tasks. */
   private static void onLoop() throws Exception {
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -1,11 +1,13 @@
 package synod.node.service;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.model.AccessControl;
 import synod.model.KeyRange;
+import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
@@ -26,6 +28,9 @@ import synod.node.status.NodeStatus;
 public final class ClientGateway {
   /** The number of keys of each lease that a user must be allowed to read to list the leases. */
   private static final int KEYS_CHECKED = 16;
+
+  /** The bytes that checking a list of leases may take in addition to the list. */
+  public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * KvLimits.MAX_KEY_BYTES;
 
   private final LocalGateway gateway;
   private final NodeStatus status;
@@ -88,18 +93,43 @@ public final class ClientGateway {
   /** As in etcd, a user may list the leases only if none of them has keys of other users. */
   private CompletionStage<Outcome> ifAllReadable(
       Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
-    CompletionStage<Outcome> last = CompletableFuture.completedFuture(list);
-    for (Query.OpenLease lease : leases) {
-      Operation read =
-          new Operation.StaleRead(new Query.GetLease(lease.id(), new byte[0], KEYS_CHECKED), 0);
-      last =
-          last.thenCompose(
-              before ->
-                  before instanceof Outcome.Answered
-                      ? submit(client, read, null, timeout)
-                      : CompletableFuture.completedFuture(before));
+    CompletableFuture<Outcome> refusal = new CompletableFuture<>();
+    checkNext(client, leases.iterator(), System.nanoTime() + timeout.toNanos(), refusal);
+    return refusal.thenApply(refused -> refused == null ? list : refused);
+  }
+
+  /**
+   * Checks one lease at a time, so that the memory does not depend on their number.
+   *
+   * @param refusal completed with null if all leases pass
+   */
+  private void checkNext(
+      Principal client,
+      Iterator<Query.OpenLease> leases,
+      long deadline,
+      CompletableFuture<Outcome> refusal) {
+    Duration left = Duration.ofNanos(deadline - System.nanoTime());
+    if (!leases.hasNext()) {
+      refusal.complete(null);
+    } else if (left.toMillis() < 1) {
+      refusal.complete(
+          new Outcome.Refused(
+              Outcome.Reason.UNAVAILABLE,
+              "the permissions for the leases were not checked within the timeout"));
+    } else {
+      Query keys = new Query.GetLease(leases.next().id(), new byte[0], KEYS_CHECKED);
+      submit(client, new Operation.StaleRead(keys, 0), null, left)
+          .whenComplete(
+              (outcome, failure) -> {
+                if (failure != null) {
+                  refusal.completeExceptionally(failure);
+                } else if (outcome instanceof Outcome.Answered) {
+                  checkNext(client, leases, deadline, refusal);
+                } else {
+                  refusal.complete(outcome);
+                }
+              });
     }
-    return last.thenApply(outcome -> outcome instanceof Outcome.Answered ? list : outcome);
   }
 
   private Outcome checked(Principal client, Outcome outcome) {

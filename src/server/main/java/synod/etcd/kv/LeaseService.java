@@ -148,6 +148,11 @@ public final class LeaseService {
       }
 
       @Override
+      public CompletionStage<?> background() {
+        return last;
+      }
+
+      @Override
       public void end() {
         last.thenRun(answers::end);
       }
@@ -187,21 +192,17 @@ public final class LeaseService {
     LeaseTimeToLiveResponse.Builder answer =
         LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
     return request.getKeys()
-        ? withMemory(
-            new Query.GetLease(request.getID(), FIRST, 0),
-            call,
-            () -> read(request, FIRST, answer, call))
+        ? withMemory(call, () -> read(request, FIRST, answer, call))
         : read(request, FIRST, answer, call).thenApply(Answer::new);
   }
 
   /**
-   * Reserves memory for an answer with as many keys as a lease has, or with all leases.
-   *
-   * @param small read first, so that no memory is reserved while there is no leader
+   * Reserves memory for an answer with as many keys as a lease has, or with all leases. A small
+   * read comes first, so that no memory is reserved while there is no leader.
    */
   private <A extends Message> CompletionStage<Answer<A>> withMemory(
-      Query small, Answers<?> call, Supplier<CompletionStage<A>> answer) {
-    return read(small, call)
+      Answers<?> call, Supplier<CompletionStage<A>> answer) {
+    return read(new Query.GetLease(0, FIRST, 0), call)
         .thenCompose(
             heard -> RangeReader.reserve(resources, KvLimits.MAX_LEASE_SIZE, call.timeout()))
         .thenCompose(
@@ -247,8 +248,7 @@ public final class LeaseService {
 
   public CompletionStage<Answer<LeaseLeasesResponse>> list(
       LeaseLeasesRequest request, Answers<?> call) {
-    return withMemory(
-        new Query.ListLeases(0, 1), call, () -> listBehind(0, new ArrayList<>(), call));
+    return withMemory(call, () -> listBehind(0, new ArrayList<>(), call));
   }
 
   private CompletionStage<LeaseLeasesResponse> listBehind(
@@ -269,6 +269,9 @@ public final class LeaseService {
   }
 
   private CompletionStage<Query.Answer> read(Query query, Answers<?> call) {
+    if (call.isOver()) {
+      return CompletableFuture.failedFuture(EtcdError.STOPPED);
+    }
     return resources
         .gateway()
         .submit(call.principal(), new Operation.LinearizableRead(query), null, call.timeout())

@@ -242,13 +242,7 @@ public final class RangeReader {
   /** Waits for memory for an answer; refuses the call if there is none in time. */
   static CompletionStage<MemoryBudget.Reservation> reserve(
       SharedResources resources, long bytes, Duration timeout) {
-    CompletableFuture<MemoryBudget.Reservation> reservation = resources.answers().reserve(bytes);
-    if (!reservation.isDone()) {
-      resources
-          .loop()
-          .after(timeout, () -> reservation.completeExceptionally(EtcdError.TOO_MANY_REQUESTS));
-    }
-    return reservation;
+    return resources.answers().reserve(bytes, timeout, () -> EtcdError.TOO_MANY_REQUESTS);
   }
 
   /** Several queries while they are being answered, one after the other. */

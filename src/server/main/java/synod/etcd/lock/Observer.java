@@ -29,6 +29,10 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   private final Answers<LeaderResponse> answers;
   private LeaderRequest election;
   private WatchCall watch;
+
+  /** The latest read of the election's leader. */
+  private CompletionStage<Void> reading = DONE;
+
   private boolean isLooking;
   private boolean hasChanged;
 
@@ -68,6 +72,11 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   public void end() {}
 
   @Override
+  public CompletionStage<?> background() {
+    return reading;
+  }
+
+  @Override
   public void close() {
     if (watch != null) {
       watch.close();
@@ -75,24 +84,25 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   }
 
   private void look() {
+    if (answers.isOver()) {
+      return;
+    }
     if (isLooking) {
       hasChanged = true;
       return;
     }
     isLooking = true;
-    elections
-        .first(election.getName(), answers)
-        .thenCompose(this::tell)
-        .whenComplete(
-            (told, failure) -> {
-              isLooking = false;
-              if (failure != null) {
-                answers.fail(failure);
-              } else if (hasChanged && !answers.isOver()) {
-                hasChanged = false;
-                look();
-              }
-            });
+    reading = elections.first(election.getName(), answers).thenCompose(this::tell);
+    reading.whenComplete(
+        (told, failure) -> {
+          isLooking = false;
+          if (failure != null) {
+            answers.fail(failure);
+          } else if (hasChanged) {
+            hasChanged = false;
+            look();
+          }
+        });
   }
 
   private CompletionStage<Void> tell(Answer<RangeResponse> found) {

@@ -22,6 +22,14 @@ public interface Requests<Q> {
     return true;
   }
 
+  /**
+   * The work that continues after {@link #take} has completed. A cancelled call counts against the
+   * limits on memory until it is done.
+   */
+  default CompletionStage<?> background() {
+    return DONE;
+  }
+
   /** The client will send no more. */
   void end();
 

@@ -237,7 +237,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     Requirement needed = method.needed().apply(request);
     calls.access().require(needed, caller, wire);
     stream.setRepeatable(method.isStream() || needed.isReadOnly());
-    long retained = ParseBudget.retainedBy(request);
+    // Even an empty request must be refused while cancelled calls have used up the memory.
+    long retained = Math.max(1, ParseBudget.retainedBy(request));
     hold(retained);
     working = retained;
     isBusy = true;
@@ -585,6 +586,11 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     List<Outgoing> dropped = List.copyOf(answers);
     answers.clear();
     requests.close();
+    CompletableFuture<?> background = requests.background().toCompletableFuture();
+    if (!background.isDone()) {
+      memory().count(client, stream.bytes());
+      background.whenComplete((done, failure) -> calls.execute(() -> hold(-stream.bytes())));
+    }
     dropped.forEach(Outgoing::release);
     forget();
   }

@@ -2,10 +2,8 @@ package synod.etcd.watch;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -66,7 +64,7 @@ public final class Watches {
   private boolean isReading;
 
   /** Watches that wait to read for themselves, each one page at a time. */
-  private final Deque<Watcher> behind = new ArrayDeque<>();
+  private final Set<Watcher> behind = new LinkedHashSet<>();
 
   private int catchingUp;
 
@@ -118,6 +116,7 @@ public final class Watches {
   void remove(Watcher watcher) {
     retained.release(watcher.call().client(), watcher.bytes());
     watcher.close();
+    behind.remove(watcher);
     leave(watcher);
   }
 
@@ -262,7 +261,8 @@ public final class Watches {
 
   private void readForNext() {
     while (catchingUp < MAX_CATCHING_UP && !behind.isEmpty()) {
-      Watcher watcher = behind.remove();
+      Watcher watcher = behind.iterator().next();
+      behind.remove(watcher);
       if (watcher.call().isBackedUp()) {
         watcher.call().whenDrained().thenRun(() -> proceed(watcher));
       } else if (!watcher.isClosed()) {

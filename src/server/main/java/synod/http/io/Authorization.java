@@ -57,6 +57,12 @@ public final class Authorization {
     if (needed == Requirement.CHAOS && !security.chaosOverHttp()) {
       throw chaosOff();
     }
+    request.setAccessCheck(() -> require(needed, request));
+  }
+
+  /** Whether the request has valid credentials, or the node requires none. */
+  public boolean isAuthenticated(HttpRequest request) {
+    return caller(request).check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED;
   }
 
   private Caller caller(HttpRequest request) {

@@ -85,6 +85,7 @@ public final class Bodies {
     return body.whole
         .thenCompose(
             arrived -> {
+              request.checkAccess();
               T parsed = parse.apply(body.takeAll());
               if (!body.hold(overhead.applyAsLong(parsed))) {
                 throw noRoom();
@@ -118,7 +119,7 @@ public final class Bodies {
     }
   }
 
-  private static Problem noRoom() {
+  static Problem noRoom() {
     return new Problem(
         Problem.Type.OVERLOADED, "this node has no room for more requests of this client now");
   }

@@ -7,16 +7,22 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import synod.model.Principal;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 import synod.server.Sockets;
 
 /**
  * One request and its response, which is sent as fast as the client reads it. Belongs to the event
  * loop.
+ *
+ * <p>A request counts against a limit on memory until its response has ended and its handler is
+ * idle. A client that disconnects therefore cannot leave unlimited work behind.
  */
 public final class HttpExchange implements HttpRequest.Body {
   /**
@@ -26,10 +32,19 @@ public final class HttpExchange implements HttpRequest.Body {
   public static final int PART_BYTES = 16 << 10;
 
   private final EventLoop loop;
-  private final HttpServerRequest wire;
-  private final HttpServerResponse response;
   private final HttpRequest request;
   private final long announced;
+
+  /** Null after a disconnect, so that a busy handler does not keep the connection in memory. */
+  private HttpServerRequest wire;
+
+  private HttpServerResponse response;
+
+  /** Whether the handler is building the response or a piece of it. */
+  private boolean isHandlerBusy;
+
+  /** Releases the memory that the request counts against. */
+  private Runnable releaseRequest = () -> {};
 
   /** Null if the body isn't wanted; then it is read and discarded, up to a limit. */
   private HttpRequest.Reader reader;
@@ -51,7 +66,7 @@ public final class HttpExchange implements HttpRequest.Body {
   private int sent;
   private Future<Void> lastPart = Future.succeededFuture();
   private ResponseStream stream;
-  private Runnable afterStream;
+  private Runnable afterStream = () -> {};
   private boolean ended;
 
   private final Consumer<HttpExchange> whenEnded;
@@ -65,14 +80,16 @@ public final class HttpExchange implements HttpRequest.Body {
     this.wire = wire;
     response = wire.response();
     MultiMap headers = wire.headers();
+    String target = Objects.requireNonNullElse(wire.uri(), ""); // CONNECT has none in HTTP/2.
     request =
         new HttpRequest(
-            wire.method().name(), wire.uri(), headers, this, wire.remoteAddress().hostAddress());
+            wire.method().name(), target, headers, this, wire.remoteAddress().hostAddress());
     // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
     announced = announced(headers, isHttp2() ? -1 : 0);
     hasArrived = announced == 0 && !isHttp2();
     if (isHttp2()) {
       NettyAdapter.guardUpgrade(wire.connection());
+      response.closeHandler(closed -> abandoned());
     }
     if (!hasArrived) {
       awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
@@ -104,6 +121,9 @@ public final class HttpExchange implements HttpRequest.Body {
    * Closes the connection, or in HTTP/2 only this stream: other requests may share the connection.
    */
   private void cutOff() {
+    if (wire == null) {
+      return;
+    }
     if (isHttp2()) {
       response.reset(ended ? Http2Error.NO_ERROR.code() : Http2Error.CANCEL.code());
       abandoned();
@@ -176,19 +196,54 @@ public final class HttpExchange implements HttpRequest.Body {
   /** The client has disconnected. */
   private void abandoned() {
     if (!ended) {
-      request.disconnected();
       finish();
+      wire = null;
+      response = null;
+      request.disconnected();
     }
   }
 
   // Response
 
-  /** Sends the response, once. Any thread may call. */
-  public void send(HttpResponse answer) {
-    loop.execute(() -> begin(answer));
+  /** Sends the handler's response, or 503 if the memory has no room for the request. */
+  public void serve(
+      RequestMemory memory, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+    long bytes = request.heapBytes();
+    if (!memory.hold(request.client(), bytes)) {
+      send(Bodies.noRoom().toResponse());
+      return;
+    }
+    releaseRequest = () -> memory.release(request.client(), bytes);
+    await(handler.apply(request), this::send);
   }
 
-  private void begin(HttpResponse answer) {
+  /** Waits for the handler, and continues on the event loop. */
+  private <T> void await(CompletionStage<T> work, Consumer<T> then) {
+    isHandlerBusy = true;
+    work.whenComplete(
+        (result, failure) ->
+            loop.execute(
+                () -> {
+                  isHandlerBusy = false;
+                  if (failure == null) {
+                    then.accept(result);
+                  } else {
+                    cutOff();
+                  }
+                  releaseIfDone();
+                }));
+  }
+
+  private void releaseIfDone() {
+    if (ended && !isHandlerBusy) {
+      releaseRequest.run();
+      afterStream.run();
+      releaseRequest = afterStream = () -> {};
+    }
+  }
+
+  /** Sends the response, once. */
+  public void send(HttpResponse answer) {
     stream = answer.stream();
     afterStream = answer.afterStream();
     keep(answer.reservation(), this::cutOff);
@@ -252,13 +307,11 @@ public final class HttpExchange implements HttpRequest.Body {
   }
 
   private void take(CompletionStage<ResponseStream.Piece> coming) {
-    coming.whenComplete((next, failure) -> loop.execute(() -> taken(next, failure)));
+    await(coming, this::taken);
   }
 
-  private void taken(ResponseStream.Piece next, Throwable failure) {
-    if (failure != null) {
-      cutOff();
-    } else if (next == null) {
+  private void taken(ResponseStream.Piece next) {
+    if (next == null) {
       if (!ended) {
         end(response.end());
       }
@@ -358,9 +411,13 @@ public final class HttpExchange implements HttpRequest.Body {
   }
 
   private void finish() {
+    if (ended) {
+      return;
+    }
     ended = true;
     release();
     closeStream();
+    releaseIfDone();
     whenEnded.accept(this);
   }
 
@@ -368,7 +425,6 @@ public final class HttpExchange implements HttpRequest.Body {
     if (stream != null) {
       stream.close();
       stream = null;
-      afterStream.run();
     }
   }
 }

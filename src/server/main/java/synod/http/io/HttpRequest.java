@@ -1,6 +1,7 @@
 package synod.http.io;
 
 import io.vertx.core.MultiMap;
+import java.util.Map;
 import java.util.Optional;
 import synod.model.Principal;
 import synod.server.Caller;
@@ -25,6 +26,12 @@ public final class HttpRequest {
     void broken();
   }
 
+  /** Approximate heap size of a request and of its handler's futures. */
+  private static final int BASE_BYTES = 2 << 10;
+
+  /** Heap size of a header without its text. */
+  private static final int HEADER_BYTES = 160;
+
   private final String method;
   private final String target;
   private final MultiMap headers;
@@ -38,6 +45,11 @@ public final class HttpRequest {
 
   /** Runs if the client disconnects before the response. */
   private Runnable whenDisconnected = () -> {};
+
+  private boolean isDisconnected;
+
+  /** Repeats the last check of the caller's permissions. */
+  private Runnable accessCheck = () -> {};
 
   /**
    * @param target path and query as sent, percent-encoded
@@ -92,9 +104,39 @@ public final class HttpRequest {
     return body;
   }
 
-  /** Sets a task to run if the client disconnects before the response; replaces an earlier one. */
+  void setAccessCheck(Runnable check) {
+    accessCheck = check;
+  }
+
+  /**
+   * Checks the caller's permissions again after a wait, during which a token may have been
+   * withdrawn. Any thread may call.
+   *
+   * @throws Problem if the request is no longer allowed
+   */
+  public void checkAccess() {
+    accessCheck.run();
+  }
+
+  /** An estimate of the heap that the request and its handler take without the body, in bytes. */
+  long heapBytes() {
+    // The target is kept as text, and as the keys that are decoded from it.
+    long bytes = BASE_BYTES + 2L * target.length();
+    for (Map.Entry<String, String> header : headers) {
+      bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+    }
+    return bytes;
+  }
+
+  /**
+   * Sets a task to run if the client disconnects before the end of the response, and replaces an
+   * earlier one. The task runs at once if the client has already disconnected.
+   */
   public void onDisconnect(Runnable task) {
     whenDisconnected = task;
+    if (isDisconnected) {
+      task.run();
+    }
   }
 
   /** Sets whether the request only waits; then its connection may be closed for a new one. */
@@ -107,6 +149,7 @@ public final class HttpRequest {
   }
 
   void disconnected() {
+    isDisconnected = true;
     whenDisconnected.run();
   }
 }

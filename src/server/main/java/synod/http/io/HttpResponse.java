@@ -84,7 +84,7 @@ public final class HttpResponse {
     return this;
   }
 
-  /** Sets a task for the event loop, for when the stream is closed. */
+  /** Sets a task for the event loop, for when the stream is closed and builds no more pieces. */
   void afterStream(Runnable task) {
     afterStream = task;
   }
@@ -133,10 +133,11 @@ public final class HttpResponse {
       long bytes,
       Duration timeout,
       Supplier<CompletionStage<HttpResponse>> make) {
-    CompletableFuture<MemoryBudget.Reservation> reservation = budget.reserve(bytes);
-    if (!reservation.isDone()) {
+    CompletableFuture<MemoryBudget.Reservation> reservation =
+        budget.reserve(bytes, timeout, HttpResponse::full);
+    boolean waits = !reservation.isDone();
+    if (waits) {
       request.onDisconnect(() -> reservation.completeExceptionally(full()));
-      budget.loop().after(timeout, () -> reservation.completeExceptionally(full()));
       request.setWaiting(true);
       reservation.whenComplete((reserved, failure) -> request.setWaiting(false));
     }
@@ -144,7 +145,13 @@ public final class HttpResponse {
         reserved ->
             // As a stage of its own, so that the memory is released if it throws, too.
             reservation
-                .thenCompose(same -> make.get())
+                .thenCompose(
+                    same -> {
+                      if (waits) {
+                        request.checkAccess();
+                      }
+                      return make.get();
+                    })
                 .whenComplete(
                     (response, failure) -> {
                       if (failure == null) {

@@ -31,6 +31,9 @@ public final class LeaseHandler {
 
   private static final int DEFAULT_LIMIT = 100;
 
+  /** Memory for one lease of a list and its JSON. */
+  private static final int ENTRY_MEMORY = 512;
+
   private final ClientGateway gateway;
   private final Reads reads;
   private final RequestOptions options;
@@ -141,20 +144,18 @@ public final class LeaseHandler {
     Query query =
         new Query.ListLeases(
             after == null ? 0 : LeaseId.parse("query parameter after", after), limit(target));
-    return gateway
-        .submit(
-            request.principal(),
-            options.read(target, query),
-            null,
-            options.timeout(request, target))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Answered answered
-                  && answered.answer() instanceof Query.LeasesAnswer page) {
-                return Json.response(200, Page.of(page));
-              }
-              throw Problems.of(outcome);
-            });
+    return reads.large(
+        request,
+        options.read(target, query),
+        (long) ENTRY_MEMORY * limit(target) + ClientGateway.LEASE_CHECK_MEMORY,
+        options.timeout(request, target),
+        outcome -> {
+          if (outcome instanceof Outcome.Answered answered
+              && answered.answer() instanceof Query.LeasesAnswer page) {
+            return CompletableFuture.completedFuture(Json.response(200, Page.of(page)));
+          }
+          throw Problems.of(outcome);
+        });
   }
 
   /**

@@ -82,6 +82,7 @@ public final class Reads {
         .thenCompose(
             isThere -> {
               request.setWaiting(false);
+              request.checkAccess();
               return isThere
                   ? gateway.submit(client, read, null, timeout)
                   : CompletableFuture.completedFuture(

@@ -3,6 +3,7 @@ package synod.http.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -34,6 +35,9 @@ public final class SessionHandler {
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(10);
   private static final int DEFAULT_LIMIT = 100;
 
+  /** Memory for one session of a list and its JSON. */
+  private static final int ENTRY_MEMORY = 1024;
+
   /**
    * The sequence number for closing a session: after all others, so that the request needs no more
    * than the session's id, and acknowledges all of its results.
@@ -41,10 +45,12 @@ public final class SessionHandler {
   private static final long LAST_SEQUENCE = Long.MAX_VALUE;
 
   private final ClientGateway gateway;
+  private final Reads reads;
   private final Bodies bodies;
   private final RequestOptions options;
 
-  public SessionHandler(ClientGateway gateway, Bodies bodies, RequestOptions options) {
+  public SessionHandler(ClientGateway gateway, Reads reads, Bodies bodies, RequestOptions options) {
+    this.reads = reads;
     this.gateway = gateway;
     this.bodies = bodies;
     this.options = options;
@@ -104,25 +110,24 @@ public final class SessionHandler {
   public CompletionStage<HttpResponse> list(HttpRequest request, RequestTarget target) {
     String client = target.text("client");
     String after = target.text("after");
+    int limit = (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
     Query query =
         new Query.ListSessions(
             client == null ? "" : client,
             after == null ? null : RequestOptions.sessionId("query parameter after", after),
-            (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT));
-    return gateway
-        .submit(
-            request.principal(),
-            options.read(target, query),
-            null,
-            options.timeout(request, target))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Answered answered
-                  && answered.answer() instanceof Query.SessionsAnswer page) {
-                return Json.response(200, Page.of(page));
-              }
-              throw Problems.of(outcome);
-            });
+            limit);
+    return reads.large(
+        request,
+        options.read(target, query),
+        (long) ENTRY_MEMORY * limit,
+        options.timeout(request, target),
+        outcome -> {
+          if (outcome instanceof Outcome.Answered answered
+              && answered.answer() instanceof Query.SessionsAnswer page) {
+            return CompletableFuture.completedFuture(Json.response(200, Page.of(page)));
+          }
+          throw Problems.of(outcome);
+        });
   }
 
   public CompletionStage<HttpResponse> keepAlive(

@@ -26,7 +26,6 @@ import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 import synod.model.KeyChange;
 import synod.model.KvLimits;
-import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -82,9 +81,9 @@ public final class WatchHandler {
   /**
    * What a client watches.
    *
-   * @param client who must be allowed to read it all the time
+   * @param request whose sender must be allowed to read it all the time
    */
-  private record Scope(Principal client, byte[] prefix) {}
+  private record Scope(HttpRequest request, byte[] prefix) {}
 
   /**
    * A client's position.
@@ -125,8 +124,7 @@ public final class WatchHandler {
               if (from > 0 && from <= page.compacted()) {
                 throw compacted(page);
               }
-              return stream(
-                  new Scope(request.principal(), prefix), from == 0 ? page.revision() + 1 : from);
+              return stream(new Scope(request, prefix), from == 0 ? page.revision() + 1 : from);
             });
   }
 
@@ -235,8 +233,9 @@ public final class WatchHandler {
     if (at.isBehind()) {
       return read(scope, at);
     }
-    return status
-        .reached(at.next())
+    CompletableFuture<Boolean> reached = status.reached(at.next());
+    scope.request().onDisconnect(() -> reached.complete(false));
+    return reached
         .completeOnTimeout(false, quietNanos, TimeUnit.NANOSECONDS)
         .thenComposeAsync(
             isThere ->
@@ -254,7 +253,7 @@ public final class WatchHandler {
   private CompletionStage<Step> read(
       Scope scope, Position at, Query query, MemoryBudget.Reservation reservation) {
     return gateway
-        .submit(scope.client(), new Operation.StaleRead(query, 0), null, timeout)
+        .submit(scope.request().principal(), new Operation.StaleRead(query, 0), null, timeout)
         .handleAsync(
             (outcome, failure) -> {
               if (failure != null) {

@@ -130,7 +130,7 @@ final class ClusterFeed {
    * The events from this number on that pass the filter, once there are any; an empty chunk if
    * there are none for a while.
    *
-   * @return null once the stream has ended
+   * @return null once the stream has ended; a caller that stops waiting completes it itself
    */
   synchronized CompletionStage<Chunk> read(long from, Predicate<StreamEvent> filter) {
     CompletableFuture<Chunk> chunk = new CompletableFuture<>();
@@ -140,6 +140,7 @@ final class ClusterFeed {
     }
     Chunk now = chunk(from, filter);
     if (now.events.isEmpty() && now.lost == 0) {
+      waiting.removeIf(reader -> reader.chunk.isDone());
       waiting.add(new Waiting(now.from, filter, chunk, System.nanoTime()));
     } else {
       chunk.complete(now);

@@ -39,11 +39,13 @@ public final class EventsHandler {
           Problem.Type.OVERLOADED,
           "this node serves " + MAX_READERS + " readers of events already");
     }
-    return CompletableFuture.completedFuture(EventStreams.respond(new Reader(filter, last)));
+    return CompletableFuture.completedFuture(
+        EventStreams.respond(new Reader(request, filter, last)));
   }
 
   /** One reader and its position; joins the cluster view when its response begins. */
   private final class Reader implements ResponseStream {
+    private final HttpRequest request;
     private final EventFilter filter;
     private final String last;
 
@@ -57,16 +59,21 @@ public final class EventsHandler {
      */
     private boolean isNew;
 
-    Reader(EventFilter filter, String last) {
+    Reader(HttpRequest request, EventFilter filter, String last) {
+      this.request = request;
       this.filter = filter;
       this.last = last;
     }
 
     @Override
     public CompletionStage<Piece> next() {
-      return from == 0
-          ? CompletableFuture.completedFuture(new Piece(begin(), null))
-          : view.feed().read(from, filter).thenApply(this::text);
+      if (from == 0) {
+        return CompletableFuture.completedFuture(new Piece(begin(), null));
+      }
+      CompletableFuture<ClusterFeed.Chunk> chunk =
+          view.feed().read(from, filter).toCompletableFuture();
+      request.onDisconnect(() -> chunk.complete(null));
+      return chunk.thenApply(this::text);
     }
 
     private byte[] begin() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,6 +173,29 @@ class WatchesTest {
           }
         });
     done.orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void aClosedCallIsNotKeptInTheQueueOfWatchesThatCatchUp() {
+    onLoop(
+        () -> {
+          changes.put("a", "0");
+          assertThat(memory.tryReserve(memory.size())).isNotNull();
+          WeakReference<Client> last = null;
+          for (int i = 0; i < 100; i++) {
+            last = closedWhileBehind();
+          }
+          System.gc();
+          assertThat(last.get()).isNull();
+        });
+  }
+
+  private WeakReference<Client> closedWhileBehind() {
+    Client client = new Client();
+    client.watch(of("a", "").setStartRevision(1));
+    changes.answerAll();
+    client.call.close();
+    return new WeakReference<>(client);
   }
 
   @Test
