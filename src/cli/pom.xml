@@ -91,7 +91,7 @@
       <resource>
         <directory>${project.basedir}/main/resources</directory>
       </resource>
-      <!-- Whoever starts nodes, script or not, starts them with the same flags. -->
+      <!-- Scripts and Java code start nodes with the same JVM flags. -->
       <resource>
         <directory>${project.basedir}/../../scripts</directory>
         <targetPath>synod</targetPath>
@@ -169,7 +169,7 @@
                   <classpathPrefix>lib/</classpathPrefix>
                 </manifest>
                 <manifestEntries>
-                  <!-- RocksDB and JLine load native code; newer JDKs want to be told. -->
+                  <!-- RocksDB and JLine load native code; newer JDKs require this declaration. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </archive>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Tests speak through their assertions; -Dsynod.log.level=DEBUG shows what the code under test says. -->
+<!-- Tests are quiet by default; -Dsynod.log.level=DEBUG shows the log of the code under test. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
 

@@ -17,16 +17,16 @@
     </encoder>
   </appender>
 
-  <!-- Of Akka only what concerns a reader of the log: membership changes, and what goes wrong. -->
+  <!-- From Akka, log only membership changes and problems. -->
   <logger name="akka" level="${synod.log.akka:-WARN}"/>
-  <!-- A node that is down can't be connected to: membership tells it once, this one every second. -->
+  <!-- This logger would report a down node every second; the membership log reports it once. -->
   <logger name="akka.stream.Materializer" level="ERROR"/>
-  <!-- It would have a name of the network card for each connection, and does without where there is none. -->
+  <!-- Warns if it finds no network card to derive connection ids from, which is harmless. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="io.netty.synod.util.internal.MacAddressUtil" level="ERROR"/>
-  <!-- Tells of garbage in place of HTTP/2's first frame, which anybody can send. -->
+  <!-- Logs every malformed first HTTP/2 frame, which any client can send. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
-  <!-- Any stranger can cause its stack traces with a flood of HTTP/2 frames. -->
+  <!-- Any client can make it log stack traces by flooding it with HTTP/2 frames. -->
   <logger name="io.netty.handler.codec.http2" level="WARN"/>
   <logger name="akka.cluster.Cluster" level="${synod.log.level:-INFO}"/>
 

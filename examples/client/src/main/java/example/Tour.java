@@ -23,7 +23,7 @@ import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
 import synod.model.KeyValue;
 
-/** The examples of docs/java.md, in their order. */
+/** The examples from docs/java.md, in order. */
 public final class Tour {
   /**
    * @param addresses HTTP addresses of nodes, as in 127.0.0.1:8081
@@ -121,8 +121,8 @@ public final class Tour {
 
   private static void lead(SynodClient client) {
     LeaderElection election = new LeaderElection(client, "primary");
-    try (Ownership office = election.campaign("10.0.0.1:5432").await()) {
-      office.lost().thenAccept(why -> System.out.println("step down: " + why));
+    try (Ownership leadership = election.campaign("10.0.0.1:5432").await()) {
+      leadership.lost().thenAccept(why -> System.out.println("step down: " + why));
       System.out.println("leader: " + election.leader().await().map(KeyValue::text).orElse("none"));
     }
   }

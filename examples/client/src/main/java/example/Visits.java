@@ -4,7 +4,7 @@ import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.KeyValue;
 
-/** Counts its own runs in the store, however many run at the same time. */
+/** Counts its own runs in the store, correctly even when several run concurrently. */
 public final class Visits {
   /**
    * @param arguments host and HTTP port of a node
@@ -25,7 +25,7 @@ public final class Visits {
       if (store.compareAndSet("visits", revision, Integer.toString(visits)).await().isApplied()) {
         return visits;
       }
-      // Somebody else was quicker: count on from there.
+      // Another process updated the counter first: retry with its value.
     }
   }
 }

@@ -14,7 +14,7 @@ import synod.client.SynodClient;
 import synod.client.WriteResult;
 import synod.node.Synod;
 
-/** An application that numbers orders: the numbers are in the store, so no restart repeats one. */
+/** An application that numbers orders in the store, so that a restart never repeats a number. */
 public final class Orders {
   private static final ServiceKey<String> DESK = ServiceKey.create(String.class, "desk");
 
@@ -32,7 +32,7 @@ public final class Orders {
     }
   }
 
-  /** Its number is the version of the key, which counts its changes. */
+  /** Uses the key's version, which counts its writes, as the order number. */
   private static long takeOrder(Synod replica, String order) {
     try (SynodClient store = replica.client()) {
       WriteResult written = store.put("orders/last", order).toCompletableFuture().join();
@@ -48,7 +48,7 @@ public final class Orders {
         });
   }
 
-  /** The application's own Receptionist works as without a replica beside it. */
+  /** Shows that the embedded replica does not affect the application's own Receptionist. */
   private static int atTheDesk(ActorSystem<?> application) {
     return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
             application.receptionist(),

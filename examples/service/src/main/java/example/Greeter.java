@@ -11,12 +11,12 @@ import synod.client.config.ClientSettings;
 import synod.client.recipe.Cache;
 import synod.model.KeyValue;
 
-/** A web service that follows its configuration in the store, without a restart. */
+/** A web service that picks up configuration changes from the store without a restart. */
 public final class Greeter implements AutoCloseable {
   private final Cache config;
   private final HttpServer server;
 
-  /** Reads the configuration, then serves at the port; 0 picks a free one. */
+  /** Loads the configuration and then listens on the port; 0 picks a free port. */
   public Greeter(SynodClient store, int port) throws IOException {
     config = Cache.of(store, "greeter/", (cache, changes) -> announce(cache)).await();
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);

@@ -8,8 +8,8 @@ import akka.cluster.typed.SingletonActor;
 import java.time.Duration;
 
 /**
- * An Akka application of which one instance at a time runs the worker: the instance that holds the
- * lease in the store. application.conf connects the two.
+ * An Akka application in which only the instance that holds the lease runs the worker.
+ * application.conf ties the singleton to the lease.
  */
 public final class Reports {
   private enum Tick {

@@ -17,12 +17,10 @@ import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/**
- * What {@link synod.client.internal.ClientCore} decides is tested beside it; this is the way to it.
- */
+/** Tests only the actor wrapper. {@link synod.client.internal.ClientCore} has its own tests. */
 class ClientActorTest {
   private static final byte[] KEY = "a".getBytes(StandardCharsets.UTF_8);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final TestProbe<Outcome> caller = kit.createTestProbe(Outcome.class);
@@ -44,24 +42,24 @@ class ClientActorTest {
       ActorRef<ClientActor.Command> client = client(gateway);
       Command put = new Command.Put(KEY, KEY, Command.Condition.NONE, false);
       client.tell(new ClientActor.Execute(new Operation.Write(put), null, caller.getRef()));
-      assertThat(caller.receiveMessage(PATIENCE))
+      assertThat(caller.receiveMessage(TIMEOUT))
           .isEqualTo(new Outcome.Written(new Result.Applied(1, 1, null), 17));
       Query get = new Query.Get(KEY);
       client.tell(
           new ClientActor.Execute(new Operation.LinearizableRead(get), null, caller.getRef()));
-      assertThat(caller.receiveMessage(PATIENCE)).isInstanceOf(Outcome.Answered.class);
+      assertThat(caller.receiveMessage(TIMEOUT)).isInstanceOf(Outcome.Answered.class);
     }
   }
 
   @Test
-  void anActorThatIsClosedAnswersWhatIsUnfinished() {
+  void closingTheActorAnswersUnfinishedOperations() {
     try (RemoteGateway gateway = RemoteGateway.silent()) {
       ActorRef<ClientActor.Command> client = client(gateway);
       Operation read = new Operation.LinearizableRead(new Query.Get(KEY));
       client.tell(new ClientActor.Execute(read, null, caller.getRef()));
       client.tell(new ClientActor.Close());
-      assertThat(caller.receiveMessage(PATIENCE)).isInstanceOf(Outcome.Refused.class);
-      kit.createTestProbe().expectTerminated(client, PATIENCE);
+      assertThat(caller.receiveMessage(TIMEOUT)).isInstanceOf(Outcome.Refused.class);
+      kit.createTestProbe().expectTerminated(client, TIMEOUT);
     }
   }
 }

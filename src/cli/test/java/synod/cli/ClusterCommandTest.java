@@ -21,7 +21,7 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 
-/** What a person or a script gets to see of a local cluster, and with which exit code. */
+/** The output and exit codes of {@code synod cluster}. */
 class ClusterCommandTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
 
@@ -37,7 +37,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void startSaysWhatItDoesAndPrintsWhereTheNodesServe() {
+  void startReportsProgressAndPrintsTheNodeUrls() {
     assertThat(run("start", "--nodes", "2", "--free-ports")).isZero();
 
     assertThat(err.toString())
@@ -69,14 +69,14 @@ class ClusterCommandTest {
   }
 
   @Test
-  void anImpossibleSizeIsAWrongCommandLine() {
+  void anInvalidSizeIsAUsageError() {
     assertThat(run("start", "--nodes", "0")).isEqualTo(2);
     assertThat(err.toString()).contains("--nodes must lie between 1 and 15, not 0");
     assertThat(LocalCluster.exists(cluster())).isFalse();
   }
 
   @Test
-  void statusShowsProcessesAndWhatTheNodesSay() throws IOException {
+  void statusShowsProcessesAndNodeStatuses() throws IOException {
     run("start", "--nodes", "2", "--free-ports");
     run("kill", "n2");
 
@@ -116,7 +116,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void aRollingRestartTakesNoNodeAwayWhileAnotherIsMissing() {
+  void aRollingRestartStopsNoNodeWhileAnotherIsDown() {
     run("start", "--nodes", "2", "--free-ports");
     run("kill", "n2");
     List<Long> before = pids();
@@ -153,7 +153,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void stopEndsEverythingAndSaysSoWhenThereIsNothing() {
+  void stopEndsAllNodesAndReportsIfNoneIsRunning() {
     run("start", "--nodes", "2", "--free-ports");
 
     assertThat(run("stop")).isZero();
@@ -180,7 +180,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void anUnknownNodeIsToldWhichThereAreAndNothingIsDone() {
+  void anUnknownNodeNameListsTheNodesAndChangesNothing() {
     run("start", "--nodes", "1", "--free-ports");
 
     assertThat(run("kill", "n1", "n7")).isEqualTo(1);
@@ -189,7 +189,7 @@ class ClusterCommandTest {
   }
 
   @Test
-  void aMissingNodeOrCommandIsAWrongCommandLine() {
+  void aMissingNodeOrCommandIsAUsageError() {
     assertThat(run("kill")).isEqualTo(2);
     assertThat(err.toString()).contains("NODE");
     assertThat(run()).isEqualTo(2);

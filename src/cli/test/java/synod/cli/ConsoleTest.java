@@ -42,7 +42,7 @@ import synod.cli.remote.HttpAccess;
 import synod.client.RemoteGateway;
 import synod.client.WriteOptions;
 
-/** The console, from a pipe and at a terminal, against nodes that the test plays. */
+/** The console, from a pipe and at a terminal, against fake nodes. */
 @Timeout(60)
 class ConsoleTest {
   private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"version\":2}");
@@ -69,7 +69,7 @@ class ConsoleTest {
     return open(new FakeNode(answer));
   }
 
-  /** Feeds the lines to a console whose input is no terminal. */
+  /** Feeds the lines to a console whose input is not a terminal. */
   private int pipe(String input, String... options) {
     Streams streams =
         new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), out, Streams.Format.RAW);
@@ -142,7 +142,7 @@ class ConsoleTest {
   }
 
   @Test
-  void whatIsNoCommandIsNamed() {
+  void anUnknownCommandIsReported() {
     FakeNode node = node(request -> APPLIED);
     assertThat(pipe("wat\nput\nput k --file -\nhelp wat\n", "--http", node.address())).isEqualTo(2);
     assertThat(err.toString().lines())
@@ -155,7 +155,7 @@ class ConsoleTest {
   }
 
   @Test
-  void aQuoteThatIsNeverClosedIsAMistake() {
+  void anUnclosedQuoteIsAnError() {
     FakeNode node = node(request -> APPLIED);
     assertThat(pipe("put a 'x\nput b 1\n", "--http", node.address())).isEqualTo(2);
     assertThat(err.toString()).contains("quotes");
@@ -163,7 +163,7 @@ class ConsoleTest {
   }
 
   @Test
-  void valuesAreNeverTakenForFilesOfArguments() throws IOException {
+  void valuesAreNeverExpandedAsArgumentFiles() throws IOException {
     FakeNode node = node(request -> APPLIED);
     Path file = Files.writeString(directory.resolve("arguments"), "x y z");
     assertThat(pipe("put a @" + file + "\n", "--http", node.address())).isZero();
@@ -180,7 +180,7 @@ class ConsoleTest {
   }
 
   @Test
-  void theConsoleSaysWhenItsNodeDiedAndAnotherServes() throws Exception {
+  void theConsoleReportsAFailover() throws Exception {
     RemoteGateway first = open(RemoteGateway.store());
     RemoteGateway second = open(RemoteGateway.store());
     Path file = clusterFile(first.port(), second.port());
@@ -190,7 +190,7 @@ class ConsoleTest {
     CompletableFuture<Integer> exitCode =
         CompletableFuture.supplyAsync(
             () -> console.execute("console", "--cluster", file.toString()));
-    // Where an answer comes late, on a busy machine, the console has gone on to the other node.
+    // On a busy machine, a late answer may make the console fail over to the other node.
     int firsts;
     int seconds;
     int revision = 0;

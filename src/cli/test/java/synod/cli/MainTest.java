@@ -8,10 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/**
- * What the root command promises whatever subcommands there are: help, version, and a clear word on
- * bad input.
- */
+/** The root command's help, version and usage errors, independent of its subcommands. */
 class MainTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -32,14 +29,14 @@ class MainTest {
   }
 
   @Test
-  void anUnknownOptionIsNamedAndIsAWrongCommandLine() {
+  void anUnknownOptionIsNamedInAUsageError() {
     assertThat(synod.execute("--no-such-option")).isEqualTo(2);
     assertThat(err.toString()).contains("--no-such-option").doesNotContain("\tat ");
   }
 
-  /** Reading all of them takes longer than most commands. */
+  /** Registering all commands takes longer than most commands run. */
   @Test
-  void onlyTheCommandThatIsMeantIsRead() {
+  void onlyTheRequestedCommandIsRegistered() {
     for (String name : List.of("node", "cluster", "get", "lease", "console")) {
       assertThat(Main.commandLineFor(name, "more").getSubcommands()).containsOnlyKeys(name);
     }
@@ -48,7 +45,7 @@ class MainTest {
   }
 
   @Test
-  void noCommandIsAWrongCommandLine() {
+  void aMissingCommandIsAUsageError() {
     assertThat(synod.execute()).isEqualTo(2);
     assertThat(err.toString()).contains("Missing command").contains("Usage: synod");
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A line is split into the words that a shell would make of it. */
+/** Lines are split into words as a shell would split them. */
 class WordsTest {
   private static List<String> words(String line) {
     return Words.of(line).orElseThrow();
@@ -25,7 +25,7 @@ class WordsTest {
   }
 
   @Test
-  void aBackslashMeansWhatItSaysWhereItStands() {
+  void backslashEscapesDependOnTheQuoting() {
     assertThat(words("a\\ b \"c\\\"d\\\\e\\nf\\tg\\xh\" 'i\\nj'"))
         .containsExactly("a b", "c\"d\\e\nf\tg\\xh", "i\\nj");
     assertThat(words("one\\\ntwo")).containsExactly("onetwo");

@@ -132,21 +132,21 @@ public final class Browser implements AutoCloseable {
   }
 
   /** Waits until the element's text matches. */
-  public void await(String id, String regex, Duration patience) {
-    await("document.getElementById('" + id + "').textContent.match(/" + regex + "/)", patience);
+  public void await(String id, String regex, Duration timeout) {
+    await("document.getElementById('" + id + "').textContent.match(/" + regex + "/)", timeout);
   }
 
   /** Waits until an expression is true. */
-  public void await(String expression, Duration patience) {
+  public void await(String expression, Duration timeout) {
     await(
         expression,
         () -> Boolean.TRUE.equals(driver.executeScript("return !!(" + expression + ")")),
-        patience);
+        timeout);
   }
 
   /** Waits until a condition holds. */
-  public void await(String name, BooleanSupplier condition, Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  public void await(String name, BooleanSupplier condition, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("waited in vain for " + name + "; the page shows " + page());
@@ -160,8 +160,8 @@ public final class Browser implements AutoCloseable {
   }
 
   /**
-   * Takes a screenshot of the sections from the one with the first element to the one with the
-   * last. The window must be at least as high as the page.
+   * Takes a screenshot from the section that contains {@code first} to the section that contains
+   * {@code last}. The window must be at least as high as the page.
    */
   public void screenshot(Path file, String first, String last) {
     String edge = "return document.getElementById('%s').closest('section').getBoundingClientRect()";

@@ -35,7 +35,7 @@ import synod.testkit.PackagedNodes;
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.Random.class)
 class LivePageTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private static Path directory;
   private static LocalCluster cluster;
@@ -71,7 +71,7 @@ class LivePageTest {
     browser.await(
         "summary",
         "The store serves\\. n[123] leads, all 3 acceptors are up, and 1 may fail\\.",
-        PATIENCE);
+        TIMEOUT);
     List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
     assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
   }
@@ -85,8 +85,8 @@ class LivePageTest {
     browser.await(
         "summary",
         "The store serves.* 1 of 3 acceptors is down .n3., and one more failure stops writes",
-        PATIENCE);
-    browser.await(role("n3", "acceptor") + " === 'up'", PATIENCE);
+        TIMEOUT);
+    browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
   }
 
   @Test
@@ -96,8 +96,8 @@ class LivePageTest {
     browser.id("downtime").clear();
     browser.id("downtime").sendKeys("1s");
     browser.driver().findElement(By.cssSelector("#stop-dialog [value=stop]")).click();
-    browser.await("order-answer", "the learner of n3 is stopped for 1000 ms", PATIENCE);
-    browser.await(role("n3", "learner") + " === 'up'", PATIENCE);
+    browser.await("order-answer", "the learner of n3 is stopped for 1000 ms", TIMEOUT);
+    browser.await(role("n3", "learner") + " === 'up'", TIMEOUT);
   }
 
   @Test
@@ -108,14 +108,14 @@ class LivePageTest {
     send("PUT", "n2", "/v1/chaos", schedule);
     try {
       browser.id("chaos-open").click();
-      browser.await("chaos-now", "Now at n2: gateway, each every 600s for 7ms to 9ms", PATIENCE);
+      browser.await("chaos-now", "Now at n2: gateway, each every 600s for 7ms to 9ms", TIMEOUT);
       assertThat(browser.text("chaos-now")).contains("Now at n1 and n3: off.");
       assertThat(browser.id("down-min").getAttribute("value")).isEqualTo("7ms");
       assertThat(checkedRoles()).isEqualTo("gateway");
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
-      browser.await("order-answer", "n2", PATIENCE);
+      browser.await("order-answer", "n2", TIMEOUT);
       browser.id("chaos-open").click();
-      browser.await("chaos-now", "Now at all nodes: off", PATIENCE);
+      browser.await("chaos-now", "Now at all nodes: off", TIMEOUT);
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=cancel]")).click();
     } finally {
       send("PUT", "n2", "/v1/chaos", "{\"roles\":[]}");
@@ -138,19 +138,19 @@ class LivePageTest {
     browser.id("put-key").sendKeys(key);
     browser.id("put-value").sendKeys("<b>bold</b> & \"quoted\"");
     browser.id("put-save").click();
-    browser.await("keys-note", "Put at revision", PATIENCE);
+    browser.await("keys-note", "Put at revision", TIMEOUT);
 
     String read = get("n3", "/v1/kv/%3Cimg%20src%3Dx%20onerror%3Dalert%281%29%3E");
     assertThat(read).isEqualTo("<b>bold</b> & \"quoted\"");
-    browser.await("keys", "<b>bold<.b> & \"quoted\"", PATIENCE);
+    browser.await("keys", "<b>bold<.b> & \"quoted\"", TIMEOUT);
     // The table is updated while it is on the screen.
     put("n2", "elsewhere", "seen");
-    browser.await("keys", "elsewhere *seen", PATIENCE);
+    browser.await("keys", "elsewhere *seen", TIMEOUT);
     assertThat(browser.driver().findElements(By.cssSelector("#keys img, #keys b, main img")))
         .isEmpty();
     // The write is also shown in the log.
     show("Paxos");
-    browser.await("document.querySelectorAll('.slot').length > 0", PATIENCE);
+    browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
   }
 
   @Test
@@ -163,20 +163,20 @@ class LivePageTest {
     put("n1", "shop%2Fowner", "ann");
     open("n1");
     show("Keys");
-    browser.await("keys", "shop.", PATIENCE);
+    browser.await("keys", "shop.", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='shop/']")).click();
-    // More keys than a page has lie between the two others.
-    browser.await("keys", "open.*orders.owner *ann", PATIENCE);
+    // More than a page of keys lies between the other two keys.
+    browser.await("keys", "open.*orders.owner *ann", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='shop/open']")).click();
     browser.await(
-        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", PATIENCE);
-    browser.await("past", "revision \\d+ no$", PATIENCE);
+        "entry-value", "^{\\n  \"open\": true,\\n  \"id\": 9007199254740993\\n}$", TIMEOUT);
+    browser.await("past", "revision \\d+ no$", TIMEOUT);
     browser.id("prefix").sendKeys("orders/5");
-    browser.await("keys", "^KeyValue5x50x51x[^]*59x$", PATIENCE);
+    browser.await("keys", "^KeyValue5x50x51x[^]*59x$", TIMEOUT);
     browser.id("up").click();
-    browser.await("keys", "^KeyValue0x1x10x", PATIENCE);
+    browser.await("keys", "^KeyValue0x1x10x", TIMEOUT);
     browser.id("up").click();
-    browser.await("keys", "owner *ann", PATIENCE);
+    browser.await("keys", "owner *ann", TIMEOUT);
   }
 
   @Test
@@ -185,24 +185,24 @@ class LivePageTest {
     show("Keys");
     send("POST", "n2", "/v1/leases?ttl=1h&id=5eed", "");
     send("PUT", "n2", "/v1/kv/worker?lease=5eed", "here");
-    browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", PATIENCE);
-    // Who edits a key doesn't take it out of its lease.
-    browser.await("document.querySelector(\"[aria-label='worker']\")", PATIENCE);
+    browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", TIMEOUT);
+    // Editing a key keeps it attached to its lease.
+    browser.await("document.querySelector(\"[aria-label='worker']\")", TIMEOUT);
     browser.driver().executeScript("document.querySelector(\"[aria-label='worker']\").click()");
     browser.id("entry-edit").click();
     browser.id("put-value").sendKeys(" too");
     browser.id("put-save").click();
-    browser.await("keys", "worker\\s*here too", PATIENCE);
+    browser.await("keys", "worker\\s*here too", TIMEOUT);
     send("DELETE", "n2", "/v1/leases/5eed", "");
-    browser.await("!document.getElementById('keys').textContent.match(/here too/)", PATIENCE);
-    browser.await("document.getElementById('leases').closest('section').hidden", PATIENCE);
+    browser.await("!document.getElementById('keys').textContent.match(/here too/)", TIMEOUT);
+    browser.await("document.getElementById('leases').closest('section').hidden", TIMEOUT);
   }
 
   @Test
   void aWriteIsFollowedToEveryLearner() {
     open("n1");
     browser.id("follow").click();
-    browser.await("steps", "is chosen[^]*applies it[^]*applies it", PATIENCE);
+    browser.await("steps", "is chosen[^]*applies it[^]*applies it", TIMEOUT);
   }
 
   @Tag("long")
@@ -210,17 +210,16 @@ class LivePageTest {
   void theLogGoesOnWhenASlotWasChosenAndThePointerHasLeft() throws Exception {
     open("n1");
     browser.id("follow").click();
-    browser.await("steps", "is chosen", PATIENCE);
-    browser.await("document.querySelectorAll('.slot').length > 0", PATIENCE);
+    browser.await("steps", "is chosen", TIMEOUT);
+    browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
     browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
-    browser.await("sampling", "Stands still", PATIENCE);
+    browser.await("sampling", "Stands still", TIMEOUT);
     String last = browser.text("strip").lines().reduce((before, slot) -> slot).orElseThrow();
 
     browser.leave();
 
     put("n2", "later", "seen");
-    browser.await(
-        "document.querySelector('.slot:last-child span').textContent > " + last, PATIENCE);
+    browser.await("document.querySelector('.slot:last-child span').textContent > " + last, TIMEOUT);
   }
 
   @Test
@@ -257,7 +256,7 @@ class LivePageTest {
   }
 
   @Test
-  void slowMotionTellsEachPromisesReportAndTheAcceptorOfBothQuorums() {
+  void slowMotionShowsEachPromiseAndTheAcceptorInBothQuorums() {
     String steps =
         withModel(
             """
@@ -307,7 +306,7 @@ class LivePageTest {
     assertThat(bars).isEqualTo("n3 until 9");
   }
 
-  /** Runs a script that has an empty {@code model}, and {@code take} to give it events. */
+  /** Runs a script with an empty {@code model} and a function {@code take} that feeds it events. */
   private static String withModel(String script) {
     open("n1");
     String whole =
@@ -324,51 +323,51 @@ class LivePageTest {
 
   @Tag("long")
   @Test
-  void itGoesOnWhenTheNodeBehindItIsKilled() {
+  void thePageKeepsWorkingWhenItsNodeIsKilled() {
     open("n1");
     LocalNode first = cluster.node("n1");
     first.kill();
     try {
-      browser.await("connection", "live, from n[23]", PATIENCE);
-      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n1.", PATIENCE);
-      browser.await("health", "n1unreachable––––127", PATIENCE);
+      browser.await("connection", "live, from n[23]", TIMEOUT);
+      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n1.", TIMEOUT);
+      browser.await("health", "n1unreachable––––127", TIMEOUT);
       browser.id("follow").click();
-      browser.await("steps", "is chosen", PATIENCE);
+      browser.await("steps", "is chosen", TIMEOUT);
     } finally {
       first.start();
       cluster.awaitServing(List.of(first), Duration.ofSeconds(60), System.out::println);
     }
-    browser.await(role("n1", "acceptor") + " === 'up'", PATIENCE);
+    browser.await(role("n1", "acceptor") + " === 'up'", TIMEOUT);
   }
 
   @Tag("long")
   @Test
-  void itGoesOnWhenTheNodeBehindItIsFrozen() {
+  void thePageKeepsWorkingWhenItsNodeIsFrozen() {
     open("n2");
     LocalNode behind = cluster.node("n2");
     behind.pause();
     try {
-      browser.await("connection", "live, from n[13]", PATIENCE);
-      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n2.", PATIENCE);
+      browser.await("connection", "live, from n[13]", TIMEOUT);
+      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n2.", TIMEOUT);
     } finally {
       behind.resume();
     }
-    browser.await(role("n2", "acceptor") + " === 'up'", PATIENCE);
+    browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
   }
 
   @Tag("long")
   @Test
-  void whatNobodySeesLetsGoOfItsStreamAndGoesOnWhereItWas() throws Exception {
+  void aHiddenTabClosesItsStreamAndResumesWhereItWas() throws Exception {
     open("n1");
     see(false);
     browser.await(
         "performance.getEntriesByType('resource').some(one => one.name.endsWith('/v1/events'))",
-        PATIENCE);
+        TIMEOUT);
     send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"2s\"}");
     see(true);
-    browser.await("connection", "live, from n1", PATIENCE);
-    browser.await("news", "acceptor of n3 stopped", PATIENCE);
-    browser.await(role("n3", "acceptor") + " === 'up'", PATIENCE);
+    browser.await("connection", "live, from n1", TIMEOUT);
+    browser.await("news", "acceptor of n3 stopped", TIMEOUT);
+    browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
   }
 
   /** Simulates that the browser's tab is shown or hidden. */
@@ -426,10 +425,10 @@ class LivePageTest {
 
   private static void open(String node) {
     browser.driver().get(cluster.node(node).url() + "/");
-    browser.await("connection", "live, from " + node, PATIENCE);
-    browser.await("summary", "all 3 acceptors are up", PATIENCE);
+    browser.await("connection", "live, from " + node, TIMEOUT);
+    browser.await("summary", "all 3 acceptors are up", TIMEOUT);
     browser.await(
-        "document.querySelectorAll('.role[data-state=up]:enabled').length === 12", PATIENCE);
+        "document.querySelectorAll('.role[data-state=up]:enabled').length === 12", TIMEOUT);
     show("Paxos");
   }
 

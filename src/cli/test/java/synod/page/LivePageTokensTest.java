@@ -29,7 +29,7 @@ import synod.testkit.PackagedNodes;
 @Tag("long")
 @Timeout(120)
 class LivePageTokensTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String READ = "read-0123456789abcdef";
   private static final String WRITE = "write-0123456789abcdef";
   private static final String CHAOS = "chaos-0123456789abcdef";
@@ -87,7 +87,7 @@ class LivePageTokensTest {
   @Test
   void withoutATokenItAsksForOneAndShowsNothing() {
     open();
-    browser.await("connection", "no access: this node asks for a token", PATIENCE);
+    browser.await("connection", "no access: this node asks for a token", TIMEOUT);
     assertThat(browser.id("token").isDisplayed()).isTrue();
     assertThat(browser.driver().findElements(By.cssSelector("#keys tbody tr, .role"))).isEmpty();
   }
@@ -96,17 +96,17 @@ class LivePageTokensTest {
   void anUnknownTokenIsRefusedAndAnotherMayBeGiven() {
     open();
     give("wrong-0123456789abcdef");
-    browser.await("connection", "no access: this node doesn't know the token", PATIENCE);
-    browser.await("!document.getElementById('token-form').hidden", PATIENCE);
+    browser.await("connection", "no access: this node doesn't know the token", TIMEOUT);
+    browser.await("!document.getElementById('token-form').hidden", TIMEOUT);
     give(READ);
-    browser.await("connection", "live", PATIENCE);
+    browser.await("connection", "live", TIMEOUT);
   }
 
   @Test
   void aReadersTokenShowsEverythingAndChangesNothing() {
     open();
     give(READ);
-    browser.await("summary", "n1 leads", PATIENCE);
+    browser.await("summary", "n1 leads", TIMEOUT);
     show("Keys");
     assertThat(browser.id("prefix").isDisplayed()).isTrue();
     assertThat(browser.id("put-open").isDisplayed()).isFalse();
@@ -119,11 +119,11 @@ class LivePageTokensTest {
   void aWritersTokenPutsAndStopsNothing() {
     open();
     give(WRITE);
-    browser.await("summary", "n1 leads", PATIENCE);
+    browser.await("summary", "n1 leads", TIMEOUT);
     show("Keys");
     put("writer", "yes");
-    browser.await("keys-note", "Put at revision", PATIENCE);
-    browser.await("keys", "writer", PATIENCE);
+    browser.await("keys-note", "Put at revision", TIMEOUT);
+    browser.await("keys", "writer", TIMEOUT);
     assertNothingIsOfferedToBeStopped();
   }
 
@@ -131,19 +131,19 @@ class LivePageTokensTest {
   void aTokenForChaosStopsRoles() {
     open();
     give(CHAOS);
-    browser.await("summary", "n1 leads", PATIENCE);
+    browser.await("summary", "n1 leads", TIMEOUT);
     stopLearner();
-    browser.await("order-answer", "the learner of n1 is stopped", PATIENCE);
-    browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", PATIENCE);
+    browser.await("order-answer", "the learner of n1 is stopped", TIMEOUT);
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", TIMEOUT);
   }
 
   @Test
   void theTokenIsKeptForTheTabAlone() {
     open();
     give(READ);
-    browser.await("connection", "live", PATIENCE);
+    browser.await("connection", "live", TIMEOUT);
     browser.driver().navigate().refresh();
-    browser.await("connection", "live", PATIENCE);
+    browser.await("connection", "live", TIMEOUT);
     Object elsewhere =
         browser.driver().executeScript("return localStorage.length + document.cookie.length");
     assertThat(elsewhere).isEqualTo(0L);
@@ -155,7 +155,7 @@ class LivePageTokensTest {
     browser.driver().get(node.url() + "/");
     browser.driver().executeScript("sessionStorage.clear()");
     browser.driver().navigate().refresh();
-    browser.await("!document.getElementById('token-form').hidden", PATIENCE);
+    browser.await("!document.getElementById('token-form').hidden", TIMEOUT);
   }
 
   private static void give(String token) {
@@ -172,7 +172,7 @@ class LivePageTokensTest {
 
   private static void assertNothingIsOfferedToBeStopped() {
     show("Paxos");
-    browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", PATIENCE);
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", TIMEOUT);
     assertThat(browser.driver().findElements(By.cssSelector(".role:enabled"))).isEmpty();
     assertThat(browser.id("chaos-open").isDisplayed()).isFalse();
     assertThat(browser.id("chaos-hint").isDisplayed()).isFalse();
@@ -185,7 +185,7 @@ class LivePageTokensTest {
   private static void stopLearner() {
     show("Paxos");
     browser.await(
-        "document.querySelectorAll('.role[data-state=up]:enabled').length === 4", PATIENCE);
+        "document.querySelectorAll('.role[data-state=up]:enabled').length === 4", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label^='learner of n1']")).click();
     browser.id("downtime").clear();
     browser.id("downtime").sendKeys("500ms");

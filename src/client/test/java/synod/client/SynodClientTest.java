@@ -127,7 +127,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aHostThatCanBeNoneIsRefusedByName() {
+  void anInvalidHostIsRefusedByName() {
     ClientSettings.Builder settings = ClientSettings.builder();
 
     assertThatThrownBy(() -> settings.node("n1", "127.0.0.1:80", 1))
@@ -136,7 +136,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aClientFindsTheNodeThatAnswersAmongThoseThatAreAwayOrSilent() throws Exception {
+  void aClientSkipsUnreachableAndSilentNodes() throws Exception {
     int away;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       away = socket.getLocalPort();
@@ -148,7 +148,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aClientGoesOverWhenItsNodeDiesAndSaysSo() throws Exception {
+  void aClientFailsOverWhenItsNodeDiesAndReportsIt() throws Exception {
     RemoteGateway first = RemoteGateway.store();
     RemoteGateway second = RemoteGateway.store();
     opened.addAll(List.of(first, second));
@@ -177,7 +177,7 @@ class SynodClientTest {
   }
 
   @Test
-  void errorsComeAsExceptionsOfTheirOwn() throws Exception {
+  void eachErrorHasItsOwnExceptionType() throws Exception {
     RemoteGateway silent = open(RemoteGateway.silent());
     SynodClient client = open(SynodClient.connect(settings(silent.port())));
     Duration soon = Duration.ofMillis(200);
@@ -199,7 +199,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aClosedClientAnswersEverybody() {
+  void aClosedClientCompletesEveryOperation() {
     SynodClient client = SynodClient.connect(settings(open(RemoteGateway.silent()).port()));
     CompletableFuture<KeyAnswer> pending = client.get("a").toCompletableFuture();
     client.close();
@@ -211,7 +211,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aClientWhoseListenerFailsServesOn() throws Exception {
+  void aClientKeepsWorkingAfterItsListenerThrows() throws Exception {
     RemoteGateway first = open(RemoteGateway.store());
     RemoteGateway second = open(RemoteGateway.store());
     ClientSettings settings =

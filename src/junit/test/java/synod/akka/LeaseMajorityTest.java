@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.junit.SynodExtension;
 
-/** An Akka cluster with a singleton, which both depend on leases in Synod. */
+/** An Akka cluster whose split brain resolver and singleton both use Synod leases. */
 @Tag("long")
 class LeaseMajorityTest {
   private static final Config SETTINGS =
@@ -69,7 +69,7 @@ class LeaseMajorityTest {
 
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 
-  /** The nodes on which the singleton has started, in their order. */
+  /** The nodes on which the singleton has started, in order. */
   private final BlockingQueue<ActorSystem<?>> started = new LinkedBlockingQueue<>();
 
   private final AtomicInteger running = new AtomicInteger();
@@ -81,7 +81,7 @@ class LeaseMajorityTest {
   }
 
   @Test
-  void oneSideOfACutClusterLivesOnAndGetsTheSingleton() throws Exception {
+  void oneSideOfAPartitionSurvivesAndGetsTheSingleton() throws Exception {
     for (int i = 0; i < 3; i++) {
       ActorSystem<Void> node =
           ActorSystem.create(

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.junit.SynodExtension;
 import synod.junit.SynodNode;
 
-/** Here, and not beside {@link SynodLease}, because it needs a store. */
+/** This test is in the junit module, not beside {@link SynodLease}, because it needs a cluster. */
 class SynodLeaseTest {
   static final String PATH = "akka.coordination.lease.synod";
 
@@ -33,7 +33,7 @@ class SynodLeaseTest {
   private final BlockingQueue<Optional<Throwable>> lost = new LinkedBlockingQueue<>();
   private ActorSystem system;
 
-  /** Settings of leases on the cluster of a test. */
+  /** Returns lease settings that point to the test's cluster. */
   static Config settings(SynodExtension synod) {
     return ConfigFactory.parseMap(
         Map.of(
@@ -89,14 +89,14 @@ class SynodLeaseTest {
     try {
       assertThat(done(LeaseProvider.get(restarted).getLease("door", PATH, "ann").acquire()))
           .isTrue();
-      assertThat(lost.poll(20, TimeUnit.SECONDS)).as("told to the one before").isPresent();
+      assertThat(lost.poll(20, TimeUnit.SECONDS)).as("the previous owner is notified").isPresent();
     } finally {
       restarted.terminate();
     }
   }
 
   @Test
-  void itsOwnerHearsOnceThatItIsLostBeforeOthersGetIt() throws Exception {
+  void theOwnerIsNotifiedOnceOfTheLossBeforeAnotherOwnerAcquiresIt() throws Exception {
     Lease ann = lease("ann");
     assertThat(done(ann.acquire(reason -> lost.add(Optional.of(new AssertionError()))))).isTrue();
     assertThat(done(ann.acquire(lost::add))).isTrue();
@@ -118,7 +118,7 @@ class SynodLeaseTest {
   }
 
   @Test
-  void aStoreThatIsAwayIsAnException() throws Exception {
+  void anUnavailableStoreCausesAnException() throws Exception {
     system.terminate();
     system =
         start(

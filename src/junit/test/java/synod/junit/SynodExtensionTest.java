@@ -79,7 +79,7 @@ class SynodExtensionTest {
   }
 
   @Test
-  void aTestFindsNothingOfThoseBefore() throws Exception {
+  void aTestSeesNoDataFromEarlierTests() throws Exception {
     SynodNode stopped = synod.leader();
     try (Client etcd = etcd(synod.clientEndpoints())) {
       long lease = done(etcd.getLeaseClient().grant(60)).getID();
@@ -133,13 +133,13 @@ class SynodExtensionTest {
 
       done(etcd.getKVClient().get(KEY));
 
-      // There and back.
+      // A round trip incurs the delay twice.
       assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(120));
     }
   }
 
   @Test
-  void whatCantBeIsExplained() {
+  void misuseIsExplained() {
     assertThatThrownBy(() -> SynodExtension.nodes(0)).hasMessageContaining("1 to 9 nodes, not 0");
     assertThatThrownBy(() -> SynodExtension.nodes(1).nodes())
         .hasMessageContaining("@RegisterExtension");

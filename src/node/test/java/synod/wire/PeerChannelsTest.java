@@ -105,7 +105,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void aTurnThatKeepsTheThreadForLongIsReported() throws Exception {
+  void aSlowTurnIsReported() throws Exception {
     NodeLoop loop = new NodeLoop("a");
     running.add(loop);
     BlockingQueue<Long> turns = new LinkedBlockingQueue<>();
@@ -186,7 +186,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void withTlsOnlyNodesOfTheSameAuthorityTalk(@TempDir Path directory) throws IOException {
+  void withTlsOnlyNodesOfTheSameCaConnect(@TempDir Path directory) throws IOException {
     Certificates lab = Certificates.make(directory.resolve("lab"), "a=" + HOST, "b=" + HOST);
     Certificates other = Certificates.make(directory.resolve("other"), "b=" + HOST);
     Peer a = new Peer("a", Optional.of(tls(lab, "a")));
@@ -271,7 +271,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void strangersAreShownOutAndHoldUpNobody() throws Exception {
+  void unknownClientsAreDisconnectedAndDelayNoPeer() throws Exception {
     Peer a = new Peer("a", "cluster");
     Peer b = new Peer("b", "cluster");
     byte[][] openings = {
@@ -355,7 +355,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void aPeerThatStopsReadingLosesMessagesAndIsConnectedAnew() throws IOException {
+  void aPeerThatStopsReadingLosesMessagesAndIsReconnected() throws IOException {
     Peer a = new Peer("a", "cluster");
     // It has another address, so that it can't connect to the other node directly and reveal a way
     // around the relay.

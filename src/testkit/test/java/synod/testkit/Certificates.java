@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Certificates for tests, made by {@code scripts/certs}, and bad ones, made by openssl. */
+/** Test certificates: valid ones from {@code scripts/certs}, and special cases from openssl. */
 public record Certificates(Path directory) {
   /** A program's exit code and output. */
   public record Ended(int exitCode, String said) {}
 
-  /** Makes certificates, and the authority in this directory if there is none yet. */
+  /** Creates certificates, and a CA in this directory if there is none yet. */
   public static Certificates make(Path directory, String... names) {
     Ended ended = certs(directory, names);
     assertThat(ended.exitCode()).as(ended.said()).isZero();
@@ -41,12 +41,12 @@ public record Certificates(Path directory) {
     return directory.resolve(name + ".key");
   }
 
-  /** Replaces a certificate by one that has expired, which the script doesn't make. */
+  /** Replaces a certificate with an expired certificate, which the script cannot create. */
   public void expire(String name) throws IOException {
     issue(name, -1);
   }
 
-  /** Makes a certificate with an RSA key, which the script doesn't either. */
+  /** Creates a certificate with an RSA key, which the script cannot create. */
   public void makeWithRsaKey(String name) throws IOException {
     openssl("genpkey", "-algorithm", "RSA", "-out", key(name).toString());
     issue(name, 1);
@@ -98,7 +98,7 @@ public record Certificates(Path directory) {
     return list;
   }
 
-  /** The settings of a node's TLS. */
+  /** Returns the TLS settings for a node that uses these certificates. */
   public String settings() {
     return """
     synod.security.tls { certificate = "%1$s/{node}.crt", key = "%1$s/{node}.key", ca = "%1$s/ca.crt" }

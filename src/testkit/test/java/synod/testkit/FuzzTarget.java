@@ -1,11 +1,11 @@
 package synod.testkit;
 
 /**
- * A parser of untrusted bytes, and what it promises for every input: it throws nothing but its
- * declared exception, and its allocation is linear in the input's length.
+ * A parser of untrusted bytes with its contract: for every input, it throws only its declared
+ * exception and allocates memory linear in the input's length.
  *
- * @param refusal the exception with which the parser refuses an input
- * @param bytesPerInputByte limit on the allocation for each byte of the input, garbage included
+ * @param refusal the exception with which the parser rejects an input
+ * @param bytesPerInputByte maximum bytes allocated per input byte, including garbage
  * @param fixedBytes additional allocation that is allowed for any input
  */
 public record FuzzTarget(
@@ -38,10 +38,11 @@ public record FuzzTarget(
   }
 
   /**
-   * Parses an input and checks the promises.
+   * Parses an input and checks the contract.
    *
-   * @param usual a share above this one is measured again, since a first run also loads classes
-   * @return the share of the allowed allocation that was used, at most 1
+   * @param usual a result above this fraction is measured again, since a first run also loads
+   *     classes
+   * @return the fraction of the allowed allocation that was used, at most 1
    */
   public double check(byte[] input, double usual) {
     long allowed = fixedBytes + (long) bytesPerInputByte * input.length;

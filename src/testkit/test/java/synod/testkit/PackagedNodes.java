@@ -19,10 +19,9 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 
 /**
- * For tests that start real nodes: these run from a package, with the class data archive that
- * {@code scripts/lib.sh} makes beside it, as users' nodes do. That halves the processor time of a
- * start. The package is made of the classes under test when they are newer, so that no test needs
- * the build to have packaged anything.
+ * Lets tests start real nodes the way users do: from a package, with the class data archive that
+ * {@code scripts/lib.sh} creates. That halves the CPU time of a start. The package is rebuilt from
+ * the classes under test whenever they are newer, so tests do not depend on Maven's package phase.
  */
 public final class PackagedNodes {
   /** The class path of new processes; read again at each start. */
@@ -44,15 +43,17 @@ public final class PackagedNodes {
 
   private PackagedNodes() {}
 
-  /** From now on the processes that tests start run from the package, tests' own classes too. */
+  /** Makes processes started from now on run from the package, which includes the test classes. */
   public static void use() throws IOException, InterruptedException {
     System.setProperty(CLASS_PATH, directory().resolve("synod.jar").toString());
   }
 
-  /** The package, laid out as an installed one; the libraries are where the tests have them. */
+  /**
+   * Returns the package, laid out like an installation but using the tests' library jars in place.
+   */
   public static synchronized Path directory() throws IOException, InterruptedException {
     Files.createDirectories(PACKAGE.resolve(SCRIPTS));
-    // Tests run in several processes.
+    // Lock, because several test JVMs may run concurrently.
     try (FileChannel lock =
         FileChannel.open(
             PACKAGE.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -87,7 +88,7 @@ public final class PackagedNodes {
     List<Path> libraries = new ArrayList<>();
     for (Path part : TESTED) {
       if (Files.isDirectory(part)) {
-        // An archive takes classes from jars alone.
+        // A class data archive can only contain classes from jars.
         Path classes = PACKAGE.resolve("classes" + libraries.size() + ".jar");
         pack(part, classes);
         libraries.add(classes);
@@ -142,7 +143,7 @@ public final class PackagedNodes {
             .directory(PACKAGE.toFile())
             .inheritIO();
     script.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // A package's archive goes to the user's cache otherwise.
+    // By default, a package's archive is written to the user's cache.
     script.environment().put("SYNOD_CACHE", PACKAGE.toString());
     int exitCode = script.start().waitFor();
     if (exitCode != 0 || !Files.exists(ARCHIVE) || Files.size(ARCHIVE) == 0) {

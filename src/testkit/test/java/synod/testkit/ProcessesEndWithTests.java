@@ -5,8 +5,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Ends what tests have started when their JVM ends in the middle of them: by Ctrl-C, or with Maven.
- * A test that finishes cleans up itself. JUnit finds this class by its name in {@code
+ * Kills the processes that tests have started if the test JVM exits early, as on Ctrl-C or when
+ * Maven dies. A test that finishes cleans up after itself. JUnit finds this class through {@code
  * META-INF/services}.
  */
 public final class ProcessesEndWithTests implements BeforeAllCallback {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts a test's {@code main} in a process of its own. The test ends it. */
+/** Starts a test's {@code main} in a separate process, which the test must stop. */
 public final class Programs {
   private Programs() {}
 
@@ -13,14 +13,14 @@ public final class Programs {
     return start(List.of(), main, arguments);
   }
 
-  /** Starts it with a limit on file size: writes beyond it fail. */
+  /** Starts the process with a file size limit; writes beyond the limit fail. */
   public static Process startWithFileLimit(long bytes, Class<?> main, String... arguments)
       throws IOException {
     String limit = "ulimit -f " + bytes / 512 + "; exec \"$@\"";
     return start(List.of("sh", "-c", limit, "sh"), main, arguments);
   }
 
-  /** Starts it with a limit on open files and connections. */
+  /** Starts the process with a limit on open files and connections. */
   public static Process startWithOpenFiles(int most, Class<?> main, String... arguments)
       throws IOException {
     String limit = "ulimit -n " + most + "; exec \"$@\"";

@@ -33,7 +33,7 @@ import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.SnapshotFile;
 import synod.store.KvStateMachine;
 
-/** What synod backup leaves behind, against a node that the test plays. */
+/** The files that {@code synod backup} writes, tested against a fake node. */
 class BackupCommandTest {
   @TempDir private Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -56,7 +56,7 @@ class BackupCommandTest {
     node.close();
   }
 
-  /** Of a node that has applied two slots. */
+  /** Returns the snapshot of a node that has applied two slots. */
   private byte[] snapshot() {
     try (DataDirectory data = DataDirectory.open(directory.resolve("n1"), "lab", "n1", "f")) {
       data.identity().advance(Standing.MEMBER, "id");
@@ -98,10 +98,10 @@ class BackupCommandTest {
   }
 
   @Test
-  void aNodeThatDoesNotBeginInTimeIsGivenUp() throws Exception {
+  void aNodeThatDoesNotStartSendingInTimeIsSkipped() throws Exception {
     try (FakeNode silent = new FakeNode(request -> noneBeforeItIsClosed())) {
       String both = silent.address() + "," + node.address();
-      // Whichever is asked first.
+      // Repeat, because the first node is chosen at random.
       for (int i = 0; i < 5; i++) {
         assertThat(runAt(both, "--timeout", "300ms", "--force")).as(err.toString()).isZero();
       }
@@ -121,7 +121,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aDownloadThatBreaksOffIsNoBackup() {
+  void anInterruptedDownloadLeavesNoBackup() {
     reply = new Reply(200, Map.of(), snapshot).cutTo(snapshot.length / 2);
 
     assertThat(run()).isEqualTo(1);
@@ -133,7 +133,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void theHelpTellsHowLongItWaits() {
+  void theHelpShowsTheDefaultTimeout() {
     StringWriter help = new StringWriter();
     Main.commandLine(new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))
         .setOut(new PrintWriter(help))
@@ -143,7 +143,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aFileThatIsThereIsReplacedOnlyByForce() throws Exception {
+  void anExistingFileIsReplacedOnlyWithForce() throws Exception {
     Files.writeString(file, "precious");
 
     assertThat(run()).isEqualTo(1);
@@ -158,7 +158,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void whatIsNotWholeOrNotRightIsNotKept() throws Exception {
+  void aTruncatedOrCorruptDownloadIsDiscarded() throws Exception {
     Files.writeString(file, "the one of yesterday");
     reply = new Reply(200, Map.of(), Arrays.copyOf(snapshot, snapshot.length - 1));
     assertThat(run("--force")).isEqualTo(1);

@@ -14,16 +14,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** A node's HTTP interface on a free port that answers as the test says, and keeps what it got. */
+/** A fake HTTP node on a free port that gives scripted replies and records its requests. */
 public final class FakeNode implements AutoCloseable {
-  /** What arrived; the target as it stood on the wire. */
+  /** A received request, with its target exactly as sent. */
   public record Received(
       String method, String target, Map<String, List<String>> headers, byte[] body) {
     public String text() {
       return new String(body, StandardCharsets.UTF_8);
     }
 
-    /** Null if it isn't there. */
+    /** Returns the header's value, or null if it is absent. */
     String header(String name) {
       List<String> values = headers.get(name);
       return values == null ? null : values.get(0);
@@ -31,8 +31,9 @@ public final class FakeNode implements AutoCloseable {
   }
 
   /**
-   * @param status 0 to break the connection off
-   * @param sent how much of the body comes before the connection breaks off, or all of it
+   * @param status 0 to drop the connection
+   * @param sent how many bytes of the body to send; if that is not all, the connection is then
+   *     dropped
    */
   public record Reply(int status, Map<String, String> headers, byte[] body, int sent) {
     public Reply(int status, Map<String, String> headers, byte[] body) {

@@ -49,14 +49,14 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.paxos.Role;
 
-/** Commands whose work is a conversation with the store, against a node that is a cluster. */
+/** Commands that need several requests, tested against a real single-node cluster. */
 @Timeout(60)
 class OneNodeStoreTest {
   @TempDir private static Path directory;
   private static Ports ports;
   private static Synod node;
 
-  /** What a command has ended with, and printed to either output. */
+  /** A command's exit code, standard output and error output. */
   private record Ended(int exitCode, String out, String err) {}
 
   @BeforeAll
@@ -130,8 +130,8 @@ class OneNodeStoreTest {
   }
 
   @Test
-  void anExportHasEveryImportedByteAndNoKeyOfALease() throws IOException {
-    // More than a page, and at last "file/" with the byte FF.
+  void anExportHasEveryImportedByteAndNoLeasedKey() throws IOException {
+    // More than one page of keys, followed by "file/" with the byte FF.
     String lines =
         IntStream.range(1000, 2100)
                 .mapToObj(i -> keyLine("file/" + i, "é\\n" + i))
@@ -154,7 +154,7 @@ class OneNodeStoreTest {
   }
 
   @Test
-  void anImportReplacesValuesOnlyWhenTold() throws IOException {
+  void anImportReplacesValuesOnlyWithOverwrite() throws IOException {
     run("put", "kept/a", "1");
     run("put", "kept/b", "mine");
     String file =
@@ -225,7 +225,7 @@ class OneNodeStoreTest {
   }
 
   @Test
-  void aPipedPutThatIsRefusedKeepsNoOtherFromItsEffect() throws IOException {
+  void aRefusedPipedPutDoesNotAffectOtherPuts() throws IOException {
     String puts =
         IntStream.range(0, 20).mapToObj("put fair/%1$d %1$d\n"::formatted).collect(joining());
     Ended ended = pipe(puts + "put '' nothing\nput fair/last 1\n");
@@ -236,7 +236,7 @@ class OneNodeStoreTest {
 
   // Locks and elections
 
-  /** The other holder's key is what etcdctl makes. */
+  /** The other holder's key has the form that etcdctl creates. */
   @Test
   void aLockWaitsForTheOlderKeyAndIsReleasedAfterItsCommand() throws Exception {
     Path ran = directory.resolve("ran");
@@ -314,7 +314,7 @@ class OneNodeStoreTest {
     assertThat(run("elect", "office").exitCode()).isEqualTo(3);
   }
 
-  // Copies from etcd
+  // Imports from etcd
 
   private static String entry(String key, String value, long lease) {
     return "{\"key\":\"%s\",\"value\":\"%s\",\"mod_revision\":\"5\",\"lease\":\"%d\"}"
@@ -325,7 +325,7 @@ class OneNodeStoreTest {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** An etcd with two pages of keys, an open lease 31 and one that has ended. */
+  /** A fake etcd with two pages of keys, a live lease 31 and an expired lease. */
   private static Function<Received, Reply> etcd() {
     return request -> {
       if (request.target().equals("/v3/lease/timetolive")) {
@@ -345,7 +345,7 @@ class OneNodeStoreTest {
   }
 
   @Test
-  void allKeysAreCopiedOnceWithTheirLeasesAndWhatDiffersStays() {
+  void allKeysAreCopiedOnceWithTheirLeasesAndDifferingKeysAreKept() {
     try (FakeNode source = new FakeNode(etcd())) {
       String[] copy = {"import-etcd", source.address(), "--prefix", "copy/"};
       Ended first = run(copy);
@@ -394,7 +394,7 @@ class OneNodeStoreTest {
             ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n2");
     assertThat(n2.fingerprint()).isEqualTo(node.services().config().fingerprint());
     assertThat(n2.quorums().acceptors()).containsExactly("n1");
-    // Either may start with the other's file, and get a vote later.
+    // Each new node can start with the other's file and become a voter later.
     String forN3 = run("member", "add", "n3", "--host", "127.0.0.4").out();
     assertThat(
             ConfigReader.read(

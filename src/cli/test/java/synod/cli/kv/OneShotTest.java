@@ -32,7 +32,7 @@ import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 import synod.model.KvLimits;
 
-/** What the one-shot commands send, print and end with, against nodes that the test plays. */
+/** The requests, output and exit codes of the one-shot commands, tested against fake nodes. */
 class OneShotTest {
   private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"version\":2}");
 
@@ -92,7 +92,7 @@ class OneShotTest {
   // Writes
 
   @Test
-  void putSendsTheValueAndSaysWhereItStands() {
+  void putSendsTheValueAndPrintsItsRevision() {
     FakeNode node = node(APPLIED);
     assertThat(run("put", "a/b ü", "v")).isZero();
     assertThat(printed()).isEqualTo("revision 7, version 2, slot 17\n");
@@ -192,7 +192,7 @@ class OneShotTest {
   }
 
   @Test
-  void aTransactionIsWrittenInWords() {
+  void aTransactionIsParsedFromArguments() {
     FakeNode node =
         node(
             Reply.json(
@@ -259,14 +259,14 @@ class OneShotTest {
   }
 
   @Test
-  void aPutThatThereIsNoRoomForIsRefusedAndNotTriedAgain() {
+  void aPutOverTheQuotaIsRefusedAndNotRetried() {
     FakeNode node = node(Reply.problem(507, "quota-exceeded", ""));
     assertThat(run("put", "k", "v")).isEqualTo(1);
     assertThat(complaint()).contains("because of the test");
     assertThat(node.received).hasSize(1);
   }
 
-  // Which node
+  // Node selection
 
   @Test
   void aWriteThatANodeRefusesGoesToTheNext() {
@@ -280,7 +280,7 @@ class OneShotTest {
   }
 
   @Test
-  void aWriteThatANodeMayHaveTakenGoesNowhereElse() {
+  void aWriteThatANodeMayHaveReceivedIsNotRetried() {
     FakeNode first = node(Reply.broken());
     FakeNode second = node(Reply.broken());
     assertThat(run("put", "k", "v")).isEqualTo(5);
@@ -300,7 +300,7 @@ class OneShotTest {
   }
 
   @Test
-  void nodesThatAreAwayAreSkippedAndNamedIfAllAre() throws IOException {
+  void unreachableNodesAreSkippedAndListedIfAllFail() throws IOException {
     String away = closedAddress();
     FakeNode serving = node(APPLIED);
     for (int i = 0; i < 5; i++) {
@@ -310,9 +310,9 @@ class OneShotTest {
     assertThat(complaint()).contains("no node can be reached", away);
   }
 
-  /** It may only be slow, as on a busy machine: the time that was given is used. */
+  /** The node may just be slow, as on a busy machine, so the whole timeout is used. */
   @Test
-  void aNodeThatTakesNoConnectionInTimeIsTriedAgain() throws Exception {
+  void aConnectTimeoutIsRetried() throws Exception {
     List<Socket> others = new ArrayList<>();
     try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       while (connects(full, others)) {
@@ -387,7 +387,7 @@ class OneShotTest {
   }
 
   @Test
-  void onATerminalAValueIsMadeHarmlessAndEndsItsLine() {
+  void onATerminalAValueIsEscapedAndEndsWithANewline() {
     format = Streams.Format.TERMINAL;
     node(new Reply(200, Map.of("ETag", "\"3\""), new byte[] {'a', 27, '[', 'm'}));
     assertThat(run("get", "k")).isZero();
@@ -407,7 +407,7 @@ class OneShotTest {
   }
 
   @Test
-  void aKeyThatIsNotThereIsNoFailureOfTheStore() {
+  void aMissingKeyIsNotAStoreFailure() {
     node(Reply.problem(404, "key-not-found", ""));
     assertThat(run("get", "k")).isEqualTo(3);
     assertThat(complaint()).isEqualTo("synod: there is no key k\n");
@@ -493,7 +493,7 @@ class OneShotTest {
   }
 
   @Test
-  void aNewDiskIsAdmittedWhenItsNodeAnswersAndUntilThatVotes() {
+  void admittingANewDiskWaitsUntilItsNodeAnswersAndVotes() {
     String members =
         """
         {"epoch":%d,"members":[{"name":"n2","roles":["acceptor"],"disk":"%s","state":%s}]}
@@ -615,7 +615,7 @@ class OneShotTest {
   }
 
   @Test
-  void whatExceedsALimitIsNotEvenSent() throws IOException {
+  void anOversizedRequestIsNotSent() throws IOException {
     FakeNode node = node(APPLIED);
     assertThat(run("put", "", "v")).isEqualTo(1);
     assertThat(run("put", "k".repeat(5000), "v")).isEqualTo(1);
@@ -702,7 +702,7 @@ class OneShotTest {
   }
 
   @Test
-  void aRefusedTokenIsTheNodesOwnWords() {
+  void aRefusedTokenShowsTheNodesMessage() {
     node(Reply.problem(403, "forbidden", ""));
     assertThat(run("put", "k", "v")).isEqualTo(1);
     assertThat(complaint()).isEqualTo("synod: because of the test\n");

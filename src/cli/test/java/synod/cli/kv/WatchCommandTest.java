@@ -19,7 +19,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 
-/** What {@code watch} and the commands for the whole store ask nodes for, and print. */
+/** The requests and output of {@code watch} and the cluster-wide commands. */
 class WatchCommandTest {
   private final List<FakeNode> nodes = new ArrayList<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -71,7 +71,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void changesAreLinesAndTheLastOneWantedIsTheEnd() {
+  void changesArePrintedAsLinesUntilTheCountIsReached() {
     FakeNode node =
         node(
             request ->
@@ -87,7 +87,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void aProgramGetsAnObjectALine() {
+  void jsonOutputHasOneObjectPerLine() {
     node(request -> events(put(7)));
     assertThat(run("watch", "--from", "7", "--count", "1", "--json")).isZero();
     assertThat(printed())
@@ -97,7 +97,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void whenANodeEndsTheStreamItGoesOnBehindWhatItHasSeen() {
+  void whenANodeEndsTheStreamTheWatchResumesAfterTheLastChange() {
     AtomicInteger asked = new AtomicInteger();
     Function<Received, Reply> answer =
         request ->
@@ -120,7 +120,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void whatIsCompactedEndsItWithAClearMessage() {
+  void aCompactedRevisionEndsTheWatchWithAClearMessage() {
     node(request -> Reply.problem(410, "compacted", ""));
     assertThat(run("watch", "--from", "1")).isEqualTo(1);
     assertThat(err.toString()).contains("because of the test");
@@ -149,7 +149,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void compactSaysHowFar() {
+  void compactPrintsTheCompactedRevision() {
     FakeNode node = node(request -> Reply.json(200, "{\"compacted\":9}"));
     assertThat(run("compact", "9")).isZero();
     assertThat(printed()).isEqualTo("compacted up to revision 9\n");
@@ -158,7 +158,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void sessionsAreListedPageByPageWithWhoHoldsThem() {
+  void sessionsAreListedPageByPageWithTheirClients() {
     FakeNode node = node(WatchCommandTest::sessions);
     assertThat(run("sessions")).as(err.toString()).isZero();
     assertThat(printed().lines().map(line -> line.split(" {2,}")))
@@ -182,14 +182,14 @@ class WatchCommandTest {
   }
 
   @Test
-  void whoseSessionsAreToBeClosedMustBeSaid() {
+  void closingSessionsRequiresIdsOrAClient() {
     node(WatchCommandTest::sessions);
     assertThat(run("sessions", "--close")).isEqualTo(2);
     assertThat(run("sessions", "7-0")).isEqualTo(2);
     assertThat(run("sessions", "--close", "7-0", "--client", "10.0.0.1")).isEqualTo(2);
   }
 
-  /** Two pages; only the first session is still there to be closed. */
+  /** Serves two pages of sessions. Only the first session can still be closed. */
   private static Reply sessions(Received request) {
     if (request.method().equals("DELETE")) {
       return request.target().startsWith("/v1/sessions/7-0")

@@ -30,11 +30,11 @@ import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** Real processes: what a backup holds is what a new cluster made of it begins with. */
+/** With real processes, a cluster restored from a backup starts with the backup's contents. */
 @Tag("long")
 @Timeout(240)
 class BackupRestoreTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   @TempDir private Path directory;
   private final HttpClient http = HttpClient.newHttpClient();
@@ -52,12 +52,12 @@ class BackupRestoreTest {
   }
 
   @Test
-  void aNewClusterGoesOnWhereTheBackupEnds() throws Exception {
+  void aRestoredClusterContinuesFromTheBackup() throws Exception {
     LocalCluster old =
         LocalCluster.create(
             directory.resolve("old"), Ports.free(3), "", NodeLauncher.BESIDE_OTHERS);
     clusters.add(old);
-    old.start(PATIENCE, System.out::println);
+    old.start(TIMEOUT, System.out::println);
     LocalNode first = old.node("n1");
     String id = id(send("POST", first, "/v1/sessions", ""));
     for (int i = 0; i < 50; i++) {
@@ -68,7 +68,7 @@ class BackupRestoreTest {
     assertThat(once.statusCode()).isEqualTo(201);
     Path file = directory.resolve("backup");
 
-    // Not before all nodes have announced that they know snapshots.
+    // A backup is possible only once all nodes have announced snapshot support.
     awaitBackup(file, old.node("n2"));
     String tag = send("PUT", first, "/v1/kv/later", "x").headers().firstValue("ETag").orElseThrow();
     long seen = Long.parseLong(tag.replace("\"", ""));
@@ -101,7 +101,7 @@ class BackupRestoreTest {
         .isZero();
     LocalCluster restored = LocalCluster.open(Path.of(into), NodeLauncher.BESIDE_OTHERS);
     clusters.add(restored);
-    restored.start(PATIENCE, System.out::println);
+    restored.start(TIMEOUT, System.out::println);
 
     for (LocalNode node : restored.nodes()) {
       assertThat(send("GET", node, "/v1/kv/k49", "").body()).isEqualTo("v49");
@@ -127,7 +127,7 @@ class BackupRestoreTest {
     assertThat(clusterId(restored)).isNotEqualTo(clusterId(old));
 
     assertThat(restored.stop(Duration.ofSeconds(20))).isEmpty();
-    restored.start(PATIENCE, System.out::println);
+    restored.start(TIMEOUT, System.out::println);
     assertThat(send("GET", third, "/v1/kv/next", "").body()).isEqualTo("1");
     Path second = directory.resolve("second");
     assertThat(run("backup", second.toString(), "--http", address(third)))
@@ -136,7 +136,7 @@ class BackupRestoreTest {
   }
 
   private void awaitBackup(Path file, LocalNode node) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (run("backup", file.toString(), "--http", address(node)) != 0) {
       assertThat(System.nanoTime()).as(err.toString()).isLessThan(deadline);
       Waiting.pause(Duration.ofMillis(20));

@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stands in for a node's process in tests of what starts and stops processes: takes a node's
- * arguments, listens on its HTTP port and answers the probes. A file beside its data tells it to
- * misbehave: {@code NODE.dies} (prints a line and ends), {@code NODE.idle} (never ready), {@code
- * NODE.stubborn} (doesn't end when asked to).
+ * A fake node process for tests of starting and stopping. It takes a node's arguments, listens on
+ * the node's HTTP port and answers health probes. A file beside its data directory makes it
+ * misbehave: {@code NODE.dies} (prints a line and exits), {@code NODE.idle} (never becomes ready),
+ * {@code NODE.stubborn} (ignores SIGTERM).
  */
 public final class FakeNode {
   private FakeNode() {}

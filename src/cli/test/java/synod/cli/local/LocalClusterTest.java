@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 import synod.node.config.Ports;
 
-/** Processes are started, found again, signalled and ended, and nobody else's ever. */
+/** Starting, finding, signalling and stopping node processes, without touching other processes. */
 class LocalClusterTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
   private LocalCluster cluster;
@@ -38,21 +38,21 @@ class LocalClusterTest {
 
   @Test
   void aStartedClusterServesAndAStoppedOneIsGone() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
 
     assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.RUNNING);
     assertThat(said.get(0)).isEqualTo("starting n1, n2 in " + cluster.directory());
     assertThat(said).anySatisfy(line -> assertThat(line).contains("n1 (doesn't answer yet)"));
     List<ProcessHandle> processes = handles();
-    assertThat(cluster.stop(PATIENCE)).isEmpty();
+    assertThat(cluster.stop(TIMEOUT)).isEmpty();
     assertThat(processes)
-        .allSatisfy(process -> assertThat(process.onExit()).succeedsWithin(PATIENCE));
+        .allSatisfy(process -> assertThat(process.onExit()).succeedsWithin(TIMEOUT));
     assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.STOPPED);
   }
 
   @Test
   void anotherRunFindsTheProcessesAgain() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
 
     LocalCluster again = LocalCluster.open(cluster.directory(), FAKE);
 
@@ -65,11 +65,11 @@ class LocalClusterTest {
 
   @Test
   void aKilledNodeIsStartedAgainByTheNextStart() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
     long first = cluster.node("n1").pid().orElseThrow();
     cluster.node("n1").kill();
 
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
 
     assertThat(cluster.node("n1").pid().orElseThrow()).isNotEqualTo(first);
     assertThat(said).contains("starting n1 in " + cluster.directory());
@@ -77,7 +77,7 @@ class LocalClusterTest {
 
   @Test
   void aPausedNodeAnswersNothingUntilItIsResumed() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
     LocalNode node = cluster.node("n2");
 
     node.pause();
@@ -91,36 +91,36 @@ class LocalClusterTest {
 
   @Test
   void aPausedNodeCanBeStopped() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
     cluster.node("n2").pause();
 
-    assertThat(cluster.stop(PATIENCE)).isEmpty();
+    assertThat(cluster.stop(TIMEOUT)).isEmpty();
     assertThat(cluster.node("n2").isAlive()).isFalse();
   }
 
   @Test
   void stopEndsTheRestWhenSomeAreDead() {
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
     cluster.node("n1").kill();
 
-    assertThat(cluster.stop(PATIENCE)).isEmpty();
+    assertThat(cluster.stop(TIMEOUT)).isEmpty();
     assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.STOPPED);
   }
 
   @Test
   void aNodeThatDoesNotEndWhenAskedIsKilledAndNamed() throws IOException {
     misbehave("n2.stubborn");
-    cluster.start(PATIENCE, said::add);
+    cluster.start(TIMEOUT, said::add);
 
     assertThat(cluster.stop(Duration.ofMillis(300))).contains("n2");
     assertThat(cluster.node("n2").isAlive()).isFalse();
   }
 
   @Test
-  void aNodeThatDiesIsToldWithTheEndOfItsLogAndTheRestIsStopped() throws IOException {
+  void aNodeThatDiesIsReportedWithItsLogTailAndTheRestAreStopped() throws IOException {
     misbehave("n2.dies");
 
-    assertThatThrownBy(() -> cluster.start(PATIENCE, said::add))
+    assertThatThrownBy(() -> cluster.start(TIMEOUT, said::add))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("n2 exited unexpectedly")
         .hasMessageContaining("cannot go on");
@@ -138,7 +138,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aProcessThatGotTheSameIdSinceIsNeverTouched() throws IOException {
+  void aProcessThatReusesThePidIsNeverSignalled() throws IOException {
     Process stranger = new ProcessBuilder("sleep", "600").start();
     try {
       StartedProcess older = new StartedProcess(stranger.pid(), "1@another-boot");
@@ -146,7 +146,7 @@ class LocalClusterTest {
 
       assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.State.DEAD);
       cluster.node("n1").kill();
-      cluster.stop(PATIENCE);
+      cluster.stop(TIMEOUT);
 
       assertThat(stranger.isAlive()).isTrue();
     } finally {
@@ -155,7 +155,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void anUnknownNodeIsToldWhichThereAre() {
+  void anUnknownNodeNameListsTheKnownNodes() {
     assertThatThrownBy(() -> cluster.node("n9"))
         .isInstanceOf(CommandFailedException.class)
         .hasMessage("no node is named n9: the nodes are n1, n2");

@@ -34,10 +34,10 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** A host is an address of either kind, or a name, which may be known only later. */
+/** A host may be an IPv4 or IPv6 address, or a name that resolves only later. */
 @Timeout(120)
 class NodeAddressTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
@@ -72,7 +72,7 @@ class NodeAddressTest {
   }
 
   @Test
-  void aNodeListensWhereItIsToldAndIsKnownByItsHost() throws Exception {
+  void aNodeBindsItsListenAddressAndAdvertisesItsHost() throws Exception {
     String everywhere =
         """
         synod.listen.host = 0.0.0.0
@@ -90,7 +90,7 @@ class NodeAddressTest {
     }
   }
 
-  /** As on a machine that starts before its name server, in a locale with digits of its own. */
+  /** Simulates a machine that boots before its DNS server, in a locale with non-ASCII digits. */
   @Tag("long")
   @Test
   void nodesWaitForNamesThatAreNotKnownYet() throws Exception {
@@ -125,7 +125,7 @@ class NodeAddressTest {
   }
 
   private static void await(Condition condition, LocalCluster cluster) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       assertThat(System.nanoTime())
           .as(() -> log(cluster, "n1") + "\n" + log(cluster, "n2"))

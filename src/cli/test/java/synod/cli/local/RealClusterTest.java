@@ -33,12 +33,10 @@ import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/**
- * Real processes: what was acknowledged outlives {@code kill -9}, and nodes come and go cleanly.
- */
+/** With real processes, acknowledged writes survive {@code kill -9} and nodes stop cleanly. */
 @Timeout(240)
 class RealClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   @TempDir private Path directory;
   private final HttpClient http = HttpClient.newHttpClient();
@@ -55,9 +53,9 @@ class RealClusterTest {
   }
 
   @Test
-  void theStoreGoesOnWithoutAKilledLeaderAndTakesItBack() throws Exception {
+  void theClusterSurvivesAKilledLeaderWhichThenRejoins() throws Exception {
     cluster = create(3);
-    cluster.start(PATIENCE, System.out::println);
+    cluster.start(TIMEOUT, System.out::println);
     LocalNode first = cluster.node("n1");
     put(first, "before", "1");
     long revision = status(first).at("/revision").asLong();
@@ -75,7 +73,7 @@ class RealClusterTest {
     }
 
     leader.start();
-    cluster.awaitServing(List.of(leader), PATIENCE, System.out::println);
+    cluster.awaitServing(List.of(leader), TIMEOUT, System.out::println);
 
     assertThat(get(leader, "before")).isEqualTo("1");
     assertThat(get(leader, "while-away")).isEqualTo(others.get(1).name());
@@ -88,11 +86,11 @@ class RealClusterTest {
   @Test
   void aWholeClusterThatWasKilledComesBackWithWhatItAcknowledged() throws Exception {
     cluster = create(3);
-    cluster.start(PATIENCE, System.out::println);
+    cluster.start(TIMEOUT, System.out::println);
     put(cluster.node("n2"), "k", "kept");
 
     cluster.nodes().forEach(LocalNode::kill);
-    cluster.start(PATIENCE, System.out::println);
+    cluster.start(TIMEOUT, System.out::println);
 
     assertThat(get(cluster.node("n3"), "k")).isEqualTo("kept");
     assertThat(cluster.stop(Duration.ofSeconds(20))).isEmpty();
@@ -100,9 +98,9 @@ class RealClusterTest {
 
   @Tag("long")
   @Test
-  void aNodeThatIsGoneForGoodIsReplacedByOneCommand() throws Exception {
+  void aPermanentlyLostNodeIsReplacedByOneCommand() throws Exception {
     cluster = create(3);
-    cluster.start(PATIENCE, System.out::println);
+    cluster.start(TIMEOUT, System.out::println);
     put(cluster.node("n1"), "k", "kept");
     cluster.node("n3").kill();
 
@@ -130,7 +128,7 @@ class RealClusterTest {
 
   @Tag("long")
   @Test
-  void aNodeThatIsToldToStopEndsWithZeroAndNoGarbageStopsItBefore() throws Exception {
+  void aNodeSurvivesGarbageInputAndExitsWithZeroWhenStopped() throws Exception {
     cluster = create(1);
     LocalFiles files = new LocalFiles(cluster.directory());
     LocalNode node = cluster.node("n1");
@@ -178,7 +176,7 @@ class RealClusterTest {
     return cluster.status(node).orElseThrow();
   }
 
-  /** Writes until it is acknowledged: a write may be refused while a leader is replaced. */
+  /** Retries until the write is acknowledged, since it may be refused during a leader change. */
   private Void put(LocalNode node, String key, String value) throws Exception {
     HttpRequest request = request(node, key).PUT(BodyPublishers.ofString(value)).build();
     eventually(
@@ -201,9 +199,9 @@ class RealClusterTest {
         .timeout(Duration.ofSeconds(10));
   }
 
-  /** Tries again until it succeeds; each try ends by its own deadline. */
+  /** Retries until the attempt succeeds. Each attempt has its own deadline. */
   private static <T> T eventually(Callable<T> attempt) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         return attempt.call();

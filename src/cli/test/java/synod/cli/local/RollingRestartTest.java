@@ -37,14 +37,14 @@ import synod.testkit.PackagedNodes;
 class RollingRestartTest {
   private static final int NODES = 3;
   private static final int CLIENTS = 6;
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-  /** Between a client's requests: the same machine must start nodes meanwhile. */
+  /** Pause between a client's requests, which leaves CPU time for starting nodes. */
   private static final Duration PACE = Duration.ofMillis(20);
 
   /**
-   * Requests time out before a lost leader is replaced: if one stops without handing over, some
-   * fail. Both times are long enough for a busy machine.
+   * The request timeout is below the election timeout, so requests fail if a leader stops without
+   * handing over. Both are long enough for a busy machine.
    */
   private static final String SETTINGS =
       """
@@ -69,7 +69,7 @@ class RollingRestartTest {
     cluster =
         LocalCluster.create(
             directory.resolve("c"), Ports.free(NODES), SETTINGS, NodeLauncher.BESIDE_OTHERS);
-    cluster.start(PATIENCE, System.out::println);
+    cluster.start(TIMEOUT, System.out::println);
     LocalNode leader = awaitLeader();
     long round = round(leader);
     List<Long> before = pids();
@@ -91,7 +91,7 @@ class RollingRestartTest {
                     awaitAnswers(clients);
                     node.start();
                   },
-                  PATIENCE,
+                  TIMEOUT,
                   Duration.ofSeconds(20),
                   System.out::println)
               .run();
@@ -111,9 +111,9 @@ class RollingRestartTest {
     assertThat(round(awaitLeader())).as("elections").isEqualTo(round + 1);
   }
 
-  /** Waits until every client has had a write and a read answered, while a node is away. */
+  /** Waits until every client has completed a write and a read while a node is down. */
   private static void awaitAnswers(List<Client> clients) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (Client client : clients) {
       int enough = client.requests + 3;
       while (client.requests < enough) {
@@ -128,7 +128,7 @@ class RollingRestartTest {
   }
 
   private LocalNode awaitLeader() {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       Optional<LocalNode> leader = cluster.leader();
       if (leader.isPresent()) {
@@ -144,8 +144,8 @@ class RollingRestartTest {
   }
 
   /**
-   * Writes a key of its own and reads it, at one node after the other; goes to the next one when a
-   * connection is refused or closed, and only then.
+   * Repeatedly writes and reads its own key. It moves to the next node only when a connection is
+   * refused or closed.
    */
   private static final class Client implements Callable<Void> {
     private final String name;
@@ -157,7 +157,7 @@ class RollingRestartTest {
 
     final List<String> failures = new CopyOnWriteArrayList<>();
 
-    /** Those that were answered. */
+    /** Number of answered requests. */
     volatile int requests;
 
     private int repeats;
@@ -188,7 +188,7 @@ class RollingRestartTest {
         try {
           answer =
               http.send(
-                  method.apply(HttpRequest.newBuilder(uri)).timeout(PATIENCE).build(),
+                  method.apply(HttpRequest.newBuilder(uri)).timeout(TIMEOUT).build(),
                   BodyHandlers.ofString());
         } catch (IOException e) {
           repeats++;

@@ -22,7 +22,7 @@ import synod.node.security.LocalAccess;
 import synod.testkit.Certificates;
 import synod.testkit.PackagedNodes;
 
-/** {@code synod cluster} speaks to its nodes as their configuration wants it. */
+/** {@code synod cluster} uses the TLS and token settings of its nodes' configuration. */
 @Tag("long")
 @Timeout(120)
 class SecureLocalClusterTest {
@@ -67,7 +67,7 @@ class SecureLocalClusterTest {
   }
 
   @Test
-  void itsCommandsUseTheAuthorityAndATokenOfTheConfiguration() throws IOException {
+  void commandsUseTheConfiguredCaAndToken() throws IOException {
     assertThat(run("start")).as(err.toString()).isZero();
     String url = "https://127.0.0.1:" + cluster.node("n1").config().httpPort();
     assertThat(out.toString().strip()).isEqualTo("n1  " + url);

@@ -18,13 +18,13 @@ import synod.testkit.Programs;
 class StartedProcessTest {
   private static final String LOCK = "LOCK";
 
-  /** More than a disk takes at once, so that some still wait for it when they are killed. */
+  /** Enough writers to saturate the disk, so that some are blocked on I/O when killed. */
   private static final int WRITERS = 40;
 
   @TempDir private Path directory;
 
   @Test
-  void oneThatWasKilledHoldsNoLockOnceItIsNotAlive() throws Exception {
+  void aKilledProcessHoldsNoLockOnceItIsReportedDead() throws Exception {
     Process process = Programs.start(Writers.class, directory.toString());
     try {
       StartedProcess started = StartedProcess.of(process.toHandle());

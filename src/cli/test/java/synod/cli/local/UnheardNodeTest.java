@@ -29,12 +29,12 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
 /**
- * A node that hears the leader, but whose own messages reach nobody: it takes itself for ready, and
- * only trying shows that it isn't.
+ * A node that hears the leader but cannot reach it. The node considers itself ready, and only an
+ * actual request shows that it is not.
  */
 @Timeout(120)
 class UnheardNodeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
   private final HttpClient client = HttpClient.newHttpClient();
@@ -52,7 +52,7 @@ class UnheardNodeTest {
     other.stop();
     other.awaitEnd();
 
-    // What it sends to the leader goes to an address where nobody listens.
+    // Its messages to the leader go to an address where nothing listens.
     other = start("n2", "127.0.0.2");
     Synod unheard = other;
     try {
@@ -115,7 +115,7 @@ class UnheardNodeTest {
   }
 
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime()).isLessThan(deadline);
       Waiting.pause(Duration.ofMillis(20));

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 
-/**
- * What a configuration comes to is told with where it comes from, and all that is wrong at once.
- */
+/** {@code config check} prints each effective setting with its origin, and all problems at once. */
 class ConfigCommandTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();
@@ -33,7 +31,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void everySettingStandsWithItsValueAndWhereItWasWritten() throws IOException {
+  void everySettingIsListedWithItsValueAndOrigin() throws IOException {
     Path file = directory.resolve("my.conf");
     Files.writeString(file, "\nsynod.limits.pipeline-depth = 4\n");
     assertThat(check("n2", "--config", file.toString(), "-D", "synod.timing.drain-time=700ms"))
@@ -48,7 +46,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void everyProblemIsTold() {
+  void everyProblemIsReported() {
     assertThat(check("n1", "-D", "synod.limits.pipeline-depth=0", "-D", "synod.typo=1"))
         .isEqualTo(2);
     assertThat(err.toString())

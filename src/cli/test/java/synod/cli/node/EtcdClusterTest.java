@@ -25,7 +25,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
-/** Nodes that are started by etcd's flags, one of them in a cluster that runs already. */
+/** Nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
 
@@ -100,7 +100,7 @@ class EtcdClusterTest {
             .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
       }
     }
-    // From now on the flags don't count.
+    // From now on the initial-cluster flags are ignored.
     EtcdSettings later = settings("a", a, flags);
     NodeConfig again = ConfigReader.read(later.config(), later.cluster().node());
     assertThat(again.quorums().acceptors()).containsExactly("a");

@@ -27,7 +27,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.testkit.Certificates;
 
-/** What starts etcd starts a node that does the same. */
+/** etcd's flags configure a node that behaves equivalently. */
 class EtcdSettingsTest {
   @TempDir private Path directory;
 

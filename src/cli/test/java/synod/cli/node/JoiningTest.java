@@ -41,7 +41,7 @@ class JoiningTest {
   }
 
   @Test
-  void aNodeThatWasNotAddedIsToldWhatToDo() throws Exception {
+  void aNodeThatWasNotAddedGetsInstructions() throws Exception {
     try (FakeNode member = inEpoch(0)) {
       assertThatThrownBy(() -> join("c", member)).hasMessageContaining("synod member add c --host");
       assertThatThrownBy(() -> join("a", member)).hasMessageContaining("--cluster");

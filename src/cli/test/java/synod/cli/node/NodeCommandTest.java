@@ -20,7 +20,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 
-/** What keeps a node from starting is told in one line each, with an exit code and no stack. */
+/** Each startup error is reported on one line, with an exit code and no stack trace. */
 class NodeCommandTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();
@@ -50,7 +50,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void anUnknownNodeIsToldWhichThereAre() {
+  void anUnknownNodeNameListsTheKnownNodes() {
     assertThat(run("n8")).isEqualTo(2);
     assertThat(err.toString())
         .startsWith("synod: synod.cluster.nodes: no node is named n8: the nodes are n1");
@@ -93,7 +93,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void theDirectoryAboveIsMadeButNotWhatLiesAboveThat() {
+  void theParentDirectoryIsCreatedButNotItsAncestors() {
     Path missing = directory.resolve("not/there");
 
     assertThat(run("n1", "--data", missing.toString())).isEqualTo(1);

@@ -58,13 +58,13 @@ import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
 /**
- * Nodes with TLS and tokens: who has a certificate of the authority is one of them or their client,
- * and nobody else is; over HTTP a token is needed, and the server shows who it is.
+ * Nodes with TLS and tokens. Only holders of a certificate from the CA can connect as peers. HTTP
+ * clients need a token and verify the server's certificate.
  */
 @Timeout(120)
 class SecureClusterTest {
   private static final int NODES = 4;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private static Path directory;
   private static Certificates lab;
@@ -112,7 +112,7 @@ class SecureClusterTest {
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 
-  /** One acceptor, so that the others may stay away. */
+  /** A single acceptor, so that the other nodes need not run. */
   private static String cluster() {
     StringBuilder text = new StringBuilder("synod.cluster { name = synod, nodes = [\n");
     List<Ports> ports = Ports.free(NODES);
@@ -150,14 +150,14 @@ class SecureClusterTest {
   // Nodes
 
   @Test
-  void onlyNodesWithACertificateOfTheAuthorityJoin() {
+  void onlyNodesWithACertificateFromTheCaJoin() {
     Synod plain = start("n3", "");
     Synod stranger = start("n4", strangers.settings());
     Synod friend = start("n2", lab.settings());
 
     assertThat(friend.awaitReady()).isTrue();
-    // They had more time than it took the friend.
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    // They started before the legitimate node, so they have had enough time once it has joined.
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!members(first).contains("n2")) {
       assertThat(System.nanoTime()).as("n2 is a member").isLessThan(deadline);
       Waiting.pause(Duration.ofMillis(20));
@@ -175,18 +175,18 @@ class SecureClusterTest {
   }
 
   /**
-   * Whether the nodes' port leaves a connection open until somebody says something. Trusts
-   * everybody, so that only the node can refuse.
+   * Whether the peer port accepts a TLS connection and keeps it open. This client trusts every
+   * certificate, so only the node can refuse.
    *
-   * @param of null to show no certificate
+   * @param of null to present no certificate
    */
-  private static boolean isLetIn(Certificates of, String name, Duration patience) throws Exception {
+  private static boolean isLetIn(Certificates of, String name, Duration timeout) throws Exception {
     KeyManager[] keys = of == null ? null : keys(of, name);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, new TrustManager[] {new Trusting()}, null);
     try (SSLSocket socket =
         (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", nodes.get(0).akkaPort())) {
-      socket.setSoTimeout((int) patience.toMillis());
+      socket.setSoTimeout((int) timeout.toMillis());
       socket.startHandshake();
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
       return false;
@@ -201,10 +201,10 @@ class SecureClusterTest {
   void theNodesPortTakesNoConnectionWithoutAValidCertificate() throws Exception {
     assertThat(isLetIn(lab, "n2", Duration.ofMillis(500))).isTrue();
 
-    assertThat(isLetIn(null, "", PATIENCE)).isFalse();
-    assertThat(isLetIn(strangers, "n4", PATIENCE)).isFalse();
-    assertThat(isLetIn(lab, "old", PATIENCE)).isFalse();
-    assertThat(isLetIn(lab, "ann", PATIENCE)).as("a user's certificate").isFalse();
+    assertThat(isLetIn(null, "", TIMEOUT)).isFalse();
+    assertThat(isLetIn(strangers, "n4", TIMEOUT)).isFalse();
+    assertThat(isLetIn(lab, "old", TIMEOUT)).isFalse();
+    assertThat(isLetIn(lab, "ann", TIMEOUT)).as("a user's certificate").isFalse();
   }
 
   private static KeyManager[] keys(Certificates of, String name)
@@ -250,12 +250,12 @@ class SecureClusterTest {
   }
 
   @Test
-  void aClientThatTrustsTheAuthorityAndHasATokenIsServed() throws IOException {
+  void aClientThatTrustsTheCaAndHasATokenIsServed() throws IOException {
     ClientSettings settings =
         client()
             .tls(Tls.trusting(lab.ca()))
             .token("write-0123456789abcdef")
-            .requestTimeout(PATIENCE)
+            .requestTimeout(TIMEOUT)
             .build();
     try (SynodClient client = SynodClient.connect(settings)) {
       assertThat(client.put("from", "client").toCompletableFuture().join().isApplied()).isTrue();
@@ -299,7 +299,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void commandsGoOverHttpsWithATokenToNodesOfTheAuthority() {
+  void commandsUseHttpsWithATokenAndVerifyTheCa() {
     String[] nodesAndTrust = {
       "--cluster", clusterFile.toString(), "--node", "n1", "--ca", lab.ca().toString()
     };
@@ -324,7 +324,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void aServerOfAnotherAuthorityOrNameIsNotTrusted() {
+  void aServerWithAnotherCaOrNameIsNotTrusted() {
     assertThat(
             run("", "get", "k", "--http", address("127.0.0.1"), "--ca", strangers.ca().toString()))
         .isEqualTo(1);

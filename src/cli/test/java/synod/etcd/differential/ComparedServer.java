@@ -120,7 +120,7 @@ final class ComparedServer implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=a=" + peer));
     ProcessBuilder builder = new ProcessBuilder(command);
-    // Both programs would take such variables for flags.
+    // Both programs would interpret such variables as flags.
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     channel =

@@ -168,7 +168,7 @@ final class Examples {
     };
   }
 
-  /** Checks one field of each server's response; the empty text stands for an absent field. */
+  /** Checks one field of each server's response; an empty string means that the field is absent. */
   private void differs(
       String name,
       Function<ComparedServer, JsonNode> request,

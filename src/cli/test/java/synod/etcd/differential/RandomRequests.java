@@ -114,7 +114,7 @@ final class RandomRequests {
     return depth == 0 ? random.nextInt(4) : depth < 5 ? random.nextInt(3) : 0;
   }
 
-  /** Rare enough for the fields that make a request fail that most requests succeed. */
+  /** How often to set a field. Fields that cause errors are rare, so that most requests succeed. */
   private static int percentSet(FieldDescriptor field) {
     return switch (field.getName()) {
       case "key", "name", "role", "user", "ID", "TTL", "perm", "leader", "options" -> 99;

@@ -33,12 +33,12 @@ final class ServerPair {
     this.seed = seed;
   }
 
-  /** Compares the responses over gRPC and returns that of etcd. */
+  /** Compares the responses over gRPC and returns etcd's response. */
   ObjectNode call(Rpc rpc, String format, Object... arguments) {
     return send(rpc, rpc.request(format, arguments), false);
   }
 
-  /** Compares the responses and returns that of etcd. */
+  /** Compares the responses and returns etcd's response. */
   ObjectNode send(Rpc rpc, Message request, boolean asJson) {
     Function<ComparedServer, ObjectNode> send =
         server -> asJson ? server.post(rpc, request) : server.call(rpc, request);
@@ -82,7 +82,7 @@ final class ServerPair {
     }
   }
 
-  /** Notes a failure. The test continues for a while, because a difference is seldom alone. */
+  /** Records a failure. The test continues for a while, because differences rarely come alone. */
   void fail(String message) {
     failures.add(message);
     if (failures.size() >= MAX_FAILURES) {

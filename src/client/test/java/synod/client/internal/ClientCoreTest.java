@@ -85,7 +85,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void whatIsAcknowledgedIsBelowEveryWriteWithoutAResult() {
+  void theAcknowledgedSequenceIsBelowEveryUnfinishedWrite() {
     cluster.client("n1");
     execute(put("a"));
     cluster.openSession("n1");
@@ -108,7 +108,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void atMostAWindowOfWritesIsUnderWay() {
+  void atMostAWindowOfWritesIsInFlight() {
     cluster.client(builder -> builder.inFlightMax(2 * KvLimits.SESSION_WINDOW), "n1");
     for (int i = 0; i < KvLimits.SESSION_WINDOW + 1; i++) {
       execute(put("a"));
@@ -130,7 +130,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void noMoreIsAtNodesThanTheyTake() {
+  void operationsInFlightStayWithinTheLimit() {
     cluster.client(builder -> builder.inFlightMax(3), "n1", "n2");
     cluster.submit(Collections.nCopies(7, get("a")), ofSeconds(60), outcomes::add);
 
@@ -165,7 +165,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void aWriteThatNobodyTookIntoASessionIsRefused() {
+  void aWriteThatGetsNoSessionIsRefused() {
     cluster.client("n1");
     execute(put("a"));
     cluster.reply(written(cluster.receive("n1").only(), new Result.TooManySessions()));
@@ -200,10 +200,10 @@ class ClientCoreTest {
     cluster.openSession("n1");
   }
 
-  // Silence and refusals
+  // Timeouts and refusals
 
   @Test
-  void aWriteThatANodeDoesNotAnswerKeepsItsPlaceAtTheNext() {
+  void anUnansweredWriteKeepsItsSequenceNumberAtTheNextNode() {
     cluster.client("n1", "n2");
     execute(put("a"));
     SessionId session = cluster.openSession("n1");
@@ -234,7 +234,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void silentNodesAreLeftOneAfterTheOtherWithoutEverLongerWaits() {
+  void silentNodesAreTriedInTurnWithoutIncreasingTheTimeout() {
     cluster.client("n1", "n2");
     execute(get("a"));
     cluster.receive("n1");
@@ -371,7 +371,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowLeavesTheOutcomeOpenButNotTheCall() {
+  void anUnknownOutcomeAtOneNodeIsRememberedAndRetried() {
     cluster.client("n1", "n2");
     execute(put("a"), ofSeconds(1));
     cluster.openSession("n1");
@@ -400,7 +400,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void whatIsInvalidIsNotRepeated() {
+  void anInvalidOperationIsNotRetried() {
     cluster.client("n1", "n2");
     execute(get("a"));
     cluster.reply(refused(cluster.receive("n1").only(), Reason.INVALID));
@@ -409,7 +409,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void aPutThatNoNodeHasRoomForIsNotRepeated() {
+  void aPutOverTheQuotaIsNotRetried() {
     cluster.client("n1", "n2");
     execute(get("a"));
     cluster.reply(refused(cluster.receive("n1").only(), Reason.QUOTA_EXCEEDED));
@@ -418,7 +418,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void whatExceedsALimitIsRefusedHere() {
+  void anOversizedOperationIsRefusedLocally() {
     cluster.client("n1");
     execute(put("a", KvLimits.MAX_VALUE_BYTES + 1));
     assertThat(outcome())
@@ -456,7 +456,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void whatANodeCanNotHaveReceivedIsRefusedForCertain() {
+  void anOperationThatNoNodeReceivedIsDefinitelyRefused() {
     cluster.client("n1");
     execute(put("a"), ofMillis(100));
     cluster.openSession("n1");
@@ -468,7 +468,7 @@ class ClientCoreTest {
   // Batches
 
   @Test
-  void whatComesInWhileMessagesAreUnderWayGoesTogether() {
+  void operationsSubmittedWhileMessagesAreInFlightAreBatched() {
     cluster.client("n1");
     execute(get("a"));
     Message first = cluster.receive("n1");
@@ -499,7 +499,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void moreThanTheClientTakesIsRefusedAsOverload() {
+  void operationsAboveTheOutstandingLimitAreRefusedAsOverload() {
     cluster.client(builder -> builder.outstandingMax(2), "n1");
     execute(get("a"));
     execute(get("b"));
@@ -514,10 +514,10 @@ class ClientCoreTest {
     assertThat(cluster.receive("n1").requests()).isNotEmpty();
   }
 
-  // The end
+  // Closing
 
   @Test
-  void closingAnswersEverybodyAndClosesTheSession() {
+  void closingCompletesEveryOperationAndClosesTheSession() {
     cluster.client("n1");
     execute(put("a"));
     SessionId session = cluster.openSession("n1");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterIdTest {
   @Test
-  void anIdTellsWhenItsClusterFormed() {
+  void anIdEncodesWhenItsClusterFormed() {
     long now = 1_797_526_800_123L;
     Random random = new Random(1);
     String id = ClusterId.draw(now, random);
@@ -20,7 +20,7 @@ class ClusterIdTest {
   }
 
   @Test
-  void anIdThatSomebodyElseChoseTellsNothing() {
+  void aForeignIdHasNoFormationTime() {
     assertThat(ClusterId.formedAtMillis(UUID.randomUUID().toString())).isZero();
     assertThat(ClusterId.formedAtMillis("c1")).isZero();
   }

@@ -109,7 +109,7 @@ class ConfigFilesTest {
   }
 
   @Test
-  void ofAnApplicationsSettingsOnlySynodsOwnCount() {
+  void onlyAnApplicationsSynodSettingsAreUsed() {
     Config application =
         ConfigFactory.parseString(
             """
@@ -127,7 +127,8 @@ class ConfigFilesTest {
     assertThat(config.getInt("synod.limits.pipeline-depth")).isEqualTo(7);
     assertThat(config.getString("synod.cluster.name")).isEqualTo("mine");
     assertThat(config.hasPath("synod.cluster.nodes")).isFalse();
-    // A node's process ends when its memory is used up, an application decides for itself.
+    // A standalone node exits when it runs out of memory; an embedding application decides for
+    // itself.
     assertThat(config.getBoolean("akka.jvm-exit-on-fatal-error")).isFalse();
   }
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.paxos.Role;
 
 /**
- * The shipped files make a working configuration; every invalid setting is refused in one sentence
- * that names it, and all of them at once.
+ * The shipped files form a valid configuration. All invalid settings are reported at once, each in
+ * one sentence that names it.
  */
 class ConfigReaderTest {
   private static final Config SHIPPED = ConfigFiles.DEFAULT.load();
@@ -95,7 +95,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aNodeMayListenElsewhereThanOthersReachIt() {
+  void theBindAddressMayDifferFromTheAdvertisedAddress() {
     Config config =
         with("synod.listen { host = 127.0.0.9, akka-port = 7, http-port = 8, etcd-port = 9 }");
     NodeConfig n1 = ConfigReader.read(config, "n1");
@@ -132,7 +132,7 @@ class ConfigReaderTest {
         "synod.cluster.quorum.phase2 = most | synod.cluster.quorum.phase2: `most` must be `majority` or a number",
         "synod.cluster.nodes = [] | synod.cluster.nodes: is empty",
         "synod.cluster.nodes = n1 | synod.cluster.nodes: `n1` is not a list of { ... }",
-        // The times
+        // Timing
         "synod.timing.heartbeat-interval = 200 ms | synod.timing.heartbeat-interval: 200 ms must be below",
         "synod.timing.election-timeout-min = 400 ms | synod.timing.election-timeout-min: 400 ms must be below",
         "synod.timing.request-timeout = 61 s | synod.timing.request-timeout: 61000 ms must not exceed",
@@ -217,7 +217,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aClusterThatNobodyCanLeadOrAskIsRefused() {
+  void aClusterWithoutAProposerOrGatewayIsRefused() {
     assertThat(
             problems(
                 """
@@ -233,7 +233,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void anUnknownNodeIsToldWhichThereAre() {
+  void anUnknownNodeNameListsTheKnownNodes() {
     ConfigurationException refused =
         catchThrowableOfType(ConfigurationException.class, () -> ConfigReader.read(SHIPPED, "n7"));
 

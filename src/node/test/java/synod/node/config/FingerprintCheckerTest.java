@@ -8,7 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that don't agree on who votes must not end up in one cluster. */
+/** Nodes that disagree on the set of voters must not form one cluster. */
 class FingerprintCheckerTest {
   private final FingerprintChecker checker = new FingerprintChecker();
 

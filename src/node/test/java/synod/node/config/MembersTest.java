@@ -65,7 +65,7 @@ class MembersTest {
   }
 
   @Test
-  void anOldFileIsToldNodeByNode() {
+  void differencesOfAnOutdatedFileAreReportedPerNode() {
     NodeConfig.Node beforeItMoved =
         new NodeConfig.Node("n2", "attic", 25520, 8080, node("n2").etcdPort(), ALL);
 
@@ -76,7 +76,7 @@ class MembersTest {
   }
 
   @Test
-  void theLogHoldsAllThatTheyAre() {
+  void membersSurviveEncodingAndDecoding() {
     NodeConfig config = RoleActorTest.config();
     NodeConfig.Node learner = node("n4", EnumSet.of(Role.LEARNER, Role.GATEWAY));
     Members some =
@@ -100,7 +100,7 @@ class MembersTest {
   }
 
   @Test
-  void thoseOfTheClusterThatABackupIsFromAreVoid() {
+  void theMembersOfARestoredBackupAreIgnored() {
     NodeConfig config = RoleActorTest.config();
     Members read = Members.of(new Epoch(4, 17, members.encode("another")), config, CLUSTER);
 
@@ -115,14 +115,14 @@ class MembersTest {
     assertThat(members.admits("n1", "new", true)).isFalse();
     assertThat(members.admits("n4", "d4", true)).isFalse();
 
-    // Before the first change nobody is named: the cluster's formation has decided.
+    // Before the first membership change no disks are recorded, so the formation decides.
     Members first = members(Map.of(), node("n1"));
     assertThat(first.admits("n1", "d1", true)).isTrue();
     assertThat(first.admits("n1", "d1", false)).isFalse();
   }
 
   @Test
-  void allThatIsWrongIsSaidAtOnce() {
+  void allProblemsAreReportedAtOnce() {
     assertThat(
             MembersCheck.problems(
                 List.of(node("n1"), node("n1"), node("n 2"), node("n3", Set.of(Role.ACCEPTOR)))))
@@ -143,7 +143,9 @@ class MembersTest {
         .containsExactly("\"a_b:1\" is no host", "n1 has a port -1");
   }
 
-  /** Each knows only its own ports for clients. The default for etcd may be another's peer port. */
+  /**
+   * Each node knows only its own client ports. The default etcd port may be another's peer port.
+   */
   @Test
   void nodesStartedByEtcdsFlagsNeedNoKnownPortsForClients() {
     NodeConfig.EtcdPort byDefault = new NodeConfig.EtcdPort(2380, true);
@@ -167,7 +169,7 @@ class MembersTest {
   }
 
   @Test
-  void nobodyGetsAVoteWhoCouldNotUseIt() {
+  void aNodeThatCannotVoteIsNotPromoted() {
     Members next =
         members(Map.of("n1", "d1", "n2", "d2", "n4", "d4"), node("n1"), node("n2"), node("n4"));
     Report n1 = new Report("d1", 4, 5_000, true, true, 4);
@@ -182,9 +184,9 @@ class MembersTest {
         .isEqualTo("n4 has the disk x" + why);
   }
 
-  /** An acceptor that votes now may be unable to come to the next epoch. */
+  /** An acceptor that votes now may be unable to reach the next epoch. */
   @Test
-  void theNewMembersMustBeFitToGoOn() {
+  void theNewMembersMustHaveAHealthyQuorum() {
     Members next = members(Map.of("n1", "d1", "n2", "d2"), node("n1"), node("n2"));
     Report n1 = new Report("d1", 4, 5_000, true, true, 4);
     assertThat(objection(next, Map.of("n1", n1, "n2", new Report("d2", 4, 5_000, false, true, 4))))
@@ -195,9 +197,9 @@ class MembersTest {
         .contains("none is (n1 doesn't answer; n2 doesn't answer)");
   }
 
-  /** With a mistyped address nobody could take the change back. */
+  /** Otherwise a mistyped address would leave no quorum to undo the change. */
   @Test
-  void theOthersMustBeFitToGoOnWithoutAnAcceptorThatMoves() {
+  void movingAnAcceptorRequiresAHealthyQuorumWithoutIt() {
     NodeConfig.Node moved =
         new NodeConfig.Node("n1", "new.lab", 25520, 8080, new NodeConfig.EtcdPort(2379, true), ALL);
     Members next = members(members.disks(), moved, node("n2"), node("n3"));

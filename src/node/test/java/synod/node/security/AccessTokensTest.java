@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The permissions of a file's tokens, and the files that are refused; no message shows a token. */
+/** Token permissions and invalid tokens files. No error message reveals a token. */
 class AccessTokensTest {
   private static final String A = "a".repeat(32);
   private static final String B = "b".repeat(32);
@@ -30,7 +30,7 @@ class AccessTokensTest {
   }
 
   @Test
-  void eachTokenAllowsWhatItsLineSaysAndToRead() throws IOException {
+  void eachTokenHasItsListedPermissionsPlusRead() throws IOException {
     AccessTokens tokens =
         AccessTokens.read(
             file("# the lab\n\nread %s\nwrite  %s\nchaos,write\t%s\n".formatted(A, B, C)));
@@ -43,7 +43,7 @@ class AccessTokensTest {
   }
 
   @Test
-  void theFirstThatAllowsItIsTheOneToShow() throws IOException {
+  void theFirstTokenWithThePermissionIsSelected() throws IOException {
     Path file = file("read %s\nchaos,write %s\nwrite %s\n".formatted(A, B, C));
     assertThat(AccessTokens.first(file, WRITE)).isEqualTo(B);
     assertThat(AccessTokens.first(file, READ)).isEqualTo(A);
@@ -85,7 +85,7 @@ class AccessTokensTest {
   }
 
   @Test
-  void aTokenThatIsThereTwiceIsRefused() throws IOException {
+  void aDuplicateTokenIsRefused() throws IOException {
     Path file = file("read %s\nwrite %s\n".formatted(A, A));
 
     assertThatIOException()

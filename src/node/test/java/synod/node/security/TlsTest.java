@@ -55,7 +55,7 @@ class TlsTest {
     assertThat(tls.own().key().getAlgorithm()).isEqualTo("EC");
   }
 
-  /** As {@code scripts/certs} made them once, and other authorities still do. */
+  /** Other CAs may issue RSA keys, although {@code scripts/certs} does not. */
   @Test
   void rsaKeysAreAccepted() throws IOException {
     lab.makeWithRsaKey("rsa");
@@ -89,7 +89,7 @@ class TlsTest {
   }
 
   @Test
-  void aUsersCertificateIsNoNodesWhateverNameItHas() throws Exception {
+  void aClientCertificateIsNeverAcceptedAsANodeCertificate() throws Exception {
     Certificates.make(lab.directory(), "--user", "box");
     Certificates.make(lab.directory(), "n3=box");
     Tls tls = Tls.read(lab.certificate("n3"), lab.key("n3"), lab.ca());
@@ -98,7 +98,7 @@ class TlsTest {
         .hasMessageContaining("is not a node certificate");
   }
 
-  /** A connection whose other side has shown a certificate. */
+  /** Returns a session whose peer presented this certificate. */
   private static SSLSession shown(String name) throws Exception {
     Certificate certificate;
     try (InputStream file = Files.newInputStream(lab.certificate(name))) {
@@ -115,7 +115,7 @@ class TlsTest {
   }
 
   @Test
-  void aCertificateOfAnotherAuthorityIsRefused() {
+  void aCertificateFromAnotherCaIsRefused() {
     refused(
         other.certificate("n1"),
         other.key("n1"),
@@ -145,7 +145,7 @@ class TlsTest {
     refused(lab.key("n1"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not a certificate");
   }
 
-  /** As when a disk was full, or a copy was broken off. */
+  /** As after a full disk or an interrupted copy. */
   @Test
   void filesThatAreCutOffOrDamagedAreRefused() throws IOException {
     for (int percent : new int[] {0, 5, 50, 95}) {
@@ -165,7 +165,7 @@ class TlsTest {
     return secret("cut", Arrays.copyOf(all, all.length * percent / 100));
   }
 
-  /** Text between the right lines that stands for something else. */
+  /** Returns a copy with valid PEM markers but corrupt content. */
   private static Path damaged(Path file) throws IOException {
     List<String> lines = new ArrayList<>(Files.readAllLines(file));
     Collections.reverse(lines.subList(1, lines.size() - 1));
@@ -192,7 +192,7 @@ class TlsTest {
   }
 
   @Test
-  void aKeyThatIsOpenToEverybodyOrNoneIsRefused() throws IOException {
+  void aWorldReadableOrInvalidKeyIsRefused() throws IOException {
     Path open = Files.copy(lab.key("n1"), directory.resolve("open.key"));
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
     refused(lab.certificate("n1"), open, lab.ca(), open, "is open to every user");

@@ -16,14 +16,14 @@ class LogTimeTest {
   }
 
   @Test
-  void oneIsDueRightAfterTheLastMomentOfALease() {
+  void anEntryIsDueRightAfterALeaseExpires() {
     LogTime time = new LogTime(1_000, 1_700, -5 * MILLI);
     assertThat(time.untilDue(-5 * MILLI)).isEqualTo(701 * MILLI);
     assertThat(time.untilDue(696 * MILLI)).isZero();
     assertThat(new LogTime(1_000, 900, 0).untilDue(0)).isNegative();
   }
 
-  /** An entry's step is limited. */
+  /** Log time advances by a bounded step per entry. */
   @Test
   void entriesAreNeverSoFarApartThatTimeIsLost() {
     for (long end : new long[] {1_000_000, 1L << 62}) {
