@@ -24,7 +24,7 @@ import synod.wire.ChannelFuzzTargets;
  */
 final class Corpus {
   /** Relative to the repository's root. */
-  static final Path DIRECTORY = Path.of("src", "server", "test", "fuzz");
+  static final Path DIRECTORY = Path.of("src", "cli", "test", "fuzz");
 
   private Corpus() {}
 
