@@ -58,31 +58,31 @@ import synod.server.SharedResources;
 import synod.server.TlsGuard;
 
 /**
- * Serves etcd's API, as gRPC and as JSON, at one or more {@link Listener}s. Belongs to the event
- * loop that it shares with the HTTP interface.
+ * Serves the etcd API, as gRPC and as JSON, on one or more {@link Listener}s. Confined to the event
+ * loop, which it shares with the HTTP API.
  */
 public final class EtcdServer {
-  /** The version of etcd whose interface this is. */
+  /** The etcd version whose API is implemented. */
   public static final String VERSION = MaintenanceService.VERSION;
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-  /** Time limit for open calls when the server stops. */
+  /** Time that open calls have to complete when the server stops. */
   private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
 
-  /** Time limit for a new connection to begin. */
+  /** Time that a new connection has to send its first bytes. */
   private static final Duration FIRST_BYTES_WITHIN = Duration.ofSeconds(10);
 
-  /** Time limit for the read that tells whether the node serves. */
+  /** Timeout of the read that checks the node's health. */
   private static final Duration HEALTH_WITHIN = Duration.ofSeconds(1);
 
-  /** For the requests of all streams of a connection. */
+  /** The HTTP/2 flow control window shared by all streams of a connection. */
   private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
   private static final String GRPC_TIMEOUT = "grpc-timeout";
   private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
 
-  /** The part of a path before those of {@link Methods}; the old one is Patroni's and others'. */
+  /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
   private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
 
   private static final Format GRPC = new GrpcFormat();
@@ -95,10 +95,10 @@ public final class EtcdServer {
   private final Clients clients = new Clients();
   private final OpenCalls calls;
 
-  /** Separate from the clients, so that strangers at a monitoring port cannot displace them. */
+  /** Counted separately, so that connections to a monitoring port cannot evict other clients. */
   private final Clients monitors = new Clients();
 
-  /** Health checks share one read, so that strangers cannot fill the gateway with them. */
+  /** Health checks share one read, so that unauthenticated clients cannot flood the gateway. */
   private final Set<HttpServerResponse> awaitingHealth = new HashSet<>();
 
   private boolean isCheckingHealth;
@@ -110,15 +110,16 @@ public final class EtcdServer {
     methods = new Methods(resources, options);
     calls =
         new OpenCalls(
-            resources, new CallAuthorization(resources.callers(), options.certificatesNameUsers()));
+            resources,
+            new CallAuthorization(resources.authenticator(), options.certificatesNameUsers()));
   }
 
   /**
-   * Serves at the node's port for clients of etcd until the actor system ends. Does nothing on a
-   * node without a gateway. If the port is only the default and can't be bound, the node serves
-   * without it.
+   * Serves on the node's etcd port until the actor system terminates. Does nothing on a node
+   * without a gateway. If the port was not set explicitly and cannot be bound, the node runs
+   * without the etcd API.
    *
-   * @return fails with a {@link BindException} that names host, port and node
+   * @return fails with a {@link BindException} that names the host, port and node
    */
   public static CompletionStage<?> start(SharedResources resources) {
     NodeConfig.Node self = resources.services().config().listening();
@@ -144,9 +145,9 @@ public final class EtcdServer {
   }
 
   /**
-   * Serves at the given URLs until the actor system ends.
+   * Serves on the given URLs until the actor system terminates.
    *
-   * @return fails with a {@link BindException} that names the URL at which it can't listen
+   * @return fails with a {@link BindException} that names the URL that could not be bound
    */
   public static CompletionStage<?> start(SharedResources resources, EtcdOptions options) {
     EtcdServer server = new EtcdServer(resources, options);
@@ -173,8 +174,8 @@ public final class EtcdServer {
   }
 
   /**
-   * Makes a connection of its own, while the node still starts: Java needs a second of processor
-   * time for its first handshake, and a client may not wait that long.
+   * Warms up TLS by connecting to this server during startup. The JVM's first handshake takes a
+   * second of CPU time, and a client might not wait that long.
    */
   private void prepareTls(URI url) {
     NetClientOptions anyServer =
@@ -229,18 +230,19 @@ public final class EtcdServer {
 
   private HttpServerOptions serverOptions() {
     return synod.http.HttpServer.options(services)
-        // Until the client speaks; then a watch may be silent for any time.
+        // Applies only until the client's first bytes; after that, a watch may be idle
+        // indefinitely.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
         // A certificate can identify a user.
         .setClientAuth(ClientAuth.REQUEST)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-        // Cancelling is ordinary, and a cancelled call counts until the node is done with it.
+        // Cancellation is normal, and a cancelled call stays counted until its work is done.
         .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)
         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(options.maxStreams()));
   }
 
-  /** Ends watches when the node stops, and then gives other calls some time to complete. */
+  /** Ends watches when the node stops, and then gives other calls time to complete. */
   private void endWithNode(HttpServer server) {
     CompletableFuture<Done> closed = new CompletableFuture<>();
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
@@ -363,9 +365,9 @@ public final class EtcdServer {
     answer(response, problem.isEmpty() ? 200 : 503, body);
   }
 
-  // Time
+  // Timeouts
 
-  /** The client's time limit, if it has one and it isn't longer than the node's. */
+  /** The client's timeout, capped at the node's maximum; the node's default if there is none. */
   private Duration timeout(HttpServerRequest request) {
     NodeConfig.Timing timing = services.config().timing();
     String wanted = request.getHeader(GRPC_TIMEOUT);

@@ -84,9 +84,9 @@ final class Methods {
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
 
   Methods(SharedResources resources, EtcdOptions options) {
-    MemberIds identity = new MemberIds(resources.services().status());
+    MemberIds ids = new MemberIds(resources.services().status());
     RangeReader ranges = new RangeReader(resources);
-    KvService keys = new KvService(resources, ranges, identity);
+    KvService keys = new KvService(resources, ranges, ids);
     addKeys(keys);
     Watches watches =
         new Watches(new ReplicaChanges(resources), resources.answers(), options.progressInterval());
@@ -95,18 +95,18 @@ final class Methods {
             new WatchCall(
                 watches,
                 resources.answers(),
-                identity::header,
+                ids::header,
                 resources.services().status()::access,
                 answers);
     addWatch(watching);
-    LeaseService leases = new LeaseService(resources, identity);
+    LeaseService leases = new LeaseService(resources, ids);
     addLeases(leases);
     addLocks(new LockService(keys, leases, watching));
     addElections(new ElectionService(keys, leases, watching));
     addMaintenance(
-        new MaintenanceService(resources, ranges, identity),
-        answers -> new SnapshotCall(resources, identity, answers));
-    ClusterService cluster = new ClusterService(resources, identity);
+        new MaintenanceService(resources, ranges, ids),
+        answers -> new SnapshotCall(resources, ids, answers));
+    ClusterService cluster = new ClusterService(resources, ids);
     add(
         "etcdserverpb.Cluster/MemberList",
         "cluster/member/list",
@@ -130,7 +130,7 @@ final class Methods {
         "cluster/member/update",
         Method.single(
             MemberUpdateRequest.getDefaultInstance(), request -> MEMBERS, cluster::update));
-    AuthMethods.addTo(this::add, new AuthService(resources, identity));
+    AuthMethods.addTo(this::add, new AuthService(resources, ids));
     byName.put(
         "grpc.health.v1.Health/Check",
         local(

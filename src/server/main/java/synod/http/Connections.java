@@ -30,23 +30,25 @@ import synod.server.RequestMemory;
 import synod.server.Sockets;
 
 /**
- * All connections to the HTTP server and their requests. At the limit a new connection replaces the
- * one that has been idle longest; while none is idle, a few more are accepted for monitoring and
- * operators. Belongs to the event loop.
+ * Tracks the connections to the HTTP server and their requests. At the limit, a new connection
+ * evicts the connection that has been idle longest. If none is idle, a few more are accepted for
+ * monitoring and operators. Confined to the event loop.
  */
 final class Connections {
-  /** Limit on connections; further ones serve only probes and operators. */
+  /** Maximum number of connections. Connections beyond it serve only probes and operators. */
   static final int MAX_CONNECTIONS = 1024;
 
-  /** Connections for probes and operators beyond the limit, while all others are busy. */
+  /** Number of extra connections for probes and operators when all regular connections are busy. */
   static final int RESERVE = 64;
 
-  /** Limit on the headers of a request, each of which takes far more memory when parsed. */
+  /**
+   * Maximum number of headers in a request. A parsed header takes far more memory than its text.
+   */
   static final int MAX_HEADERS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
-  /** All methods of HTTP; a resource refuses those that it doesn't support itself. */
+  /** All HTTP methods. Each resource rejects the methods that it does not support. */
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS", "TRACE", "CONNECT");
 
@@ -54,8 +56,8 @@ final class Connections {
   private final Routes routes;
   private final int maxConnections;
 
-  // Memory for unfinished requests without their bodies. No kind can use up that of another.
-  // docs/operations.md lists the sum.
+  // Separate memory pools for unfinished requests, excluding their bodies, so that one kind of
+  // request cannot starve another. docs/operations.md lists the sum.
   private final RequestMemory ofClients = new RequestMemory(10 << 20);
   private final RequestMemory ofStrangers = new RequestMemory(3 << 20);
   private final RequestMemory ofOperators = new RequestMemory(2 << 20);
@@ -69,7 +71,7 @@ final class Connections {
     /** The request that is being answered; null while the connection is idle. */
     private HttpExchange exchange;
 
-    /** Whether it was accepted beyond the limit. */
+    /** Whether the connection was accepted beyond the limit. */
     private final boolean isExtra;
 
     /** Whether the client has closed its sending side. */
@@ -106,8 +108,8 @@ final class Connections {
   }
 
   /**
-   * The client has closed its sending side. It has either gone or waits for its last answers, so
-   * quick answers are still sent, and long ones are ended.
+   * Handles a client that has closed its sending side. It has either disconnected or is waiting for
+   * its last responses, so short responses are still sent, and long-running responses are ended.
    */
   private void inputEnded(HttpConnection connection) {
     Client client = clients.get(connection);
@@ -128,8 +130,8 @@ final class Connections {
   }
 
   /**
-   * Closes an idle or waiting connection. If there is none, and the places for operators are used
-   * up too, closes the least recently used one.
+   * Closes an idle or waiting connection. If there is none and the reserve for operators is also
+   * exhausted, closes the least recently used connection.
    */
   private void makeRoom() {
     HttpConnection idle = null;
@@ -150,7 +152,7 @@ final class Connections {
     }
   }
 
-  /** Answers a request that came to a port whose server counts its connections itself. */
+  /** Handles a request that arrived on another port, whose server limits its own connections. */
   void requestElsewhere(HttpServerRequest wire, boolean isMonitoringPort) {
     if (!isRefused(wire)) {
       serve(new HttpExchange(loop, wire, ended -> {}), isMonitoringPort);
@@ -181,7 +183,7 @@ final class Connections {
       return true;
     }
     if (!METHODS.contains(wire.method().name())) {
-      refuse(wire, Problem.plain(501, "Not Implemented", "there is no method of this name"));
+      refuse(wire, Problem.plain(501, "Not Implemented", "this HTTP method is unknown"));
       return true;
     }
     if (wire.version() == HttpVersion.HTTP_1_1 && wire.headers().getAll("Host").size() != 1) {
@@ -197,7 +199,7 @@ final class Connections {
     }
     Client client = clients.get(wire.connection());
     if (client == null) {
-      // The connection was closed for a new one after this request had been sent.
+      // The connection was evicted after this request had been sent.
       wire.connection().close();
       return;
     }
@@ -212,7 +214,7 @@ final class Connections {
       exchange.send(
           new Problem(
                   Problem.Type.OVERLOADED,
-                  "all " + maxConnections + " connections to this node are at work")
+                  "all " + maxConnections + " connections to this node are busy")
               .withHeader("Connection", "close")
               .toResponse());
       return;
@@ -226,30 +228,30 @@ final class Connections {
    */
   void invalid(HttpServerRequest wire) {
     Throwable cause = wire.decoderResult().cause();
-    LOG.debug("refused what is no valid request: {}", String.valueOf(cause));
+    LOG.debug("refused an invalid request: {}", String.valueOf(cause));
     refuse(wire, explain(cause));
   }
 
   private static HttpResponse explain(Throwable cause) {
     if (cause instanceof TooLongHttpLineException) {
-      return Problem.plain(414, "URI Too Long", "the address is longer than this server takes");
+      return Problem.plain(414, "URI Too Long", "the URL exceeds this server's limit");
     }
     if (cause instanceof TooLongHttpHeaderException || cause instanceof TooLongFrameException) {
       return Problem.plain(
-          431, "Request Header Fields Too Large", "the headers are longer than this server takes");
+          431, "Request Header Fields Too Large", "the headers exceed this server's limit");
     }
     String detail = String.valueOf(cause.getMessage());
     // Netty reports an unreadable version only in the message's text.
     return cause instanceof NettyAdapter.UnknownVersion || detail.contains("version")
         ? Problem.plain(505, "HTTP Version Not Supported", "this server speaks HTTP/1.1")
-        : Problem.invalid("this is no valid HTTP: " + detail).toResponse();
+        : Problem.invalid("the request is not valid HTTP: " + detail).toResponse();
   }
 
   private void refuse(HttpServerRequest wire, HttpResponse answer) {
     new HttpExchange(loop, wire, done -> {}).send(answer.addHeader("Connection", "close"));
   }
 
-  /** Ends all streams that have no end of their own. */
+  /** Ends all open-ended streams. */
   void endStreams() {
     loop.execute(
         () ->

@@ -31,20 +31,20 @@ import synod.server.SharedResources;
 import synod.server.TlsGuard;
 
 /**
- * A node's HTTP interface: the store, sessions, status, events, health, metrics and chaos. It
- * reaches the node's actors only through {@link NodeServices}. No request can bring the node down.
+ * A node's HTTP API: the store, sessions, status, events, health, metrics and chaos. It reaches the
+ * node's actors only through {@link NodeServices}. No request can bring the node down.
  */
 public final class HttpServer {
-  /** Time limit for open requests when the server stops. */
+  /** Time that open requests have to complete when the server stops. */
   private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
 
-  /** Time limit for a request's body to arrive. */
+  /** Timeout for receiving a request body. */
   private static final Duration BODY_WITHIN = Duration.ofSeconds(30);
 
-  /** Divisor of the heap size that gives the limit on the bodies of open requests. */
+  /** The bodies of open requests may use the heap size divided by this number. */
   private static final int BODIES_SHARE = 10;
 
-  /** Limit on connections that aren't accepted yet. */
+  /** Maximum number of connections that wait to be accepted. */
   private static final int BACKLOG = 1024;
 
   /** Enough for a list request whose prefix and "after" are 4 KiB each, percent-encoded. */
@@ -53,25 +53,24 @@ public final class HttpServer {
   private HttpServer() {}
 
   /**
-   * Binds the node's host and HTTP port and serves until the actor system ends. Any thread may
-   * call.
+   * Binds the node's host and HTTP port, and serves until the actor system terminates. Thread-safe.
    *
    * @param metrics must have received the node's events from the start; closed with the server
-   * @return fails with a {@link BindException} that names host, port and node if the port can't be
-   *     bound
+   * @return fails with a {@link BindException} that names the host, port and node if the port can't
+   *     be bound
    */
   public static CompletionStage<ServerBinding> start(NodeServices services, Metrics metrics) {
     return start(services, metrics, Runtime.getRuntime().maxMemory());
   }
 
   /**
-   * @param heap size of the heap in bytes, from which the limits on memory are derived
+   * @param heap the heap size in bytes, from which the memory limits are derived
    */
   static CompletionStage<ServerBinding> start(NodeServices services, Metrics metrics, long heap) {
     NodeConfig.Node self = services.config().listening();
     InetSocketAddress address = new InetSocketAddress(self.host(), self.httpPort());
     try {
-      // With one port for all clients, the interface for those of etcd listens there.
+      // If all clients share one port, the etcd server listens on it.
       if (!self.hasOnePort()) {
         tryPort(address);
       }
@@ -88,13 +87,13 @@ public final class HttpServer {
     RemoteChaos remoteChaos = new RemoteChaos(services.config());
     ClusterView view = new ClusterView(services, remoteChaos::receive);
     ClientGateway clients = new ClientGateway(gateway, services.status());
-    Authenticator callers = new Authenticator(services, loop::next, metrics.audit(loop));
+    Authenticator authenticator = new Authenticator(services, loop::next, metrics.audit(loop));
     Routes routes =
         new Routes(
             services,
             gateway,
             clients,
-            callers,
+            authenticator,
             budgets,
             bodies,
             metrics,
@@ -135,7 +134,7 @@ public final class HttpServer {
                   services,
                   loop,
                   clients,
-                  callers,
+                  authenticator,
                   requests,
                   budgets.answers(),
                   wire -> connections.requestElsewhere(wire, false),

@@ -77,8 +77,8 @@ import synod.server.MemoryBudgets;
 import synod.server.Requirement;
 
 /**
- * Maps the paths and methods of the HTTP interface to handlers. {@code HEAD} is answered like
- * {@code GET} without the body, except for streams, which don't support it.
+ * Maps the paths and methods of the HTTP API to handlers. {@code HEAD} is answered like {@code GET}
+ * without the body, except for streams, which don't support it.
  */
 final class Routes {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
@@ -95,7 +95,7 @@ final class Routes {
   /** Approximate size of all metrics, as text and as bytes. */
   private static final long METRICS_BYTES = 256 << 10;
 
-  /** Matches any single part of a path. */
+  /** Matches any single path segment. */
   private static final String ANY = "*";
 
   private final NodeServices services;
@@ -130,7 +130,7 @@ final class Routes {
       NodeServices services,
       LocalGateway own,
       ClientGateway gateway,
-      Authenticator callers,
+      Authenticator authenticator,
       MemoryBudgets budgets,
       Bodies bodies,
       Metrics metrics,
@@ -140,7 +140,7 @@ final class Routes {
     options = new RequestOptions(services.config().timing());
     origins = new Origins(services.config(), services.members());
     authorization =
-        new Authorization(services.config().security(), origins, callers, services.status());
+        new Authorization(services.config().security(), origins, authenticator, services.status());
     node = services.config().self().name();
     this.services = services;
     this.metrics = metrics;
@@ -166,7 +166,7 @@ final class Routes {
             services.status(),
             services.members(),
             services.config().timing().requestTimeoutMax());
-    login = new LoginHandler(gateway, authorization, callers, options);
+    login = new LoginHandler(gateway, authorization, authenticator, options);
     sessions = new SessionHandler(gateway, reads, bodies, options);
     watch = new WatchHandler(services, gateway, budgets.answers());
     compact = new CompactHandler(gateway, options);
@@ -185,14 +185,17 @@ final class Routes {
   }
 
   /**
-   * Answers a request, measures the time, and adds this node's name. Never fails: errors become
-   * problems. Must be called on the event loop.
+   * Handles a request, records its latency, and adds this node's name to the response. Never fails:
+   * errors become problem responses. Must be called on the event loop.
    */
   CompletionStage<HttpResponse> answer(HttpRequest request) {
     return answer(request, this::route);
   }
 
-  /** Like {@link #answer}, for a port that serves only metrics and health probes, to anyone. */
+  /**
+   * Like {@link #answer}, for a port that serves only metrics and health probes, without
+   * authentication.
+   */
   CompletionStage<HttpResponse> monitor(HttpRequest request) {
     return answer(request, this::routeMonitoring);
   }
@@ -227,8 +230,8 @@ final class Routes {
   }
 
   /**
-   * Whether the request is for monitoring or operators, and served even when all connections are
-   * busy.
+   * Whether the request is for monitoring or operators, and is therefore served even when all
+   * connections are busy.
    */
   boolean isForOperators(HttpRequest request) {
     return FOR_OPERATORS.contains(RequestTarget.path(request));
@@ -261,7 +264,7 @@ final class Routes {
             response -> response.guardedBy(() -> request.caller().mayContinue(action.needed)));
   }
 
-  /** The requirement of every route except those of single keys, by method and path. */
+  /** The requirement of every route, by method and path. Excludes the routes for single keys. */
   Map<String, Requirement> requirements() {
     Map<String, Requirement> all = new LinkedHashMap<>();
     resources.forEach(
@@ -294,7 +297,7 @@ final class Routes {
   /**
    * The resource at a path.
    *
-   * @param actions by method
+   * @param actions the actions, by HTTP method
    */
   private record Resource(Map<String, Action> actions, String name) {}
 
@@ -369,7 +372,7 @@ final class Routes {
   }
 
   /**
-   * An application that a node runs in may exclude Logback: its classes are loaded here at first.
+   * Loads Logback's classes only on use, because an application that embeds a node may omit them.
    */
   private static LogLevelHandler logLevels() {
     String log = LoggerFactory.getILoggerFactory().getClass().getName();
@@ -381,7 +384,7 @@ final class Routes {
     return new LogLevelHandler();
   }
 
-  /** Finds the resource at a path, each part of which may be percent-encoded. */
+  /** Finds the resource at a path, whose segments may be percent-encoded. */
   private Resource resource(String path) {
     String[] parts = path.split("/", -1);
     for (int i = 0; i < parts.length; i++) {
@@ -429,7 +432,7 @@ final class Routes {
     return all;
   }
 
-  /** A handler that gets the part of the path that {@link #ANY} matched. */
+  /** A handler that receives the path segment that {@link #ANY} matched. */
   private interface Named {
     CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target, String name);
   }
@@ -450,7 +453,7 @@ final class Routes {
     return answer(needed, Set.of(), (request, target, name) -> handler.apply(request));
   }
 
-  /** Users may have been enabled since this node's last state: so it is checked again. */
+  /** Checks permissions again, because the replica may have just learned that auth is enabled. */
   private CompletionStage<HttpResponse> snapshot(HttpRequest request, RequestTarget target) {
     return snapshot
         .handle(request, target)
@@ -476,7 +479,7 @@ final class Routes {
     return now(Json.response(200, status));
   }
 
-  /** A checksum of this replica's state: equal wherever the same slots were applied. */
+  /** A checksum of this replica's state. Replicas that have applied the same slots agree on it. */
   private CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
     return Actors.<RoleMessage, RoleMessage.StateDigest>ask(
             services.system(),
@@ -495,8 +498,8 @@ final class Routes {
   }
 
   /**
-   * @param slot the last slot applied in the state
-   * @param sha256 in hexadecimal
+   * @param slot the last slot applied to the state
+   * @param sha256 the checksum in hexadecimal
    */
   record DigestJson(long slot, long revision, String sha256) {}
 
@@ -543,7 +546,8 @@ final class Routes {
   }
 
   /**
-   * For an error in this program, the client only gets an id under which the log has the details.
+   * Converts a failure to a response. For an internal error, the client gets only an ID that
+   * identifies the details in the log.
    */
   private HttpResponse failed(HttpRequest request, Throwable failure) {
     Throwable cause = failure;
@@ -556,7 +560,7 @@ final class Routes {
     if (cause instanceof Problem problem) {
       boolean isRefusal =
           problem.type() == Problem.Type.UNAUTHORIZED || problem.type() == Problem.Type.FORBIDDEN;
-      // A failed login has been recorded as such.
+      // Failed logins have already been recorded.
       if (isRefusal && !RequestTarget.path(request).equals(LoginHandler.PATH)) {
         authorization.refused(request, problem.getMessage());
       }

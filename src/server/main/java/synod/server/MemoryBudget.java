@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A limit on the memory of large responses. A response reserves memory before its data is read from
- * the store, and releases it once the socket has taken the data. Reservations wait for free memory
- * in order; meanwhile clients that have read nothing for a while lose theirs, so that slow readers
- * can't block others for long. Any thread may reserve and release; the rest belongs to the event
- * loop.
+ * Limits the memory of large responses. A response reserves memory before its data is read from the
+ * store, and releases it once the data has been written to the socket. Requests for memory wait in
+ * FIFO order. While any are waiting, the reservations of clients that have stopped reading are
+ * evicted, so that slow readers can't block other clients for long. Any thread may reserve and
+ * release; everything else is confined to the event loop.
  */
 public final class MemoryBudget {
-  /** Time without progress after which a client can lose its reservation to those that wait. */
+  /** Time without progress after which a reservation can be evicted for waiting requests. */
   static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
   private static final Duration TICK = Duration.ofMillis(200);
@@ -24,7 +24,7 @@ public final class MemoryBudget {
   private final EventLoop loop;
   private final long size;
 
-  /** Invariant: the sum of all reservations, and above the size only for a single one. */
+  /** The sum of all reservations. Invariant: only a single reservation can exceed the limit. */
   private long inUse;
 
   private final Set<Reservation> reservations = new LinkedHashSet<>();
@@ -49,7 +49,7 @@ public final class MemoryBudget {
     private long bytes;
     private long progressAt = System.nanoTime();
 
-    /** Null while the data is being read from the store: then it can't be evicted. */
+    /** Null while the data is being read from the store, during which it can't be evicted. */
     private Runnable evict;
 
     private LongSupplier lastProgress = () -> progressAt;
@@ -58,7 +58,7 @@ public final class MemoryBudget {
       this.bytes = bytes;
     }
 
-    /** Changes the size to the bytes that are needed. */
+    /** Changes the reservation to the size that is actually needed. */
     public void resize(long needed) {
       loop.execute(
           () -> {
@@ -70,15 +70,15 @@ public final class MemoryBudget {
           });
     }
 
-    /** Notes that the client has read some of the response. */
+    /** Records that the client has read part of the response. */
     public void progress() {
       progressAt = System.nanoTime();
     }
 
     /**
-     * Allows eviction: from now on only the client delays the release.
+     * Allows eviction, once only the client can delay the release.
      *
-     * @param task must drop the data; {@link #release} follows
+     * @param task must drop the data; {@link #release} is called afterwards
      */
     public void evictBy(Runnable task) {
       evict = task;
@@ -116,8 +116,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * @return completes once the memory is available, in the order of the calls; a caller that no
-   *     longer wants it fails the future
+   * @return completes once the memory is available, in call order; a caller that no longer needs
+   *     the memory must fail the future
    */
   public CompletableFuture<Reservation> reserve(long bytes) {
     CompletableFuture<Reservation> reservation = new CompletableFuture<>();
@@ -140,9 +140,9 @@ public final class MemoryBudget {
   }
 
   /**
-   * Like {@link #reserve(long)}, with a limit on the wait.
+   * Like {@link #reserve(long)}, with a timeout.
    *
-   * @param late supplies the failure of the future when the time is up
+   * @param late supplies the exception that fails the future at the timeout
    */
   public CompletableFuture<Reservation> reserve(
       long bytes, Duration timeout, Supplier<RuntimeException> late) {
@@ -160,9 +160,9 @@ public final class MemoryBudget {
   }
 
   /**
-   * Reserves memory that is free now, if nobody waits for some. Must be called on the event loop.
+   * Reserves memory if it is free now and no request is waiting. Must be called on the event loop.
    *
-   * @return null if there isn't enough
+   * @return null if the memory is not available
    */
   public Reservation tryReserve(long bytes) {
     if (!waiting.isEmpty() || inUse + bytes > size) {
@@ -192,7 +192,7 @@ public final class MemoryBudget {
   }
 
   private void tick() {
-    admit(); // The first in the queue may have given up.
+    admit(); // The request at the head of the queue may have been abandoned.
     if (waiting.isEmpty()) {
       isTicking = false;
       return;

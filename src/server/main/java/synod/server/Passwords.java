@@ -63,7 +63,7 @@ public final class Passwords {
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
   /** Dummy hash for unknown users, so that response time does not reveal which users exist. */
-  private static final String NOBODYS = "$2a$10$" + ".".repeat(53);
+  private static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
 
   private final Executor loop;
   private final ThreadPoolExecutor thread =
@@ -149,7 +149,7 @@ public final class Passwords {
       return CompletableFuture.completedFuture(true);
     }
     return compute(
-            () -> BCrypt.checkpw(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty())
+            () -> BCrypt.checkpw(password, hash.isEmpty() ? DUMMY_HASH : hash) && !hash.isEmpty())
         .thenApply(
             matches -> {
               if (matches) {

@@ -10,7 +10,7 @@ import synod.node.service.NodeServices;
  * memory.
  *
  * @param loop the thread that serves all connections
- * @param callers identifies the sender of a request
+ * @param authenticator identifies the sender of a request
  * @param requests the memory for requests
  * @param answers the memory for large responses
  * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
@@ -22,7 +22,7 @@ public record SharedResources(
     NodeServices services,
     EventLoop loop,
     ClientGateway gateway,
-    Authenticator callers,
+    Authenticator authenticator,
     RequestMemory requests,
     MemoryBudget answers,
     Consumer<HttpServerRequest> http,

@@ -41,7 +41,7 @@ import java.util.Set;
  * Limits the memory that Netty and Vert.x hold for the connections of all ports: unfinished headers
  * and frames, pipelined requests, and unread output such as the replies to a flood of pings. The
  * libraries limit these only for each connection, if at all. When the total is too high, the
- * connection that holds the most is closed. Belongs to the event loop.
+ * connection that holds the most is closed. Confined to the event loop.
  */
 public final class Sockets extends NioTransport {
   /** Maximum total for all connections. Bytes on the heap count {@link #HEAP} times. */
@@ -203,10 +203,9 @@ public final class Sockets extends NioTransport {
     private void limit() {
       if (measure() > MAX_BYTES) {
         all.forEach(
-            Meter
-                ::measure); // All connections are measured again, because their output may have
-                            // drained. Close more than necessary, so that such full measurements
-                            // remain rare.
+            Meter::measure); // All connections are measured again, because their output may have
+        // drained. Close more than necessary, so that such full measurements
+        // remain rare.
         while (total > MAX_BYTES - MAX_BYTES / 16) {
           Collections.max(all, Comparator.comparingLong(meter -> meter.counted / meter.privilege))
               .close();

@@ -29,7 +29,7 @@ import synod.node.security.ClientTls;
 /**
  * Applies {@link ClientTls} to a server, and keeps out clients whose certificates are no longer
  * trusted. The handshake alone cannot do that: a resumed session skips the certificate check, and a
- * connection may stay open for months. Belongs to the event loop.
+ * connection may stay open for months. Confined to the event loop.
  */
 public final class TlsGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TlsGuard.class);

@@ -137,7 +137,7 @@ class HostileClientsTest {
     RawHttp2 watcher = connect(WINDOW);
     watch(watcher);
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < Clients.MAX_STRANGERS_STREAMS + 100; i++) {
+    for (int i = 0; i < Clients.MAX_UNAUTHENTICATED_STREAMS + 100; i++) {
       stranger.open("GET", path);
     }
 
@@ -151,10 +151,10 @@ class HostileClientsTest {
   @Test
   void streamsWithLargeHeadersCountSeveralTimes() throws Exception {
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < Clients.MAX_STRANGERS_STREAMS; i++) {
+    for (int i = 0; i < Clients.MAX_UNAUTHENTICATED_STREAMS; i++) {
       stranger.open("GET", "/version", "padding", "x".repeat(3_000));
     }
-    assertThat(stranger.endings()).hasSize(Clients.MAX_STRANGERS_STREAMS / 2);
+    assertThat(stranger.endings()).hasSize(Clients.MAX_UNAUTHENTICATED_STREAMS / 2);
   }
 
   @Test

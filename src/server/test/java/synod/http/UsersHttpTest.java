@@ -86,7 +86,7 @@ class UsersHttpTest {
                   server.services,
                   null,
                   shared.gateway(),
-                  shared.callers(),
+                  shared.authenticator(),
                   MemoryBudgets.of(shared.loop(), 1 << 30),
                   null,
                   metrics,

@@ -62,18 +62,18 @@ public final class AuthService {
   private static final Query ANY = new Query.Get(new byte[] {0}, 0);
 
   private final SharedResources resources;
-  private final MemberIds identity;
+  private final MemberIds ids;
   private final Passwords passwords;
   private final SecureRandom random = new SecureRandom();
 
-  public AuthService(SharedResources resources, MemberIds identity) {
+  public AuthService(SharedResources resources, MemberIds ids) {
     this.resources = resources;
-    this.identity = identity;
-    passwords = resources.callers().passwords();
+    this.ids = ids;
+    passwords = resources.authenticator().passwords();
   }
 
   private ResponseHeader header() {
-    return identity.header(resources.services().status().view().revision());
+    return ids.header(resources.services().status().view().revision());
   }
 
   /** Reads the users and roles, including every change that was acknowledged before the call. */
@@ -134,7 +134,7 @@ public final class AuthService {
               if (result instanceof Result.Done) {
                 return CompletableFuture.completedFuture(new Answer<>(answer.apply(header())));
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
@@ -146,7 +146,7 @@ public final class AuthService {
         .submit(Principal.NODE, write, null, call.timeout())
         .thenApply(
             outcome -> {
-              AuditLog audit = resources.callers().audit();
+              AuditLog audit = resources.authenticator().audit();
               if (outcome instanceof Outcome.Written written) {
                 if (written.result() instanceof Result.Done) {
                   audit.changed(user, call.client(), draft.summary());
@@ -184,7 +184,9 @@ public final class AuthService {
     return present(call)
         .thenCompose(
             access ->
-                resources.callers().login(request.getName(), request.getPassword(), call.client()))
+                resources
+                    .authenticator()
+                    .login(request.getName(), request.getPassword(), call.client()))
         .thenApply(
             login ->
                 switch (login.result()) {

@@ -19,7 +19,7 @@ import synod.paxos.Role;
  */
 public final class AutoPromotion {
   private static final Duration INTERVAL = Duration.ofMillis(500);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeServices services;
   private final Cancellable timer;
@@ -59,8 +59,8 @@ public final class AutoPromotion {
         services.membership(),
         replyTo ->
             new MembersMessage.Change(
-                present.epoch(), nodes, 0, 0, present.disks(), PATIENCE, replyTo),
-        PATIENCE.plusSeconds(2),
+                present.epoch(), nodes, 0, 0, present.disks(), TIMEOUT, replyTo),
+        TIMEOUT.plusSeconds(2),
         services.system().scheduler());
   }
 }

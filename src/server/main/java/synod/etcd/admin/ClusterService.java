@@ -49,14 +49,14 @@ public final class ClusterService {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
   private final NodeServices services;
-  private final MemberIds identity;
+  private final MemberIds ids;
   private final EventLoop loop;
   private final long startedAt = System.nanoTime();
 
-  public ClusterService(SharedResources resources, MemberIds identity) {
+  public ClusterService(SharedResources resources, MemberIds ids) {
     this.services = resources.services();
     this.loop = resources.loop();
-    this.identity = identity;
+    this.ids = ids;
   }
 
   /**
@@ -67,15 +67,15 @@ public final class ClusterService {
   public CompletionStage<Answer<MemberListResponse>> list(
       MemberListRequest request, Answers<?> call) {
     long now = System.nanoTime();
-    long patience =
+    long maxWait =
         Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
     CompletableFuture<Void> heard = new CompletableFuture<>();
-    awaitVoters(call, now + patience, heard);
+    awaitVoters(call, now + maxWait, heard);
     return heard.thenApply(
         all ->
             new Answer<>(
                 MemberListResponse.newBuilder()
-                    .setHeader(identity.header(0))
+                    .setHeader(ids.header(0))
                     .addAllMembers(members())
                     .build()));
   }
@@ -271,7 +271,7 @@ public final class ClusterService {
 
   private ResponseHeader header(MembersMessage.Changed changed, EtcdError notNow) {
     return switch (changed.result()) {
-      case DONE -> identity.header(0);
+      case DONE -> ids.header(0);
       case INVALID -> throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, changed.detail());
       case REFUSED -> throw notNow;
       case OTHER_EPOCH, UNKNOWN -> throw EtcdError.TIMED_OUT;
@@ -280,10 +280,10 @@ public final class ClusterService {
 
   private synod.etcd.messages.Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
-    Set<String> told = toldBy(node);
+    Set<String> roles = akkaRoles(node);
     // Nodes started with etcd's flags announce their names and URLs, which the configuration lacks.
     boolean isKnown = node.httpPort() != 0;
-    List<String> urls = told.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
+    List<String> urls = roles.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
@@ -291,7 +291,7 @@ public final class ClusterService {
         .setID(MemberIds.member(node.name()))
         // An empty name indicates to clients that the member has not started yet.
         .setName(
-            told.stream()
+            roles.stream()
                 .flatMap(role -> EtcdOptions.nameOf(role).stream())
                 .findFirst()
                 .orElse(isKnown ? node.name() : ""))
@@ -303,7 +303,7 @@ public final class ClusterService {
   }
 
   /** The sorted Akka cluster roles of a node; empty if the node has not joined the Akka cluster. */
-  private Set<String> toldBy(NodeConfig.Node node) {
+  private Set<String> akkaRoles(NodeConfig.Node node) {
     Cluster cluster = Cluster.get(services.system());
     if (node.name().equals(services.config().self().name())) {
       return new TreeSet<>(cluster.selfMember().getRoles());

@@ -50,13 +50,13 @@ public final class MaintenanceService {
   private final NodeServices services;
   private final Executor loop;
   private final RangeReader ranges;
-  private final MemberIds identity;
+  private final MemberIds ids;
 
-  public MaintenanceService(SharedResources resources, RangeReader ranges, MemberIds identity) {
+  public MaintenanceService(SharedResources resources, RangeReader ranges, MemberIds ids) {
     this.services = resources.services();
     this.loop = resources.loop();
     this.ranges = ranges;
-    this.identity = identity;
+    this.ids = ids;
   }
 
   public StatusResponse status() {
@@ -64,7 +64,7 @@ public final class MaintenanceService {
     long bytes =
         services.status().diskUse().usedBytes().values().stream().mapToLong(Long::longValue).sum();
     return StatusResponse.newBuilder()
-        .setHeader(identity.header(view.revision()))
+        .setHeader(ids.header(view.revision()))
         .setVersion(VERSION)
         .setStorageVersion(CLUSTER_VERSION)
         .setDbSize(bytes)
@@ -87,7 +87,7 @@ public final class MaintenanceService {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
     AlarmResponse.Builder answer =
-        AlarmResponse.newBuilder().setHeader(identity.header(services.status().view().revision()));
+        AlarmResponse.newBuilder().setHeader(ids.header(services.status().view().revision()));
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       for (String node : services.status().overQuota()) {
         answer.addAlarms(
@@ -101,7 +101,7 @@ public final class MaintenanceService {
 
   /** Does nothing, because the store reclaims space automatically. */
   public DefragmentResponse defragment() {
-    return DefragmentResponse.newBuilder().setHeader(identity.header(0)).build();
+    return DefragmentResponse.newBuilder().setHeader(ids.header(0)).build();
   }
 
   public CompletionStage<Answer<HashResponse>> hash(HashRequest request, Answers<?> call) {
@@ -137,7 +137,7 @@ public final class MaintenanceService {
             last ->
                 new Answer<>(
                     HashKVResponse.newBuilder()
-                        .setHeader(identity.header(last.revision()))
+                        .setHeader(ids.header(last.revision()))
                         .setHash((int) hash.getValue())
                         .setHashRevision(last.readAt())
                         .setCompactRevision(
@@ -162,7 +162,7 @@ public final class MaintenanceService {
       case MOVED, LED_ALREADY ->
           new Answer<>(
               MoveLeaderResponse.newBuilder()
-                  .setHeader(identity.header(services.status().view().revision()))
+                  .setHeader(ids.header(services.status().view().revision()))
                   .build());
       case NO_LEADER -> throw EtcdError.NO_LEADER;
       case NOT_IN_TIME -> throw EtcdError.TIMED_OUT;

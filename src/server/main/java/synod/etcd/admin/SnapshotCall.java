@@ -35,16 +35,15 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
   private final SharedResources resources;
   private final NodeServices services;
   private final Executor blocking;
-  private final MemberIds identity;
+  private final MemberIds ids;
   private final Answers<SnapshotResponse> call;
   private final MessageDigest digest = SnapshotFrame.digest();
 
-  public SnapshotCall(
-      SharedResources resources, MemberIds identity, Answers<SnapshotResponse> call) {
+  public SnapshotCall(SharedResources resources, MemberIds ids, Answers<SnapshotResponse> call) {
     this.resources = resources;
     this.services = resources.services();
     this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
-    this.identity = identity;
+    this.ids = ids;
     this.call = call;
   }
 
@@ -131,7 +130,7 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
 
   private SnapshotResponse answer(byte[] blob, long left) {
     return SnapshotResponse.newBuilder()
-        .setHeader(identity.header(0))
+        .setHeader(ids.header(0))
         .setRemainingBytes(left)
         .setBlob(UnsafeByteOperations.unsafeWrap(blob))
         .build();

@@ -44,12 +44,12 @@ public final class KvService {
 
   private final SharedResources resources;
   private final RangeReader ranges;
-  private final MemberIds identity;
+  private final MemberIds ids;
 
-  public KvService(SharedResources resources, RangeReader ranges, MemberIds identity) {
+  public KvService(SharedResources resources, RangeReader ranges, MemberIds ids) {
     this.resources = resources;
     this.ranges = ranges;
-    this.identity = identity;
+    this.ids = ids;
   }
 
   // Reads
@@ -75,7 +75,7 @@ public final class KvService {
 
   private RangeResponse answer(Query.KeyAnswer answer) {
     RangeResponse.Builder message =
-        RangeResponse.newBuilder().setHeader(identity.header(answer.revision()));
+        RangeResponse.newBuilder().setHeader(ids.header(answer.revision()));
     if (answer.found() != null) {
       message.addKvs(Conversion.keyValue(answer.found())).setCount(1);
     }
@@ -130,14 +130,14 @@ public final class KvService {
                 return CompletableFuture.completedFuture(
                     new Answer<>(
                         Conversion.answer(selection, range)
-                            .setHeader(identity.header(range.revision()))
+                            .setHeader(ids.header(range.revision()))
                             .build(),
                         found.memory()));
               }
               if (!RangeReader.isByKey(selection) || !call.takesParts()) {
                 throw ranges.tooLarge();
               }
-              return new LargeRange(ranges, identity, selection, call).send(revision, minRevision);
+              return new LargeRange(ranges, ids, selection, call).send(revision, minRevision);
             });
   }
 
@@ -171,11 +171,9 @@ public final class KvService {
             result -> {
               if (result instanceof Result.Applied applied) {
                 return new Answer<>(
-                    PutResponse.newBuilder()
-                        .setHeader(identity.header(applied.revision()))
-                        .build());
+                    PutResponse.newBuilder().setHeader(ids.header(applied.revision())).build());
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
@@ -211,16 +209,13 @@ public final class KvService {
                                 ? CompletableFuture.completedFuture(deleted(0, now.revision()))
                                 : delete(request, call));
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
   private Answer<DeleteRangeResponse> deleted(int keys, long revision) {
     return new Answer<>(
-        DeleteRangeResponse.newBuilder()
-            .setHeader(identity.header(revision))
-            .setDeleted(keys)
-            .build());
+        DeleteRangeResponse.newBuilder().setHeader(ids.header(revision)).setDeleted(keys).build());
   }
 
   public CompletionStage<Answer<CompactionResponse>> compact(
@@ -237,7 +232,7 @@ public final class KvService {
               Answer<CompactionResponse> done =
                   new Answer<>(
                       CompactionResponse.newBuilder()
-                          .setHeader(identity.header(now.revision()))
+                          .setHeader(ids.header(now.revision()))
                           .build());
               if (request.getRevision() <= 1) {
                 // There are no changes before the first revision.
@@ -250,7 +245,7 @@ public final class KvService {
                   .thenApply(
                       result -> {
                         if (!(result instanceof Result.Compacted)) {
-                          throw Outcomes.refusal(result);
+                          throw Outcomes.error(result);
                         }
                         return done;
                       });
@@ -290,8 +285,8 @@ public final class KvService {
               throw result instanceof Result.NotFound
                   ? EtcdError.KEY_NOT_FOUND
                   : result instanceof Result.Unreadable unreadable
-                      ? transaction.refusal(unreadable)
-                      : Outcomes.refusal(result);
+                      ? transaction.error(unreadable)
+                      : Outcomes.error(result);
             });
   }
 
@@ -302,7 +297,7 @@ public final class KvService {
   private CompletionStage<Answer<TxnResponse>> answer(
       TransactionRequest transaction, Result.Transacted outcome, Duration timeout) {
     List<Query.Range> queries = transaction.transaction().reads(outcome);
-    ResponseHeader header = identity.header(outcome.revision());
+    ResponseHeader header = ids.header(outcome.revision());
     return queries.isEmpty()
         ? CompletableFuture.completedFuture(
             new Answer<>(transaction.answer(outcome, List.of(), header)))

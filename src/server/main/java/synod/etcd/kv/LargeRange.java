@@ -17,7 +17,7 @@ import synod.model.Selection;
  */
 final class LargeRange {
   private final RangeReader ranges;
-  private final MemberIds identity;
+  private final MemberIds ids;
   private final Selection selection;
   private final Answers<?> call;
   private long length;
@@ -25,9 +25,9 @@ final class LargeRange {
   /**
    * @param selection in the order of the keys
    */
-  LargeRange(RangeReader ranges, MemberIds identity, Selection selection, Answers<?> call) {
+  LargeRange(RangeReader ranges, MemberIds ids, Selection selection, Answers<?> call) {
     this.ranges = ranges;
-    this.identity = identity;
+    this.ids = ids;
     this.selection = selection;
     this.call = call;
   }
@@ -50,7 +50,7 @@ final class LargeRange {
             whole -> {
               RangeResponse rest =
                   RangeResponse.newBuilder()
-                      .setHeader(identity.header(whole.revision()))
+                      .setHeader(ids.header(whole.revision()))
                       .setMore(whole.more())
                       .setCount(whole.count())
                       .build();

@@ -31,24 +31,24 @@ import synod.model.request.Operation;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 
-/** Leases: keys that are deleted unless their client renews them. Belongs to the event loop. */
+/** The Lease service. A lease's keys are deleted when it expires. Confined to the event loop. */
 public final class LeaseService {
   private static final byte[] FIRST = {};
   private static final long MAX_TTL_SECONDS = KvLimits.MAX_LEASE_TTL_MILLIS / 1_000;
 
-  /** Above this many unanswered renewals, each call has only one at a time. */
+  /** Above this number of pending renewals, each call is limited to one renewal at a time. */
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
   private final SharedResources resources;
-  private final MemberIds identity;
+  private final MemberIds ids;
   private final Renewals renewals;
 
-  /** The unanswered renewals of all calls. */
+  /** Number of pending renewals across all calls. */
   private int waitingInAll;
 
-  public LeaseService(SharedResources resources, MemberIds identity) {
+  public LeaseService(SharedResources resources, MemberIds ids) {
     this.resources = resources;
-    this.identity = identity;
+    this.ids = ids;
     renewals =
         new Renewals(
             command ->
@@ -70,15 +70,17 @@ public final class LeaseService {
             granted ->
                 new Answer<>(
                     LeaseGrantResponse.newBuilder()
-                        .setHeader(identity.header(revision()))
+                        .setHeader(ids.header(revision()))
                         .setID(granted.id())
                         .setTTL(seconds(granted.ttlMillis()))
                         .build()));
   }
 
   /**
-   * @param id 0 to have one chosen
-   * @param call whose client gets the lease
+   * Grants a lease.
+   *
+   * @param id the lease ID, or 0 to let the store choose one
+   * @param call the call whose client receives the lease
    */
   public CompletionStage<Result.LeaseGranted> obtain(long id, long ttlMillis, Answers<?> call) {
     return write(new Command.GrantLease(id, ttlMillis, call.client()), call)
@@ -87,7 +89,7 @@ public final class LeaseService {
               if (result instanceof Result.LeaseGranted granted) {
                 return granted;
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
@@ -99,10 +101,10 @@ public final class LeaseService {
               if (result instanceof Result.LeaseRevoked revoked) {
                 return new Answer<>(
                     LeaseRevokeResponse.newBuilder()
-                        .setHeader(identity.header(revoked.revision()))
+                        .setHeader(ids.header(revoked.revision()))
                         .build());
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
@@ -117,7 +119,10 @@ public final class LeaseService {
         .thenApply(Outcomes::result);
   }
 
-  /** Answers the requests in their order. A client renews all its leases in one call. */
+  /**
+   * Handles a keep-alive stream, on which a client renews all its leases. Responses are sent in
+   * request order.
+   */
   public Requests<LeaseKeepAliveRequest> renew(Answers<LeaseKeepAliveResponse> answers) {
     return new Requests<>() {
       private CompletionStage<Void> last = DONE;
@@ -129,7 +134,7 @@ public final class LeaseService {
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
-        // The call itself limits the answers that its client has not read.
+        // The call itself limits the number of responses that its client has not read.
         last =
             last.thenAcceptBoth(
                     renewal,
@@ -162,7 +167,7 @@ public final class LeaseService {
     };
   }
 
-  /** Renews a lease, together with others unless its client must be allowed to. */
+  /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
   private CompletionStage<Long> renewed(long lease, Answers<?> call) {
     NodeStatus status = resources.services().status();
     if (status.knowsAccess() && status.access().isUnrestricted(call.principal())) {
@@ -174,14 +179,14 @@ public final class LeaseService {
               if (result instanceof Result.LeasesRenewed done) {
                 return done.ttlsMillis().get(0);
               }
-              throw Outcomes.refusal(result);
+              throw Outcomes.error(result);
             });
   }
 
   private LeaseKeepAliveResponse renewed(
       LeaseKeepAliveRequest request, long revision, long ttlMillis) {
     return LeaseKeepAliveResponse.newBuilder()
-        .setHeader(identity.header(revision))
+        .setHeader(ids.header(revision))
         .setID(request.getID())
         .setTTL(seconds(ttlMillis))
         .build();
@@ -197,8 +202,8 @@ public final class LeaseService {
   }
 
   /**
-   * Reserves memory for an answer with as many keys as a lease has, or with all leases. A small
-   * read comes first, so that no memory is reserved while there is no leader.
+   * Reserves memory for a response that lists all keys of a lease, or all leases. A cheap read runs
+   * first, so that no memory is reserved while there is no leader.
    */
   private <A extends Message> CompletionStage<Answer<A>> withMemory(
       Answers<?> call, Supplier<CompletionStage<A>> answer) {
@@ -234,7 +239,7 @@ public final class LeaseService {
               if (part.more() && request.getKeys()) {
                 return read(request, part.keys().get(part.keys().size() - 1), answer, call);
               }
-              answer.setHeader(identity.header(part.revision()));
+              answer.setHeader(ids.header(part.revision()));
               if (part.found() == null) {
                 answer.setTTL(-1);
               } else {
@@ -248,10 +253,10 @@ public final class LeaseService {
 
   public CompletionStage<Answer<LeaseLeasesResponse>> list(
       LeaseLeasesRequest request, Answers<?> call) {
-    return withMemory(call, () -> listBehind(0, new ArrayList<>(), call));
+    return withMemory(call, () -> listAfter(0, new ArrayList<>(), call));
   }
 
-  private CompletionStage<LeaseLeasesResponse> listBehind(
+  private CompletionStage<LeaseLeasesResponse> listAfter(
       long after, List<LeaseStatus> found, Answers<?> call) {
     return read(new Query.ListLeases(after, KvLimits.MAX_LIST_LIMIT), call)
         .thenCompose(
@@ -259,10 +264,10 @@ public final class LeaseService {
               List<Query.OpenLease> page = ((Query.LeasesAnswer) answer).leases();
               page.forEach(lease -> found.add(LeaseStatus.newBuilder().setID(lease.id()).build()));
               return ((Query.LeasesAnswer) answer).more()
-                  ? listBehind(page.get(page.size() - 1).id(), found, call)
+                  ? listAfter(page.get(page.size() - 1).id(), found, call)
                   : CompletableFuture.completedFuture(
                       LeaseLeasesResponse.newBuilder()
-                          .setHeader(identity.header(answer.revision()))
+                          .setHeader(ids.header(answer.revision()))
                           .addAllLeases(found)
                           .build());
             });
@@ -282,7 +287,7 @@ public final class LeaseService {
     return resources.services().status().view().revision();
   }
 
-  /** Rounded up, so that a client never thinks that its lease has ended while it hasn't. */
+  /** Rounds up, so that a live lease never appears expired to a client. */
   private static long seconds(long millis) {
     return (millis + 999) / 1_000;
   }

@@ -16,7 +16,7 @@ public final class Outcomes {
    */
   public static Query.Answer answer(Outcome outcome) {
     if (!(outcome instanceof Outcome.Answered answered)) {
-      throw refusal(outcome);
+      throw error(outcome);
     }
     return answered.answer();
   }
@@ -28,12 +28,12 @@ public final class Outcomes {
    */
   public static Result result(Outcome outcome) {
     if (!(outcome instanceof Outcome.Written written)) {
-      throw refusal(outcome);
+      throw error(outcome);
     }
     return written.result();
   }
 
-  private static EtcdError refusal(Outcome outcome) {
+  private static EtcdError error(Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused) {
       return switch (refused.reason()) {
         case INVALID -> EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, refused.detail());
@@ -56,7 +56,7 @@ public final class Outcomes {
   }
 
   /** The error for a command that changed nothing. */
-  public static EtcdError refusal(Result result) {
+  public static EtcdError error(Result result) {
     if (result instanceof Result.RangeTooLarge) {
       return EtcdError.of(
           EtcdError.Code.RESOURCE_EXHAUSTED,

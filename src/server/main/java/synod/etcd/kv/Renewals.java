@@ -76,7 +76,7 @@ final class Renewals {
                 } else {
                   renewed
                       .get(i)
-                      .completeExceptionally(failure == null ? Outcomes.refusal(result) : failure);
+                      .completeExceptionally(failure == null ? Outcomes.error(result) : failure);
                 }
               }
             });

@@ -152,7 +152,7 @@ final class TransactionRequest {
   // Responses
 
   /** The error for a transaction that failed because it reads an unavailable revision. */
-  EtcdError refusal(Result.Unreadable unreadable) {
+  EtcdError error(Result.Unreadable unreadable) {
     return hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
   }
 
@@ -173,11 +173,11 @@ final class TransactionRequest {
    */
   TxnResponse answer(
       Result.Transacted outcome, List<RangeReader.Range> found, ResponseHeader header) {
-    return new Telling(outcome, found).answer(request, header);
+    return new ResponseBuilder(outcome, found).answer(request, header);
   }
 
   /** Builds the response by following the branches that the transaction took. */
-  private static final class Telling {
+  private static final class ResponseBuilder {
     private final ResponseHeader afterChanges;
     private final Iterator<Boolean> succeeded;
     private final Iterator<Integer> deleted;
@@ -186,7 +186,7 @@ final class TransactionRequest {
     /** As in etcd, operations before the first change report the revision that they saw. */
     private ResponseHeader revision;
 
-    Telling(Result.Transacted outcome, List<RangeReader.Range> found) {
+    ResponseBuilder(Result.Transacted outcome, List<RangeReader.Range> found) {
       afterChanges = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
       long before = outcome.changes() == 0 ? outcome.revision() : outcome.revision() - 1;
       revision = ResponseHeader.newBuilder().setRevision(before).build();

@@ -45,14 +45,14 @@ public final class ElectionService {
 
   /** Waits until the client is elected or cancels the call. */
   public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
-    LockCandidate contender = new LockCandidate(keys, watching, answers);
+    LockCandidate candidate = new LockCandidate(keys, watching, answers);
     return new Requests<>() {
       @Override
       public CompletionStage<Void> take(CampaignRequest request) {
         return LockService.leaseOf(request.getLease(), leases, answers)
             .thenCompose(
                 lease ->
-                    contender
+                    candidate
                         .enter(request.getName(), lease, request.getValue(), NOT_LEADER)
                         .thenAccept(
                             elected ->
@@ -74,7 +74,7 @@ public final class ElectionService {
 
       @Override
       public void close() {
-        contender.close();
+        candidate.close();
       }
     };
   }
@@ -131,11 +131,11 @@ public final class ElectionService {
 
   /** Reads the first key in an election's queue, if there is one. */
   CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
-    KeyRange line = LockCandidate.line(name);
+    KeyRange queue = LockCandidate.queue(name);
     return keys.range(
         RangeRequest.newBuilder()
-            .setKey(Conversion.shared(line.key()))
-            .setRangeEnd(Conversion.shared(line.end()))
+            .setKey(Conversion.shared(queue.key()))
+            .setRangeEnd(Conversion.shared(queue.end()))
             .setSortTarget(RangeRequest.SortTarget.CREATE)
             .setLimit(1)
             .build(),

@@ -73,7 +73,7 @@ public final class LockCandidate {
   }
 
   /** The range of all keys in the queue with this name. */
-  static KeyRange line(ByteString name) {
+  static KeyRange queue(ByteString name) {
     return KeyRange.withPrefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
   }
 
@@ -169,11 +169,11 @@ public final class LockCandidate {
   }
 
   private CompletionStage<LockCandidate> awaitFirst(EtcdError expired) {
-    KeyRange line = line(name);
+    KeyRange queue = queue(name);
     RangeRequest before =
         RangeRequest.newBuilder()
-            .setKey(Conversion.shared(line.key()))
-            .setRangeEnd(Conversion.shared(line.end()))
+            .setKey(Conversion.shared(queue.key()))
+            .setRangeEnd(Conversion.shared(queue.end()))
             .setMaxCreateRevision(revision - 1)
             .setSortTarget(RangeRequest.SortTarget.CREATE)
             .setSortOrder(RangeRequest.SortOrder.DESCEND)

@@ -34,12 +34,12 @@ public final class LockService {
 
   /** Waits until the client holds the lock or cancels the call. */
   public Requests<LockRequest> lock(Answers<LockResponse> answers) {
-    LockCandidate contender = new LockCandidate(keys, watching, answers);
+    LockCandidate candidate = new LockCandidate(keys, watching, answers);
     return new Requests<>() {
       @Override
       public CompletionStage<Void> take(LockRequest request) {
         return leaseOf(request.getLease(), leases, answers)
-            .thenCompose(lease -> contender.enter(request.getName(), lease, null, EXPIRED))
+            .thenCompose(lease -> candidate.enter(request.getName(), lease, null, EXPIRED))
             .thenAccept(
                 first ->
                     answers.end(
@@ -55,7 +55,7 @@ public final class LockService {
 
       @Override
       public void close() {
-        contender.close();
+        candidate.close();
       }
     };
   }

@@ -20,8 +20,8 @@ import synod.model.Principal;
 import synod.server.MemoryBudget;
 
 /**
- * Tells a client who is elected: looks again whenever something has changed in the line, once the
- * client has taken the last answer. Belongs to the event loop.
+ * Streams the leader of an election to a client. Reads the leader again whenever the queue changes,
+ * but only after the previous response has been sent. Confined to the event loop.
  */
 final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> {
   private final ElectionService elections;
@@ -36,8 +36,8 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   private boolean isLooking;
   private boolean hasChanged;
 
-  /** The mod revision of what the client was told last; 0 before that. */
-  private long told;
+  /** The mod revision of the leader key that was sent last; 0 before the first response. */
+  private long lastSent;
 
   Observer(
       ElectionService elections, LockCandidate.Watching watching, Answers<LeaderResponse> answers) {
@@ -51,23 +51,23 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
   @Override
   public CompletionStage<Void> take(LeaderRequest request) {
     if (election != null) {
-      return DONE; // There is only one in a call.
+      return DONE; // A call has only one request.
     }
     election = request;
-    KeyRange line = LockCandidate.line(request.getName());
+    KeyRange queue = LockCandidate.queue(request.getName());
     watch = watching.begin(this);
     return watch
         .take(
             WatchRequest.newBuilder()
                 .setCreateRequest(
                     WatchCreateRequest.newBuilder()
-                        .setKey(Conversion.shared(line.key()))
-                        .setRangeEnd(Conversion.shared(line.end())))
+                        .setKey(Conversion.shared(queue.key()))
+                        .setRangeEnd(Conversion.shared(queue.end())))
                 .build())
         .thenRun(this::look);
   }
 
-  /** The client will ask for no more, or the watch is over; it goes on with what it has. */
+  /** Does nothing: the stream continues after the end of the client's requests or of the watch. */
   @Override
   public void end() {}
 
@@ -92,9 +92,9 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
       return;
     }
     isLooking = true;
-    reading = elections.first(election.getName(), answers).thenCompose(this::tell);
+    reading = elections.first(election.getName(), answers).thenCompose(this::sendLeader);
     reading.whenComplete(
-        (told, failure) -> {
+        (lastSent, failure) -> {
           isLooking = false;
           if (failure != null) {
             answers.fail(failure);
@@ -105,18 +105,18 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
         });
   }
 
-  private CompletionStage<Void> tell(Answer<RangeResponse> found) {
-    RangeResponse line = found.message();
-    if (line.getKvsCount() == 0 || line.getKvs(0).getModRevision() == told) {
+  private CompletionStage<Void> sendLeader(Answer<RangeResponse> found) {
+    RangeResponse queue = found.message();
+    if (queue.getKvsCount() == 0 || queue.getKvs(0).getModRevision() == lastSent) {
       ElectionService.release(found);
       return DONE;
     }
-    told = line.getKvs(0).getModRevision();
+    lastSent = queue.getKvs(0).getModRevision();
     Answer<LeaderResponse> answer = ElectionService.response(found);
     return answers.send(answer.message(), answer.memory());
   }
 
-  // Answers to the watch
+  // Watch responses
 
   @Override
   public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation memory) {
@@ -126,7 +126,7 @@ final class Observer implements Requests<LeaderRequest>, Answers<WatchResponse> 
     if (answer.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.getMessage())) {
       answers.fail(EtcdError.TOO_MANY_REQUESTS);
     } else if (answer.getEventsCount() > 0 || !answer.getCancelReason().isEmpty()) {
-      look(); // which also fails if the client may not read the line any more
+      look(); // Fails if the client has lost its read permission.
     } else if (answer.getCanceled()) {
       answers.fail(EtcdError.COMPACTED);
     }

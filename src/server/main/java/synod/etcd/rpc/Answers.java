@@ -73,7 +73,7 @@ public interface Answers<A extends Message> {
   void fail(Throwable failure);
 
   /** Records that one request of a stream was refused, although the stream continues. */
-  default void refused(EtcdError refusal) {}
+  default void refused(EtcdError error) {}
 
   /** Whether the call has ended, so that no more responses can be sent. */
   boolean isOver();

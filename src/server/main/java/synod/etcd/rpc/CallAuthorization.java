@@ -20,7 +20,7 @@ import synod.server.Requirement;
 public final class CallAuthorization {
   private static final String SCHEME = "Bearer ";
 
-  private static final Set<EtcdError> REFUSALS =
+  private static final Set<EtcdError> AUTH_ERRORS =
       Set.of(
           EtcdError.NO_USER,
           EtcdError.INVALID_TOKEN,
@@ -34,11 +34,11 @@ public final class CallAuthorization {
   private static final Pattern MAINTENANCE =
       Pattern.compile("(?i).*maintenance/(defragment|hash|hashkv|snapshot)");
 
-  private final Authenticator callers;
+  private final Authenticator authenticator;
   private final boolean certificatesNameUsers;
 
-  public CallAuthorization(Authenticator callers, boolean certificatesNameUsers) {
-    this.callers = callers;
+  public CallAuthorization(Authenticator authenticator, boolean certificatesNameUsers) {
+    this.authenticator = authenticator;
     this.certificatesNameUsers = certificatesNameUsers;
   }
 
@@ -52,7 +52,7 @@ public final class CallAuthorization {
   Caller caller(HttpServerRequest call, boolean maySendCertificate) {
     boolean isNamed = maySendCertificate && certificatesNameUsers;
     SSLSession session = isNamed ? call.connection().sslSession() : null;
-    return callers.identify(token(call), () -> name(session));
+    return authenticator.identify(token(call), () -> name(session));
   }
 
   /** Whether a request has valid credentials, or the node requires none. */
@@ -90,11 +90,11 @@ public final class CallAuthorization {
    * @return the error as etcd reports it for this call
    */
   EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
-    if (!REFUSALS.contains(error)) {
+    if (!AUTH_ERRORS.contains(error)) {
       return error;
     }
     String text = error.getMessage();
-    callers.audit().refused(caller, call.remoteAddress().hostAddress(), call.path(), text);
+    authenticator.audit().refused(caller, call.remoteAddress().hostAddress(), call.path(), text);
     if (MAINTENANCE.matcher(call.path()).matches()) {
       return new EtcdError(EtcdError.Code.UNKNOWN, text.replace("etcdserver:", "auth:"));
     }

@@ -32,7 +32,7 @@ public final class Clients {
   /**
    * Maximum number of unauthenticated streams: logins, health checks and unread error responses.
    */
-  public static final int MAX_STRANGERS_STREAMS = 512;
+  public static final int MAX_UNAUTHENTICATED_STREAMS = 512;
 
   /** Measured heap size of a stream with typical headers, most of it in Vert.x and Netty. */
   private static final int STREAM_BYTES = 5 << 10;
@@ -54,7 +54,7 @@ public final class Clients {
 
   private final Shares<String> connections = new Shares<>();
   private final Pool known = new Pool(MAX_STREAMS);
-  private final Pool strangers = new Pool(MAX_STRANGERS_STREAMS);
+  private final Pool unauthenticated = new Pool(MAX_UNAUTHENTICATED_STREAMS);
 
   /** One connection. */
   private final class Client {
@@ -256,7 +256,7 @@ public final class Clients {
       client.isKnown = true;
       Sockets.authenticated(request.connection());
     }
-    OpenStream stream = new OpenStream(client, request, isKnown ? known : strangers);
+    OpenStream stream = new OpenStream(client, request, isKnown ? known : unauthenticated);
     if (!stream.pool.makeRoom(client, stream.weight)) {
       stream.abort();
       return Optional.empty();

@@ -45,5 +45,5 @@ public interface Format {
    *
    * @param hasBegun whether a response has already been sent
    */
-  void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal);
+  void fail(HttpServerResponse response, boolean hasBegun, EtcdError error);
 }

@@ -147,9 +147,9 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal) {
-    String status = Integer.toString(refusal.code().number());
-    String text = encoded(refusal.getMessage());
+  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError error) {
+    String status = Integer.toString(error.code().number());
+    String text = encoded(error.getMessage());
     if (hasBegun) {
       response.putTrailer("grpc-status", status).putTrailer("grpc-message", text);
     } else {

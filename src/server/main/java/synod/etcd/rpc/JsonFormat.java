@@ -48,23 +48,23 @@ public final class JsonFormat implements Format {
   public void end(HttpServerResponse response) {}
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError refusal) {
-    int status = refusal.code().httpStatus();
+  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError error) {
+    int status = error.code().httpStatus();
     if (!hasBegun) {
       response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE);
     }
-    Map<String, Object> error = new LinkedHashMap<>();
+    Map<String, Object> body = new LinkedHashMap<>();
     if (hasBegun) {
-      error.put("grpc_code", refusal.code().number());
-      error.put("http_code", status);
-      error.put("message", refusal.getMessage());
-      response.end(Buffer.buffer(JsonMessages.line(Map.of("error", error))));
+      body.put("grpc_code", error.code().number());
+      body.put("http_code", status);
+      body.put("message", error.getMessage());
+      response.end(Buffer.buffer(JsonMessages.line(Map.of("error", body))));
     } else {
       // Some clients read "error", and other clients read "message".
-      error.put("error", refusal.getMessage());
-      error.put("message", refusal.getMessage());
-      error.put("code", refusal.code().number());
-      response.end(Buffer.buffer(JsonMessages.line(error)));
+      body.put("error", error.getMessage());
+      body.put("message", error.getMessage());
+      body.put("code", error.code().number());
+      response.end(Buffer.buffer(JsonMessages.line(body)));
     }
   }
 }

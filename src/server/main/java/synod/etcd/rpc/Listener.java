@@ -19,7 +19,7 @@ public record Listener(URI url, Set<Service> services) {
     GRPC,
     /** etcd's API as JSON below {@code /v3}, with {@code /version} and {@code /health}. */
     JSON,
-    /** Synod's own HTTP interface: {@code /v1}, the live page, its probes and its metrics. */
+    /** Synod's own HTTP API: {@code /v1}, the live page, health probes and metrics. */
     SYNOD_HTTP,
     /** {@code /metrics} and the health probes, without a token or password. */
     MONITORING

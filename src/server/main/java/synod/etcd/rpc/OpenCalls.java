@@ -24,7 +24,7 @@ public final class OpenCalls {
   private static final long MAX_UNSENT_BYTES = 8 << 20;
 
   /** Maximum total size of unauthenticated requests. */
-  private static final long STRANGERS_BYTES = 3 << 20;
+  private static final long UNAUTHENTICATED_BYTES = 3 << 20;
 
   /** Time after which an incomplete request can be evicted to free memory for other requests. */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ public final class OpenCalls {
   private final SharedResources resources;
   private final CallAuthorization access;
   private final Set<RpcCall<?, ?>> open = new LinkedHashSet<>();
-  private final RequestMemory ofStrangers = new RequestMemory(STRANGERS_BYTES);
+  private final RequestMemory unauthenticated = new RequestMemory(UNAUTHENTICATED_BYTES);
   private long unsent;
   private int leaderlessTicks;
   private boolean isStopping;
@@ -112,7 +112,7 @@ public final class OpenCalls {
 
   /** The memory pool for a stream's requests. Unauthenticated streams have a separate pool. */
   RequestMemory memory(Clients.OpenStream stream) {
-    return stream.isKnown() ? resources.requests() : ofStrangers;
+    return stream.isKnown() ? resources.requests() : unauthenticated;
   }
 
   /** Reserves memory for a call's request, evicting stalled requests if necessary. */

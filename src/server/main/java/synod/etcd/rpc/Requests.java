@@ -4,16 +4,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes the requests of one call, in their order. Belongs to the event loop.
+ * Handles the requests of one call, in order. Confined to the event loop.
  *
- * @param <Q> the requests' message
+ * @param <Q> the request message type
  */
 public interface Requests<Q> {
-  /** For a service that is done with a request when it returns. */
+  /** The result of a handler that finishes a request synchronously. */
   CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
   /**
-   * @return the next request isn't read before this completes; if it fails, the call does
+   * Handles one request.
+   *
+   * @return a stage that must complete before the next request is read; if it fails, the call fails
    */
   CompletionStage<Void> take(Q request);
 
@@ -30,9 +32,9 @@ public interface Requests<Q> {
     return DONE;
   }
 
-  /** The client will send no more. */
+  /** Called when the client has sent its last request. */
   void end();
 
-  /** The call is over, for whatever reason. Called once. */
+  /** Called once when the call ends, for any reason. */
   void close();
 }

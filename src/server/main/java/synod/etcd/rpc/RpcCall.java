@@ -26,26 +26,26 @@ import synod.server.RequestMemory;
 import synod.server.Requirement;
 
 /**
- * One call of a client. The caller is authenticated by the headers, before any of the body is kept.
- * Requests are read one at a time, and answers are sent as fast as the client takes them. All
- * memory for either counts against the node's limits. Belongs to the event loop.
+ * One call of a client. The caller is authenticated from the headers, before any of the body is
+ * buffered. Requests are read one at a time, and responses are sent only as fast as the client
+ * reads them. The memory for both counts against the node's limits. Confined to the event loop.
  */
 final class RpcCall<Q extends Message, A extends Message> implements Answers<A> {
   private static final Logger LOG = LoggerFactory.getLogger(RpcCall.class);
 
-  /** Limit on the bytes that are passed to the connection at a time. */
+  /** Maximum number of bytes passed to the connection in one write. */
   private static final int PART_BYTES = 16 << 10;
 
-  /** Limit on the bytes that are read and discarded behind a request that was refused. */
+  /** Maximum number of bytes that are read and discarded after a request has been rejected. */
   private static final int MAX_DISCARDED_BYTES = 8 << 20;
 
-  /** Limit on the unparsed bytes of a caller without valid credentials; enough for a login. */
-  private static final int MAX_STRANGERS_BYTES = 4 << 10;
+  /** Maximum number of unparsed bytes for an unauthenticated caller; enough for a login. */
+  private static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
-  /** A stream's next request is not read while more unsent bytes than this wait for its client. */
+  /** A stream stops reading requests while its unsent responses exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 16 << 10;
 
-  /** Heap size of a waiting answer without its bytes. */
+  /** Heap size of a queued response, excluding its bytes. */
   private static final int ANSWER_OVERHEAD_BYTES = 200;
 
   private final OpenCalls calls;
@@ -63,43 +63,43 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   private boolean hasEndedRequests;
   private boolean isFirst = true;
 
-  /** Identified by the headers, and checked again for as long as the call lasts. */
+  /** The caller, identified from the headers and checked repeatedly while the call lasts. */
   private Caller caller;
 
   private boolean isReading;
 
-  /** Whether the service is still at work on a request. */
+  /** Whether the service is still processing a request. */
   private boolean isBusy;
 
-  /** The bytes that count as held until the service is done, even if the client leaves. */
+  /** Bytes that stay reserved until the service has finished, even if the client disconnects. */
   private long working;
 
   private int discarded;
 
   private final Deque<Outgoing> answers = new ArrayDeque<>();
 
-  /** Whether they will be passed to the connection soon. */
+  /** Whether a push of the queued responses is already scheduled. */
   private boolean isPushing;
 
   private boolean hasBegun;
   private boolean isLastAnswered;
   private boolean isOver;
 
-  /** When the client last sent or took something. */
+  /** When the client last sent or received data. */
   private long progressAt = System.nanoTime();
 
-  /** Bytes of answers without reserved memory that the connection has not taken yet. */
+  /** Size of the unwritten responses that have no reserved memory. */
   private long unsent;
 
   /** Writes that were passed to the connection and have not completed. */
   private int writing;
 
-  /** An answer that waits for the connection. */
+  /** A response that is queued for the connection. */
   private final class Outgoing {
     private final MemoryBudget.Reservation memory;
     private final CompletableFuture<Void> taken = new CompletableFuture<>();
 
-    /** Null while it is being encoded. */
+    /** Null while the response is being encoded. */
     private byte[] bytes;
 
     private int passed;
@@ -167,7 +167,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       if (discarded > MAX_DISCARDED_BYTES) {
         stream.abort();
       }
-    } else if (!stream.isKnown() && arrived.length() + bytes.length() > MAX_STRANGERS_BYTES) {
+    } else if (!stream.isKnown() && arrived.length() + bytes.length() > MAX_UNAUTHENTICATED_BYTES) {
       fail(EtcdError.TOO_LARGE);
     } else {
       if (!isBusy && unsent == 0) {
@@ -186,7 +186,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return calls.memory(stream);
   }
 
-  /** Counts more bytes of requests as held, or fewer; throws a refusal if there is no room. */
+  /** Reserves request memory, or releases it if negative. Throws if no memory is available. */
   private void hold(long bytes) {
     if (bytes <= 0) {
       memory().count(client, bytes);
@@ -268,7 +268,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     }
   }
 
-  // Answers
+  // Responses
 
   @Override
   public Principal principal() {
@@ -296,7 +296,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       return add(format.write(answer, method.isStream()), memory).taken;
     }
     Outgoing next = add(null, memory);
-    // Large ones take a while.
+    // Large responses are slow to encode, so do that off the event loop.
     calls
         .elsewhere(() -> format.write(answer, false))
         .whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
@@ -328,7 +328,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return add(part, memory).taken;
   }
 
-  /** Queues an answer, whose bytes are null if it is still being encoded. */
+  /** Queues a response, whose bytes are null if it is still being encoded. */
   private Outgoing add(byte[] bytes, MemoryBudget.Reservation memory) {
     Outgoing next = new Outgoing(memory);
     if (isOver) {
@@ -336,7 +336,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       return next;
     }
     if (answers.isEmpty() && writing == 0) {
-      progressAt = System.nanoTime(); // The client had nothing to take before.
+      progressAt = System.nanoTime(); // The client had nothing to read until now.
     }
     next.bytes = bytes;
     answers.add(next);
@@ -377,7 +377,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     push();
   }
 
-  /** A stream's answers that are made in one go, such as those of many watches, pass together. */
+  /** Defers a stream's push, so that responses produced together are written together. */
   private void pushSoon() {
     if (!method.isStream()) {
       push();
@@ -395,7 +395,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     }
   }
 
-  /** Passes answers to the connection until its buffer is full, and goes on when it has room. */
+  /** Writes responses until the connection's buffer is full, and resumes when it has drained. */
   private void push() {
     calls.limitUnsent();
     while (!isOver) {
@@ -424,15 +424,15 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   }
 
   /**
-   * Passes a part of a large answer, or several small answers together: each write costs more than
-   * making a small answer.
+   * Writes part of a large response, or several small responses together, because a write costs
+   * more than building a small response.
    */
   private void pass() {
     if (!hasBegun) {
       hasBegun = true;
       format.begin(response, method.isStream(), answers.peek().bytes.length);
     }
-    // Some clients of JSON take each part of a stream for a message.
+    // Some JSON clients treat each chunk of a stream as one message.
     int room = takesParts() || !method.isStream() ? PART_BYTES : answers.peek().bytes.length;
     List<ByteBuf> parts = new ArrayList<>();
     List<Outgoing> whole = new ArrayList<>();
@@ -476,52 +476,54 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   @Override
   public void fail(Throwable failure) {
     if (failure != EtcdError.RECONNECT) {
-      push(); // What was answered before may still wait to be passed together.
+      push(); // Earlier responses may still be waiting for a deferred push.
     }
     Outgoing begun = answers.peek();
     while (!isOver && begun != null && begun.passed > 0 && begun == answers.peek()) {
-      pass(); // The status must not cut a message short.
+      pass(); // The status must not truncate a message.
     }
     if (!isOver) {
-      EtcdError refusal = calls.access().reported(refusal(failure), caller, wire);
-      boolean isResumable = method.isStream() && refusal == EtcdError.TOO_MANY_REQUESTS;
-      format.fail(response, hasBegun, isResumable ? EtcdError.OVERLOADED : refusal);
+      EtcdError error = calls.access().reported(error(failure), caller, wire);
+      boolean isResumable = method.isStream() && error == EtcdError.TOO_MANY_REQUESTS;
+      format.fail(response, hasBegun, isResumable ? EtcdError.OVERLOADED : error);
       over();
     }
   }
 
   @Override
-  public void refused(EtcdError refusal) {
-    calls.access().reported(refusal, caller, wire);
+  public void refused(EtcdError error) {
+    calls.access().reported(error, caller, wire);
   }
 
-  /** Ends a lasting call whose caller would no longer be admitted, and drops its queued answers. */
+  /**
+   * Ends a long-lived call whose caller is no longer authorized, and drops its queued responses.
+   */
   void checkCaller() {
     if (requests.isLasting() && !caller.mayContinue(method.least())) {
       fail(EtcdError.RECONNECT);
     }
   }
 
-  /** What the client is told about a failure, however many stages have wrapped it. */
-  static EtcdError refusal(Throwable failure) {
+  /** Unwraps a failure and converts it to the error that the client receives. */
+  static EtcdError error(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    if (cause instanceof EtcdError refusal) {
-      return refusal;
+    if (cause instanceof EtcdError error) {
+      return error;
     }
-    if (cause instanceof NotPermittedException refusal) {
-      return EtcdError.of(refusal.verdict());
+    if (cause instanceof NotPermittedException error) {
+      return EtcdError.of(error.verdict());
     }
     LOG.error(
-        "a call of etcd's interface has failed: its client gets INTERNAL, and a write may or may not be applied",
+        "an etcd API call failed: its client gets INTERNAL, and a write may or may not be applied",
         cause);
     return EtcdError.of(
         EtcdError.Code.INTERNAL, "this request has failed; the node's log says why");
   }
 
-  /** Aborts the call, so that what its client does not take needs no more memory. */
+  /** Aborts the call, which frees the memory of the responses that its client has not read. */
   void giveUp() {
     if (!isOver || writing > 0) {
       over();
@@ -536,8 +538,9 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   }
 
   /**
-   * Whether the client has left the call half-done for this long. The client of a stream may stop
-   * reading for any time: it is only given up when other clients need the memory.
+   * Whether the client has stalled in mid-request or mid-response for this long. The client of a
+   * stream may stop reading indefinitely: its call is aborted only when other clients need the
+   * memory.
    */
   boolean isStalled(Duration time) {
     boolean isUnread = writing > 0 || !answers.isEmpty();
@@ -548,21 +551,21 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return isHalfDone && System.nanoTime() - progressAt > time.toNanos();
   }
 
-  /** Ends a stream if its client wants none without a leader. Writes may still be applied. */
+  /** Ends a stream if its client requires a leader. Pending writes may still be applied. */
   void endWithoutLeader() {
     if (method.isStream() && OpenCalls.needsLeader(wire)) {
       fail(EtcdError.NO_LEADER);
     }
   }
 
-  /** Ends a call that has no end of its own. */
+  /** Ends a streaming call, which would otherwise stay open indefinitely. */
   void stopStream() {
     if (method.isStream()) {
       fail(EtcdError.STOPPED);
     }
   }
 
-  /** Bytes of small answers that the connection hasn't taken yet. */
+  /** Size of the small responses that have not been written yet. */
   long unsent() {
     return unsent;
   }
@@ -571,7 +574,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return progressAt;
   }
 
-  /** Nothing more is read or sent. */
+  /** Marks the call as ended, so that nothing more is read or sent. */
   private void over() {
     if (isOver) {
       return;
@@ -579,7 +582,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     isOver = true;
     arrived.skip(arrived.length());
     if (isBusy && !isLastAnswered) {
-      // The service still refers to this call. Without this, cancelled calls would be unlimited.
+      // The service still references this call. Count its memory, or cancelled calls could pile up
+      // without limit.
       working += stream.bytes();
       memory().count(client, stream.bytes());
     }

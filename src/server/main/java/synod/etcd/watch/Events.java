@@ -81,8 +81,8 @@ final class Events {
     }
   }
 
-  void add(Change change, WatchFilter interest) {
-    add(change.event(interest.previous()));
+  void add(Change change, WatchFilter filter) {
+    add(change.event(filter.previous()));
   }
 
   private void add(Event event) {

@@ -107,7 +107,7 @@ public final class WatchCall implements Requests<WatchRequest> {
         }
       }
       case PROGRESS_REQUEST -> {
-        return watches.tellProgress(this);
+        return watches.reportProgress(this);
       }
       case REQUESTUNION_NOT_SET -> {
         // A request type of a newer client. etcd ignores it too.
@@ -161,12 +161,12 @@ public final class WatchCall implements Requests<WatchRequest> {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    EtcdError refusal = whyForbidden(range);
-    if (refusal == null) {
+    EtcdError error = whyForbidden(range);
+    if (error == null) {
       return null;
     }
-    answers.refused(refusal);
-    return refusal.asCancelReason();
+    answers.refused(error);
+    return error.asCancelReason();
   }
 
   /** The error if the client may not currently read the range; null if it may. */

@@ -14,12 +14,12 @@ import synod.model.KeyRange;
  * for the whole group. Confined to the event loop.
  */
 final class WatchGroup {
-  private final WatchFilter interest;
+  private final WatchFilter filter;
   private final KeyRange range;
   private final Map<WatchCall, Set<Watcher>> ofCalls = new LinkedHashMap<>(2);
 
   WatchGroup(Watcher first) {
-    interest = first.interest();
+    filter = first.filter();
     range = first.range();
   }
 
@@ -27,8 +27,8 @@ final class WatchGroup {
     return range;
   }
 
-  WatchFilter interest() {
-    return interest;
+  WatchFilter filter() {
+    return filter;
   }
 
   void add(Watcher watcher) {

@@ -14,7 +14,7 @@ final class Watcher {
   private final long start;
   private final boolean wantsProgress;
   private final boolean allowsFragments;
-  private final WatchFilter interest;
+  private final WatchFilter filter;
   private final KeyRange range;
 
   /** Invariant: every matching change below this revision has been sent. */
@@ -35,8 +35,8 @@ final class Watcher {
     wantsProgress = request.getProgressNotify();
     allowsFragments = request.getFragment();
     this.next = next;
-    interest = WatchFilter.of(request);
-    range = interest.range();
+    filter = WatchFilter.of(request);
+    range = filter.range();
   }
 
   /**
@@ -61,8 +61,8 @@ final class Watcher {
     return call;
   }
 
-  WatchFilter interest() {
-    return interest;
+  WatchFilter filter() {
+    return filter;
   }
 
   KeyRange range() {

@@ -22,22 +22,23 @@ import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 
 /**
- * Hands the changes of keys to all watches of a node. Those that are up to date share one reader of
- * the history. A watch that is behind, because it begins in the past or its client reads slowly,
- * reads for itself and its like until it has caught up, within the memory for large answers.
- * Belongs to the event loop.
+ * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
+ * history. A watch that lags, because it starts in the past or its client reads slowly, reads the
+ * history separately until it has caught up, and shares the results with lagging watches that have
+ * the same filter. These reads use the memory budget for large responses. Confined to the event
+ * loop.
  */
 public final class Watches {
-  /** Limit on the heap of all watches. One address can have 10,000 with keys of usual length. */
+  /** Maximum heap size of all watches. One address can have 10,000 watches with typical keys. */
   private static final long MAX_BYTES = 14 << 20;
 
-  /** For a page of changes with what they have ended, and the answer that is made of it. */
+  /** Memory for a page of changes with their previous versions, and for the resulting response. */
   private static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
 
-  /** Limit on watches that read for themselves at a time: other large answers need memory too. */
+  /** Maximum number of concurrent catch-up reads. Other large responses need memory too. */
   private static final int MAX_CATCHING_UP = 2;
 
-  /** Time after which a replica that can't be read is asked again. */
+  /** Delay before a failed read of the replica is retried. */
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private static final byte[] ALL_KEYS = {};
@@ -46,52 +47,52 @@ public final class Watches {
   private final MemoryBudget memory;
   private final Duration progressInterval;
 
-  /** Watches that are up to date, by what they watch. */
+  /** Up-to-date watches, grouped by key and filter. */
   private final Map<ByteString, Map<WatchFilter, WatchGroup>> ofKeys = new HashMap<>();
 
   private final Map<WatchFilter, WatchGroup> ofRanges = new LinkedHashMap<>();
   private final Set<Watcher> current = new LinkedHashSet<>();
 
-  /** The number of them that want the versions before. */
+  /** Number of up-to-date watches that ask for previous versions. */
   private int wantPrevious;
 
-  /** Clients that asked for their progress, with the revision that they wait for. */
+  /** Calls with a pending progress request, each with the revision that it waits for. */
   private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
 
-  /** Invariant: the current watches were sent all that they want below this revision. */
+  /** Invariant: up-to-date watches have been sent all matching changes below this revision. */
   private long next;
 
   private boolean isReading;
 
-  /** Watches that wait to read for themselves, each one page at a time. */
+  /** Lagging watches that wait for their turn to read one page of the history. */
   private final Set<Watcher> behind = new LinkedHashSet<>();
 
   private int catchingUp;
 
-  /** The store's, as of the last answer. */
+  /** The store's revision as of the last read. */
   private long revision;
 
   private final RequestMemory retained = new RequestMemory(MAX_BYTES);
 
   /**
-   * @param progressInterval the interval at which a watch without changes is told how far it is, if
-   *     it wants to know
+   * @param progressInterval the interval between progress notifications for idle watches that
+   *     request them
    */
   public Watches(ChangeSource source, MemoryBudget memory, Duration progressInterval) {
     this.source = source;
     this.memory = memory;
     this.progressInterval = progressInterval;
-    source.after(progressInterval, this::tellProgress);
+    source.after(progressInterval, this::reportProgress);
   }
 
-  /** The store's revision, as of the last look. */
+  /** The store's revision as of the last read. */
   long revision() {
     return revision;
   }
 
-  /** The store's present and compacted revisions. */
+  /** Reads the store's current and compacted revisions. */
   CompletionStage<Query.ChangesAnswer> now() {
-    // No change has this number.
+    // No change has this revision, so the query returns only the revisions.
     return source
         .read(new Query.ListChanges(ALL_KEYS, Long.MAX_VALUE, 1))
         .thenApply(
@@ -101,13 +102,16 @@ public final class Watches {
             });
   }
 
-  /** Reserves the memory of a watch until it is removed; false if its client has no room. */
+  /**
+   * Reserves memory for a watch until it is removed. Returns false if its client is at its limit.
+   */
   boolean reserve(Watcher watcher) {
     return retained.hold(watcher.call().client(), watcher.bytes());
   }
 
   /**
-   * Begins a reserved watch, after a look at the store that tells that its first revision is there.
+   * Starts a watch. The caller has reserved its memory and checked that its start revision is not
+   * compacted.
    */
   void add(Watcher watcher) {
     proceed(watcher);
@@ -138,9 +142,9 @@ public final class Watches {
 
   private void join(Watcher watcher) {
     current.add(watcher);
-    wantPrevious += watcher.interest().previous() ? 1 : 0;
-    audiences(watcher)
-        .computeIfAbsent(watcher.interest(), first -> new WatchGroup(watcher))
+    wantPrevious += watcher.filter().previous() ? 1 : 0;
+    groups(watcher)
+        .computeIfAbsent(watcher.filter(), first -> new WatchGroup(watcher))
         .add(watcher);
     read();
   }
@@ -150,23 +154,23 @@ public final class Watches {
       return;
     }
     asked.remove(watcher.call());
-    WatchFilter interest = watcher.interest();
-    wantPrevious -= interest.previous() ? 1 : 0;
-    Map<WatchFilter, WatchGroup> audiences = audiences(watcher);
-    WatchGroup audience = audiences.get(interest);
-    audience.remove(watcher);
-    if (audience.isEmpty()) {
-      audiences.remove(interest);
+    WatchFilter filter = watcher.filter();
+    wantPrevious -= filter.previous() ? 1 : 0;
+    Map<WatchFilter, WatchGroup> groups = groups(watcher);
+    WatchGroup group = groups.get(filter);
+    group.remove(watcher);
+    if (group.isEmpty()) {
+      groups.remove(filter);
     }
-    if (audiences.isEmpty() && audiences != ofRanges) {
-      ofKeys.remove(interest.key());
+    if (groups.isEmpty() && groups != ofRanges) {
+      ofKeys.remove(filter.key());
     }
   }
 
-  /** Those among which the audience of a watch belongs. */
-  private Map<WatchFilter, WatchGroup> audiences(Watcher watcher) {
+  /** The map that holds, or will hold, the group of this watch. */
+  private Map<WatchFilter, WatchGroup> groups(Watcher watcher) {
     return watcher.range().isOneKey()
-        ? ofKeys.computeIfAbsent(watcher.interest().key(), key -> new LinkedHashMap<>(2))
+        ? ofKeys.computeIfAbsent(watcher.filter().key(), key -> new LinkedHashMap<>(2))
         : ofRanges;
   }
 
@@ -199,25 +203,26 @@ public final class Watches {
     long from = next;
     next = Math.max(next, page.next());
     if (from <= page.compacted()) {
-      // Each finds out for itself what it has missed.
+      // Each watch determines on its own whether it has missed changes.
       fallBehind(List.copyOf(current), from);
       return;
     }
     Map<WatchGroup, Events> events = new LinkedHashMap<>();
     for (int i = 0; i < page.changes().size(); i++) {
       Events.Change change = change(page, i);
-      for (WatchGroup audience : watching(change.key())) {
-        if (audience.interest().wants(change.type())) {
-          events.computeIfAbsent(audience, first -> new Events()).add(change, audience.interest());
+      for (WatchGroup group : watching(change.key())) {
+        if (group.filter().wants(change.type())) {
+          events.computeIfAbsent(group, first -> new Events()).add(change, group.filter());
         }
       }
     }
     List<Watcher> slow = new ArrayList<>();
     events.forEach(
-        (audience, each) -> {
-          // Its watches may have come while the page was being read for others.
-          boolean lacksPrevious = audience.interest().previous() && page.previous().isEmpty();
-          audience.forEachCall(
+        (group, each) -> {
+          // The group may have been created while the page was being read without previous
+          // versions.
+          boolean lacksPrevious = group.filter().previous() && page.previous().isEmpty();
+          group.forEachCall(
               (call, alike) ->
                   slow.addAll(lacksPrevious ? alike : call.offer(alike, each, page.next() - 1)));
         });
@@ -226,7 +231,7 @@ public final class Watches {
   }
 
   /**
-   * @param from the first revision whose changes they weren't sent
+   * @param from the first revision whose changes these watches have not been sent
    */
   private void fallBehind(List<Watcher> slow, long from) {
     for (Watcher watcher : slow) {
@@ -244,9 +249,9 @@ public final class Watches {
   private List<WatchGroup> watching(byte[] key) {
     List<WatchGroup> found =
         new ArrayList<>(ofKeys.getOrDefault(Conversion.shared(key), Map.of()).values());
-    for (WatchGroup audience : ofRanges.values()) {
-      if (audience.range().contains(key)) {
-        found.add(audience);
+    for (WatchGroup group : ofRanges.values()) {
+      if (group.range().contains(key)) {
+        found.add(group);
       }
     }
     return found;
@@ -279,7 +284,7 @@ public final class Watches {
                 commonPrefix(watcher.range()),
                 watcher.next(),
                 KvLimits.MAX_LIST_LIMIT,
-                watcher.interest().previous()))
+                watcher.filter().previous()))
         .whenComplete(
             (page, failure) -> {
               catchingUp--;
@@ -307,8 +312,8 @@ public final class Watches {
       Events.Change change = change(page, i);
       if (watcher.range().contains(change.key())
           && change.revision() >= watcher.next()
-          && watcher.interest().wants(change.type())) {
-        events.add(change, watcher.interest());
+          && watcher.filter().wants(change.type())) {
+        events.add(change, watcher.filter());
       }
     }
     long from = watcher.next();
@@ -323,19 +328,20 @@ public final class Watches {
           .catchUp(watcher, events, page.next() - 1, reserved)
           .thenRun(() -> proceed(watcher));
     }
-    share(watcher.interest(), events, from, page.next());
+    share(watcher.filter(), events, from, page.next());
   }
 
   /**
-   * Hands what one watch has read to those that wait to read the same. After a pause all watches of
-   * a prefix are behind, and one by one they would take longer to catch up than the next changes to
-   * come.
+   * Passes the events that one watch has read to the lagging watches that need the same events.
+   * After a pause, all watches of a prefix lag, and if each read separately they would catch up
+   * more slowly than new changes arrive.
    *
-   * @param events all of this interest from revision {@code from} on and below {@code to}
+   * @param events all events that match the filter, from revision {@code from} (inclusive) to
+   *     {@code to} (exclusive)
    */
-  private void share(WatchFilter interest, Events events, long from, long to) {
+  private void share(WatchFilter filter, Events events, long from, long to) {
     Predicate<Watcher> needsThem =
-        other -> other.next() >= from && other.next() < to && other.interest().equals(interest);
+        other -> other.next() >= from && other.next() < to && other.filter().equals(filter);
     List<Watcher> alike = behind.stream().filter(needsThem).toList();
     behind.removeIf(needsThem);
     for (Watcher other : alike) {
@@ -351,7 +357,7 @@ public final class Watches {
     }
   }
 
-  /** The longest prefix that all keys of a range have. */
+  /** The longest prefix shared by all keys in the range. */
   static byte[] commonPrefix(KeyRange range) {
     byte[] key = range.key();
     if (range.isOneKey()) {
@@ -371,11 +377,11 @@ public final class Watches {
   // Progress
 
   /**
-   * Tells a client that it was sent everything up to a revision, which is that of the replica at
-   * this moment or a later one: so the client's own writes are in it. If not all its watches are up
-   * to date, it isn't told anything, and asks again.
+   * Answers a progress request. The reported revision is at least the replica's current revision,
+   * so it includes the client's own writes. If any of the call's watches lags, no response is sent,
+   * and the client asks again.
    */
-  CompletionStage<Void> tellProgress(WatchCall call) {
+  CompletionStage<Void> reportProgress(WatchCall call) {
     if (!isCurrent(call)) {
       return Requests.DONE;
     }
@@ -408,13 +414,13 @@ public final class Watches {
     }
   }
 
-  private void tellProgress() {
+  private void reportProgress() {
     for (Watcher watcher : List.copyOf(current)) {
       if (watcher.wantsProgress() && !watcher.isActive() && watcher.allowsProgress(next - 1)) {
         watcher.call().sendProgress(watcher.id(), next - 1);
       }
       watcher.setActive(false);
     }
-    source.after(progressInterval, this::tellProgress);
+    source.after(progressInterval, this::reportProgress);
   }
 }

@@ -29,7 +29,7 @@ public final class ChaosHandler {
   /** The query parameter that names another node. */
   public static final String NODE = "node";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeServices services;
   private final Bodies bodies;
@@ -189,7 +189,7 @@ public final class ChaosHandler {
   }
 
   private <T> CompletionStage<T> ask(Function<ActorRef<T>, ChaosMessage> message) {
-    return Actors.ask(services.system(), "chaos scheduler", services.chaos(), PATIENCE, message);
+    return Actors.ask(services.system(), "chaos scheduler", services.chaos(), TIMEOUT, message);
   }
 
   private static Role role(String what, String name) {

@@ -33,7 +33,7 @@ public final class MembersHandler {
   private static final String WHO = "membership";
 
   /** Leaves a margin above the one second that a node waits for the other nodes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeServices services;
   private final Bodies bodies;
@@ -86,7 +86,7 @@ public final class MembersHandler {
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
-            services.system(), WHO, services.membership(), PATIENCE, MembersMessage.Look::new)
+            services.system(), WHO, services.membership(), TIMEOUT, MembersMessage.Look::new)
         .thenApply(this::present);
   }
 
@@ -126,7 +126,7 @@ public final class MembersHandler {
             services.system(),
             WHO,
             services.membership(),
-            timeout.plus(PATIENCE),
+            timeout.plus(TIMEOUT),
             replyTo ->
                 new MembersMessage.Change(
                     epoch,

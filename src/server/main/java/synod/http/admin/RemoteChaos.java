@@ -21,7 +21,7 @@ import synod.node.config.NodeConfig;
  */
 public final class RemoteChaos {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteChaos.class);
-  private static final long PATIENCE_MILLIS = 4000;
+  private static final long TIMEOUT_MILLIS = 4000;
 
   private final NodeConfig config;
   private ClusterView view;
@@ -50,7 +50,7 @@ public final class RemoteChaos {
    * @return the other node's answer; fails with a {@link Problem} if it refused or didn't answer
    */
   CompletionStage<?> send(String node, ChaosOrder order) {
-    return view.ask(node, Json.bytes(order), PATIENCE_MILLIS)
+    return view.ask(node, Json.bytes(order), TIMEOUT_MILLIS)
         .handle(
             (bytes, failure) -> {
               if (failure != null) {

@@ -15,9 +15,9 @@ import synod.server.Caller;
 import synod.server.Requirement;
 
 /**
- * Enforces the {@link Requirement} of each request to the HTTP interface. Callers present a bearer
- * token (RFC 6750). Where no token is needed, pages of other web sites are refused. Tokens never
- * appear in responses or logs.
+ * Enforces the {@link Requirement} of each request to the HTTP API. Callers present a bearer token
+ * (RFC 6750). Where no token is needed, requests from other web sites' pages are refused. Tokens
+ * never appear in responses or logs.
  */
 public final class Authorization {
   private static final String SCHEME = "Bearer ";
@@ -26,15 +26,18 @@ public final class Authorization {
 
   private final NodeConfig.Security security;
   private final Origins origins;
-  private final Authenticator callers;
+  private final Authenticator authenticator;
   private final NodeStatus status;
 
   public Authorization(
-      NodeConfig.Security security, Origins origins, Authenticator callers, NodeStatus status) {
+      NodeConfig.Security security,
+      Origins origins,
+      Authenticator authenticator,
+      NodeStatus status) {
     this.status = status;
     this.origins = origins;
     this.security = security;
-    this.callers = callers;
+    this.authenticator = authenticator;
   }
 
   /**
@@ -67,12 +70,12 @@ public final class Authorization {
 
   private Caller caller(HttpRequest request) {
     if (request.caller() == null) {
-      request.setCaller(callers.identify(credentials(request, SCHEME), () -> ""));
+      request.setCaller(authenticator.identify(credentials(request, SCHEME), () -> ""));
     }
     return request.caller();
   }
 
-  /** The value of the header Authorization after this scheme; empty for any other scheme. */
+  /** The credentials in the Authorization header; empty if it uses a different scheme. */
   private static String credentials(HttpRequest request, String scheme) {
     String header = request.getHeader("Authorization").orElse("");
     return header.regionMatches(true, 0, scheme, 0, scheme.length())
@@ -105,7 +108,7 @@ public final class Authorization {
 
   /** Records a refusal in the audit log. */
   public void refused(HttpRequest request, String reason) {
-    callers
+    authenticator
         .audit()
         .refused(
             request.caller(),
@@ -125,9 +128,9 @@ public final class Authorization {
   }
 
   /**
-   * A user's name and password, as sent to get a token: by HTTP's Basic authentication (RFC 7617).
+   * The user name and password of a login, sent with HTTP Basic authentication (RFC 7617).
    *
-   * @throws Problem if the request has none, or comes from a foreign page
+   * @throws Problem if the request has none, or comes from another site's page
    */
   public Credentials credentials(HttpRequest request) {
     if (caller(request).isAnonymous()) {
@@ -142,7 +145,7 @@ public final class Authorization {
 
   public record Credentials(String user, String password) {}
 
-  /** Text in Base64; empty if it is none. */
+  /** Decodes base64 text; returns an empty string if the input is invalid. */
   private static String decoded(String base64) {
     try {
       return new String(Base64.getDecoder().decode(base64), UTF_8);
@@ -161,7 +164,7 @@ public final class Authorization {
         "chaos over HTTP is off; synod.chaos.http = on in the node's configuration allows it");
   }
 
-  /** The problem of somebody whom users and roles don't allow something. */
+  /** The problem for a request that failed the permission check of users and roles. */
   public static Problem notPermitted(NotPermittedException refusal) {
     return switch (refusal.verdict()) {
       case NO_USER -> unauthorized(refusal.getMessage(), CHALLENGE);

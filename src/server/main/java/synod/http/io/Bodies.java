@@ -13,15 +13,16 @@ import synod.server.EventLoop;
 import synod.server.RequestMemory;
 
 /**
- * Reads request bodies within three limits: the size of one body, the size of all together, and the
- * time to arrive. The rest of a body beyond a limit is read and discarded, so that the client gets
- * the answer, and after some more bytes the connection is closed. Belongs to the event loop.
+ * Reads request bodies, limiting the size of each body, the total size of all bodies, and the time
+ * to receive a body. The rest of a body that exceeds a limit is read and discarded, so that the
+ * client receives the error response; if too much follows, the connection is closed. Confined to
+ * the event loop.
  */
 public final class Bodies {
-  /** Limit on the bytes read from a body that is too large; beyond it the connection is closed. */
+  /** Maximum number of bytes read from an oversized body before the connection is closed. */
   public static final long MAX_DISCARDED_BYTES = 8 << 20;
 
-  /** Limit on a JSON document. */
+  /** Maximum size of a JSON document. */
   public static final int MAX_JSON_BYTES = 64 << 10;
 
   /** Approximate memory for a parsed step of a transaction, in addition to its keys and value. */
@@ -30,7 +31,7 @@ public final class Bodies {
   /** Smaller chunks are joined, since each array costs memory in addition to its bytes. */
   private static final int SMALL_CHUNK_BYTES = 512;
 
-  /** Interval of the checks for bodies that are overdue; none run while no body is awaited. */
+  /** Interval between checks for overdue bodies. The timer runs only while a body is pending. */
   private static final Duration TICK = Duration.ofMillis(100);
 
   private final EventLoop loop;
@@ -43,8 +44,8 @@ public final class Bodies {
   private boolean isTicking;
 
   /**
-   * @param memory for the bodies whose requests aren't answered yet
-   * @param readWithin time limit for a body to arrive
+   * @param memory the memory for the bodies of unanswered requests
+   * @param readWithin the timeout for receiving a body
    */
   public Bodies(EventLoop loop, RequestMemory memory, Duration readWithin) {
     this.loop = loop;
@@ -52,7 +53,7 @@ public final class Bodies {
     this.readWithin = readWithin;
   }
 
-  /** Reads the body and passes it on. Its bytes count as held until the response is complete. */
+  /** Reads the body and passes it on. Its memory stays reserved until the response is complete. */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,
       int limit,
@@ -65,7 +66,7 @@ public final class Bodies {
    * Reads and parses the body, and passes the result on.
    *
    * @param overhead the bytes that the parsed request and its small replies need in addition to the
-   *     body's size; they also count as held
+   *     body's size; these bytes are also reserved
    */
   public <T> CompletionStage<HttpResponse> read(
       HttpRequest request,
@@ -95,7 +96,7 @@ public final class Bodies {
         .whenComplete(
             (response, failure) -> {
               if (failure == null && response.stream() != null) {
-                response.afterStream(body::release); // It may still hold what the body asked for.
+                response.afterStream(body::release); // The stream may still reference the request.
               } else {
                 loop.execute(body::release);
               }
@@ -132,7 +133,7 @@ public final class Bodies {
         .withHeader("Connection", "close");
   }
 
-  /** A body that is arriving. */
+  /** A body that is being received. */
   private final class Incoming implements HttpRequest.Reader {
     private final String client;
     private final int limit;
@@ -189,7 +190,7 @@ public final class Bodies {
       return hasRoom;
     }
 
-    /** Returns the body without keeping a reference, so that only its parsed form stays. */
+    /** Returns the body and drops the reference to it, so that only its parsed form is retained. */
     private byte[] takeAll() {
       List<byte[]> all = parts;
       parts = List.of();

@@ -18,16 +18,16 @@ import synod.server.RequestMemory;
 import synod.server.Sockets;
 
 /**
- * One request and its response, which is sent as fast as the client reads it. Belongs to the event
- * loop.
+ * One request and its response, which is sent only as fast as the client reads it. Confined to the
+ * event loop.
  *
- * <p>A request counts against a limit on memory until its response has ended and its handler is
- * idle. A client that disconnects therefore cannot leave unlimited work behind.
+ * <p>A request counts against a memory limit until its response has ended and its handler is idle.
+ * A client that disconnects therefore cannot leave unlimited work behind.
  */
 public final class HttpExchange implements HttpRequest.Body {
   /**
-   * Limit on the bytes of a response passed to the socket at a time, and on those waiting in it.
-   * Socket buffers are outside the heap, and there is one for each connection.
+   * Maximum number of response bytes written to the socket at a time, and buffered in it. Socket
+   * buffers are off the heap, and each connection has its own.
    */
   public static final int PART_BYTES = 16 << 10;
 
@@ -46,7 +46,7 @@ public final class HttpExchange implements HttpRequest.Body {
   /** Releases the memory that the request counts against. */
   private Runnable releaseRequest = () -> {};
 
-  /** Null if the body isn't wanted; then it is read and discarded, up to a limit. */
+  /** Null if the body isn't needed, in which case it is read and discarded, up to a limit. */
   private HttpRequest.Reader reader;
 
   private long received;
@@ -54,10 +54,10 @@ public final class HttpExchange implements HttpRequest.Body {
   private boolean awaitsContinue;
   private boolean isLast;
 
-  /** Null for nothing. */
+  /** Runs when the response has been sent; may be null. */
   private Runnable whenSent;
 
-  /** The piece that is being sent, and how many of its bytes were passed to the socket. */
+  /** The piece that is being sent. {@code sent} counts the bytes already passed to the socket. */
   private byte[] piece;
 
   /** Memory reserved for the piece; null if it is small. */
@@ -72,7 +72,8 @@ public final class HttpExchange implements HttpRequest.Body {
   private final Consumer<HttpExchange> whenEnded;
 
   /**
-   * @param whenEnded called when the response was passed to the socket, or the client has gone
+   * @param whenEnded called when the response has been passed to the socket, or the client has
+   *     disconnected
    */
   public HttpExchange(EventLoop loop, HttpServerRequest wire, Consumer<HttpExchange> whenEnded) {
     this.loop = loop;
@@ -80,7 +81,8 @@ public final class HttpExchange implements HttpRequest.Body {
     this.wire = wire;
     response = wire.response();
     MultiMap headers = wire.headers();
-    String target = Objects.requireNonNullElse(wire.uri(), ""); // CONNECT has none in HTTP/2.
+    // In HTTP/2, a CONNECT request has no target.
+    String target = Objects.requireNonNullElse(wire.uri(), "");
     request =
         new HttpRequest(
             wire.method().name(), target, headers, this, wire.remoteAddress().hostAddress());
@@ -108,7 +110,7 @@ public final class HttpExchange implements HttpRequest.Body {
     try {
       return length == null ? withoutLength : Long.parseLong(length);
     } catch (NumberFormatException e) {
-      // The request was refused already.
+      // The request has already been rejected.
       return -1;
     }
   }
@@ -118,7 +120,8 @@ public final class HttpExchange implements HttpRequest.Body {
   }
 
   /**
-   * Closes the connection, or in HTTP/2 only this stream: other requests may share the connection.
+   * Closes the connection. In HTTP/2 it resets only this stream, because other requests may share
+   * the connection.
    */
   private void cutOff() {
     if (wire == null) {
@@ -136,7 +139,7 @@ public final class HttpExchange implements HttpRequest.Body {
     return request;
   }
 
-  /** Whether the response may take long, because it waits for an event or has no end. */
+  /** Whether the response may be long-running, because it waits for an event or is a stream. */
   public boolean isLong() {
     return isWaiting() || stream != null;
   }
@@ -146,7 +149,7 @@ public final class HttpExchange implements HttpRequest.Body {
     whenSent = task;
   }
 
-  /** Whether the server only waits, either for the client's body or for an event. */
+  /** Whether the server is only waiting, either for the request body or for an event. */
   public boolean isWaiting() {
     return request.isWaiting() || !hasArrived;
   }
@@ -193,7 +196,7 @@ public final class HttpExchange implements HttpRequest.Body {
     }
   }
 
-  /** The client has disconnected. */
+  /** Called when the client has disconnected. */
   private void abandoned() {
     if (!ended) {
       finish();
@@ -205,7 +208,7 @@ public final class HttpExchange implements HttpRequest.Body {
 
   // Response
 
-  /** Sends the handler's response, or 503 if the memory has no room for the request. */
+  /** Sends the handler's response, or 503 if there is no memory for the request. */
   public void serve(
       RequestMemory memory, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     long bytes = request.heapBytes();
@@ -260,7 +263,7 @@ public final class HttpExchange implements HttpRequest.Body {
       headers.set(answer.headers().get(i), answer.headers().get(i + 1));
     }
     headers.set("Server", "synod").set("Date", HttpDate.now());
-    // A client that was told to wait before it sends the body may send it or not, so the start of
+    // A client that is still waiting for 100 Continue may or may not send the body, so the start of
     // its next request can't be found.
     if (awaitsContinue) {
       headers.set("Connection", "close");
@@ -268,7 +271,9 @@ public final class HttpExchange implements HttpRequest.Body {
     isLast = "close".equals(headers.get("Connection"));
     if (isHttp2()) {
       isLast &= !hasArrived;
-      headers.remove("Connection"); // RFC 9113 forbids it, and clients discard such a response.
+      headers.remove(
+          "Connection"); // RFC 9113 forbids this header, and clients discard a response that has
+      // it.
     }
     boolean hasLength = answer.length() != HttpResponse.UNKNOWN;
     if (answer.status() == 204) {
@@ -283,7 +288,8 @@ public final class HttpExchange implements HttpRequest.Body {
       }
       CompletionStage<ResponseStream.Piece> first = stream.next();
       if (!first.toCompletableFuture().isDone()) {
-        release(); // The response holds nothing yet, and that piece may be waiting for memory.
+        release(); // The response holds no data yet, and the first piece may be waiting for this
+        // memory.
       }
       take(first);
     } else {
@@ -297,7 +303,7 @@ public final class HttpExchange implements HttpRequest.Body {
 
   private void nextPiece() {
     sent = 0;
-    // Pieces that are ready at once would otherwise nest until the stack overflows.
+    // Without this hop, pieces that are ready immediately would recurse until the stack overflows.
     loop.next(
         () -> {
           if (!ended) {
@@ -402,7 +408,7 @@ public final class HttpExchange implements HttpRequest.Body {
     }
   }
 
-  /** Ends a response that has no end of its own; others are completed. */
+  /** Ends an open-ended response. Other responses are allowed to complete. */
   public void stopStream() {
     if (stream != null && !ended && response.isChunked()) {
       isLast = true;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import synod.model.Principal;
 import synod.server.Caller;
 
-/** A request, as handlers see it. Belongs to the event loop. */
+/** A request, as handlers see it. Confined to the event loop. */
 public final class HttpRequest {
-  /** The body of a request. It can be read once, and only directly when the request arrives. */
+  /** The body of a request. It can be read only once, and reading must start on arrival. */
   interface Body {
     /** The length announced by the client; -1 if unknown. */
     long announced();
@@ -22,7 +22,7 @@ public final class HttpRequest {
 
     void end();
 
-    /** The rest is missing or invalid. */
+    /** Called if the rest of the body is missing or invalid. */
     void broken();
   }
 
@@ -77,7 +77,7 @@ public final class HttpRequest {
     return client;
   }
 
-  /** The sender, whom users and roles may restrict. */
+  /** The sender's identity, used for permission checks. */
   public Principal principal() {
     return caller == null ? Principal.NOBODY : caller.principal();
   }
@@ -110,7 +110,7 @@ public final class HttpRequest {
 
   /**
    * Checks the caller's permissions again after a wait, during which a token may have been
-   * withdrawn. Any thread may call.
+   * withdrawn. May be called from any thread.
    *
    * @throws Problem if the request is no longer allowed
    */
@@ -139,7 +139,7 @@ public final class HttpRequest {
     }
   }
 
-  /** Sets whether the request only waits; then its connection may be closed for a new one. */
+  /** Marks the request as only waiting, which allows its connection to be evicted. */
   public void setWaiting(boolean waiting) {
     waits = waiting;
   }

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import synod.server.MemoryBudget;
 
-/** A response under construction. Belongs to one thread at a time, and is sent once. */
+/** A response under construction. It is used by one thread at a time, and is sent once. */
 public final class HttpResponse {
   static final String JSON = "application/json";
   public static final String BYTES = "application/octet-stream";
@@ -84,7 +84,7 @@ public final class HttpResponse {
     return this;
   }
 
-  /** Sets a task for the event loop, for when the stream is closed and builds no more pieces. */
+  /** Sets a task to run on the event loop once the stream is closed and builds no more pieces. */
   void afterStream(Runnable task) {
     afterStream = task;
   }
@@ -106,7 +106,7 @@ public final class HttpResponse {
     return body;
   }
 
-  /** Null if the body is complete. */
+  /** The streamed body; null if the whole body is in memory. */
   ResponseStream stream() {
     return stream;
   }
@@ -124,8 +124,8 @@ public final class HttpResponse {
    * Builds a response once memory is available for it, and releases the memory when the response
    * has been sent.
    *
-   * @param bytes needed for the response and the data that it is built from
-   * @param timeout limit on the wait for memory
+   * @param bytes the memory needed for the response and for the data that it is built from
+   * @param timeout the maximum time to wait for memory
    */
   public static CompletionStage<HttpResponse> within(
       MemoryBudget budget,
@@ -143,7 +143,7 @@ public final class HttpResponse {
     }
     return reservation.thenCompose(
         reserved ->
-            // As a stage of its own, so that the memory is released if it throws, too.
+            // A separate stage, so that the memory is also released if the supplier throws.
             reservation
                 .thenCompose(
                     same -> {
@@ -164,6 +164,6 @@ public final class HttpResponse {
 
   private static Problem full() {
     return new Problem(
-        Problem.Type.OVERLOADED, "this node sends as many large answers as it has room for");
+        Problem.Type.OVERLOADED, "this node has no memory for another large response");
   }
 }

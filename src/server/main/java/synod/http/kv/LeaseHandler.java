@@ -22,7 +22,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 
-/** Leases: keys that are deleted unless their client renews them: {@code /v1/leases}. */
+/** Manages leases, whose keys are deleted unless a client renews them: {@code /v1/leases}. */
 public final class LeaseHandler {
   public static final Set<String> GRANT_PARAMETERS = Set.of("ttl", "id", "timeout");
   public static final Set<String> LIST_PARAMETERS =
@@ -51,11 +51,11 @@ public final class LeaseHandler {
     }
   }
 
-  /** Grants a lease. With an id of its own, a client that repeats this gets no second one. */
+  /** Grants a lease. A client that chooses the ID can retry without creating a second lease. */
   public CompletionStage<HttpResponse> grant(HttpRequest request, RequestTarget target) {
     Duration ttl = target.duration("ttl");
     if (ttl == null) {
-      throw Problem.invalid("query parameter ttl is missing: how long does it last unrenewed?");
+      throw Problem.invalid("query parameter ttl is missing: it is the lease's time to live");
     }
     String id = target.text("id");
     Command grant =
@@ -91,7 +91,7 @@ public final class LeaseHandler {
             });
   }
 
-  /** The store's revision after a lease and its keys are gone. */
+  /** The store's revision after a lease and its keys have been deleted. */
   record Revoked(long revision) {}
 
   public CompletionStage<HttpResponse> revoke(
@@ -120,7 +120,7 @@ public final class LeaseHandler {
   }
 
   /**
-   * @param remainingMillis until it ends, unless it is renewed
+   * @param remainingMillis the time until the lease expires, unless it is renewed
    */
   record Shown(String lease, long ttlMillis, long remainingMillis) {
     static Shown of(Query.OpenLease lease) {
@@ -129,7 +129,7 @@ public final class LeaseHandler {
   }
 
   /**
-   * @param next the {@code after} of the next page; null if there is none
+   * @param next the {@code after} parameter for the next page; null on the last page
    */
   record Page(List<Shown> leases, boolean more, String next, long revision) {
     static Page of(Query.LeasesAnswer answer) {
@@ -169,7 +169,8 @@ public final class LeaseHandler {
   }
 
   /**
-   * @param next the {@code after} of the next page of keys, percent-encoded; null if there is none
+   * @param next the percent-encoded {@code after} parameter for the next page of keys; null on the
+   *     last page
    */
   record WithKeys(
       String lease,

@@ -28,17 +28,17 @@ public final class LoginHandler {
 
   private final ClientGateway gateway;
   private final Authorization authorization;
-  private final Authenticator callers;
+  private final Authenticator authenticator;
   private final RequestOptions options;
 
   public LoginHandler(
       ClientGateway gateway,
       Authorization authorization,
-      Authenticator callers,
+      Authenticator authenticator,
       RequestOptions options) {
     this.gateway = gateway;
     this.authorization = authorization;
-    this.callers = callers;
+    this.authenticator = authenticator;
     this.options = options;
   }
 
@@ -56,7 +56,7 @@ public final class LoginHandler {
               if (!(outcome instanceof Outcome.Answered)) {
                 throw Problems.of(outcome);
               }
-              return callers.login(shown.user(), shown.password(), request.client());
+              return authenticator.login(shown.user(), shown.password(), request.client());
             })
         .thenApply(LoginHandler::answer);
   }

@@ -17,22 +17,22 @@ import synod.paxos.Role;
 import synod.server.MemoryBudget;
 
 /**
- * Reads for HTTP clients. While a read waits for a revision it takes no place in the gateway, and
- * it ends when its client disconnects. A read whose answer may be large reserves memory first, and
- * waits for the leader before that, so that no memory is reserved while other nodes are silent.
- * Belongs to the event loop.
+ * Executes reads for HTTP clients. A read that waits for a revision does so outside the gateway,
+ * and ends when its client disconnects. A read whose response may be large reserves memory, but
+ * only after the leader has answered, so that no memory is held while other nodes are unresponsive.
+ * Confined to the event loop.
  */
 public final class Reads {
-  /** Limit on a value's size for a read without reserved memory. */
+  /** Maximum size of a value that is read without reserving memory. */
   static final int SMALL = 8 << 10;
 
-  /** Only tells the replica's revision; the key most likely doesn't exist. */
+  /** A read that is used only to get the replica's revision; the key probably doesn't exist. */
   private static final Query ANY = new Query.Get(new byte[] {0}, 0);
 
-  /** Time for which a read waits in the gateway for a revision that is about to be applied. */
+  /** How long a read waits in the gateway for a revision that is about to be applied. */
   private static final Duration EARLY_TIMEOUT = Duration.ofMillis(10);
 
-  /** Limit on reads that wait there. */
+  /** Maximum number of reads that wait in the gateway for a revision. */
   private static final int MAX_EARLY_READS = 64;
 
   private final ClientGateway gateway;
@@ -46,7 +46,7 @@ public final class Reads {
     this.budget = budget;
   }
 
-  /** Carries out a read whose answer is small. */
+  /** Executes a read whose response is small. */
   CompletionStage<Outcome> small(HttpRequest request, Operation read, Duration timeout) {
     return small(request, request.principal(), read, timeout);
   }
@@ -88,7 +88,7 @@ public final class Reads {
                   : CompletableFuture.completedFuture(
                       new Outcome.Refused(
                           Outcome.Reason.UNAVAILABLE,
-                          "this replica has not come to revision " + read.minRevision() + " yet"));
+                          "this replica has not reached revision " + read.minRevision() + " yet"));
             });
   }
 
@@ -101,7 +101,7 @@ public final class Reads {
    * Builds a response that may be large.
    *
    * @param read its query runs once the replica has applied everything that the read must see
-   * @param bytes needed for the response and the data that it is built from
+   * @param bytes the memory needed for the response and for the data that it is built from
    */
   CompletionStage<HttpResponse> large(
       HttpRequest request,

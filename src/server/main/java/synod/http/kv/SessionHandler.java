@@ -25,7 +25,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.service.ClientGateway;
 
-/** Client sessions, in which a repeated write is applied once: {@code /v1/sessions}. */
+/** Manages client sessions, in which a retried write is applied only once: {@code /v1/sessions}. */
 public final class SessionHandler {
   public static final Set<String> OPEN_PARAMETERS = Set.of("ttl", "timeout");
   public static final Set<String> LIST_PARAMETERS =
@@ -39,8 +39,8 @@ public final class SessionHandler {
   private static final int ENTRY_MEMORY = 1024;
 
   /**
-   * The sequence number for closing a session: after all others, so that the request needs no more
-   * than the session's id, and acknowledges all of its results.
+   * The sequence number that closes a session. It is the highest possible, so the request needs
+   * only the session ID, and it acknowledges all of the session's results.
    */
   private static final long LAST_SEQUENCE = Long.MAX_VALUE;
 
@@ -97,7 +97,7 @@ public final class SessionHandler {
   }
 
   /**
-   * @param next the {@code after} of the next page; null if there is none
+   * @param next the {@code after} parameter for the next page; null on the last page
    */
   record Page(List<Shown> sessions, boolean more, String next, long revision) {
     static Page of(Query.SessionsAnswer answer) {

@@ -35,12 +35,12 @@ import synod.node.status.NodeStatus;
 import synod.server.MemoryBudget;
 
 /**
- * Watches changes of keys as this node applies them, as server-sent events: {@code GET /v1/watch}.
- * A client gets every change from a revision on exactly once and in order. An event's id is its
- * revision, with which a client that was cut off resumes at any node.
+ * Streams key changes as server-sent events, as this node applies them: {@code GET /v1/watch}. A
+ * client gets every change from its start revision on, exactly once and in order. An event's ID is
+ * its revision, which a disconnected client can use to resume on any node.
  *
- * <p>For a client only its position is kept: the next page of changes is read from the replica once
- * the client has read the previous one, so slow clients delay nobody.
+ * <p>Only each client's position is stored. The next page of changes is read from the replica after
+ * the client has read the previous page, so slow clients do not delay other clients.
  */
 public final class WatchHandler {
   public static final Set<String> PARAMETERS = Set.of("prefix", "from");
@@ -50,10 +50,7 @@ public final class WatchHandler {
   /** Interval of keep-alives while there are no changes. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
-  /**
-   * Time for which further changes are collected before a read, because each read costs the replica
-   * some time.
-   */
+  /** Delay that batches changes before a read, because each read costs the replica some time. */
   private static final Duration GATHER = Duration.ofMillis(10);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -81,25 +78,25 @@ public final class WatchHandler {
   /**
    * What a client watches.
    *
-   * @param request whose sender must be allowed to read it all the time
+   * @param request the watch request, whose sender's read permission is checked for every page
    */
   private record Scope(HttpRequest request, byte[] prefix) {}
 
   /**
    * A client's position.
    *
-   * @param next the first revision that hasn't been read for it
-   * @param lastId the last event id sent to it
+   * @param next the first revision that hasn't been read for the client
+   * @param lastId the last event ID sent to the client
    * @param isLast whether the stream ends here
-   * @param isBehind whether further changes can be read at once
+   * @param isBehind whether more changes can be read immediately
    */
   private record Position(long next, long lastId, boolean isLast, boolean isBehind) {}
 
   /**
    * The next bytes for a client.
    *
-   * @param then its position after these bytes
-   * @param reservation null if they are few
+   * @param then the client's position after these bytes
+   * @param reservation null if the text is small
    */
   private record Step(Position then, byte[] text, MemoryBudget.Reservation reservation) {
     Step(Position then, String text) {
@@ -110,7 +107,7 @@ public final class WatchHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] prefix = target.bytes("prefix");
     long from = from(request, target);
-    // Returns only the current and the compacted revision, as no change has this number.
+    // No change has this revision, so the query returns only the current and compacted revisions.
     Query where = new Query.ListChanges(prefix, Long.MAX_VALUE, 1);
     RequestOptions.check(KvLimits.check(where));
     // Without a revision, the watch begins after all writes acknowledged before the request.
@@ -141,7 +138,7 @@ public final class WatchHandler {
             Problem.Type.COMPACTED,
             "changes up to revision "
                 + page.compacted()
-                + " were compacted: read the keys anew, and watch from the revision behind the one"
+                + " were compacted: read the keys again, and watch from the revision after the one"
                 + " that the answer names")
         .with("compacted", page.compacted())
         .with("revision", page.revision());
@@ -151,7 +148,7 @@ public final class WatchHandler {
     if (watchers.incrementAndGet() > MAX_WATCHERS) {
       watchers.decrementAndGet();
       throw new Problem(
-          Problem.Type.OVERLOADED, MAX_WATCHERS + " readers watch changes at this node already");
+          Problem.Type.OVERLOADED, MAX_WATCHERS + " watches are already open on this node");
     }
     return EventStreams.respond(new Watcher(scope, from));
   }
@@ -160,7 +157,7 @@ public final class WatchHandler {
   private final class Watcher implements ResponseStream {
     private final Scope scope;
 
-    /** The client's position before and after the last piece; null before the first. */
+    /** The client's position before and after the last piece; null before the first piece. */
     private Position before;
 
     private Position at;
@@ -186,7 +183,7 @@ public final class WatchHandler {
           .thenApply(this::take);
     }
 
-    /** Reads the changes again; only later ones can have been added since. */
+    /** Reads the changes again. The result can differ only by later changes at the end. */
     @Override
     public CompletionStage<Piece> again() {
       return read(scope, before)
@@ -257,8 +254,7 @@ public final class WatchHandler {
         .handleAsync(
             (outcome, failure) -> {
               if (failure != null) {
-                // Users and roles don't allow it any more, which the client learns when it asks
-                // again.
+                // The permission was revoked. The client gets the error when it reconnects.
                 reservation.release();
                 return now(null);
               }
@@ -284,7 +280,7 @@ public final class WatchHandler {
     }
     if (page.changes().isEmpty()) {
       reservation.release();
-      // An empty piece: the next one is only asked for if the client is still there.
+      // Return an empty piece, so that reading continues only if the client is still connected.
       return now(new Step(then, ""));
     }
     byte[] text = concat(page.changes().stream().map(WatchHandler::event).toArray(byte[][]::new));
@@ -297,7 +293,7 @@ public final class WatchHandler {
     return CompletableFuture.completedFuture(step);
   }
 
-  /** The replica can't be read now, because its learner or the gateway is down. */
+  /** Retries later if the replica can't be read because its learner or the gateway is down. */
   private CompletionStage<Step> later(Position at) {
     return CompletableFuture.supplyAsync(
         () -> new Step(at, ": the replica is away\n\n"),
@@ -329,7 +325,7 @@ public final class WatchHandler {
     return text(head, ChangeJson.of(change));
   }
 
-  /** Tells the client that it has received all requested changes up to this revision. */
+  /** An event that confirms that all matching changes up to this revision have been sent. */
   private static byte[] progress(long revision) {
     return text("id: " + revision + "\nevent: progress\ndata: ", Map.of("revision", revision));
   }

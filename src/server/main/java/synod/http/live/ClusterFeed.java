@@ -13,21 +13,21 @@ import java.util.function.Predicate;
 
 /**
  * The recent events of all nodes, in one numbered stream for any number of readers. Nothing is
- * queued for a reader: it takes the events that are there when it is ready, so a slow reader costs
- * nothing, and learns how many events it missed. Urgent events are delivered at once, the others
- * together with the next urgent one or after a pause. Any thread may call.
+ * queued per reader: a reader takes the available events when it is ready, so a slow reader costs
+ * nothing, and it learns how many events it missed. Urgent events are delivered immediately. Other
+ * events are delivered with the next urgent event, or after a delay. Thread-safe.
  */
 final class ClusterFeed {
   private static final int KEPT = 4096;
   private static final int KEPT_BYTES = 2 << 20;
   private static final int RARE_KEPT = 400;
 
-  /** Approximate limit on the events that a reader gets at a time. */
+  /** Approximate maximum size of the events that a reader gets at a time. */
   private static final int CHUNK_BYTES = 32 << 10;
 
   /**
-   * @param from number at which the next read begins
-   * @param lost events that were dropped before they were read
+   * @param from the event number at which the next read starts
+   * @param lost the number of events that were dropped before they were read
    */
   record Chunk(long from, long lost, List<Entry> events) {}
 
@@ -44,7 +44,7 @@ final class ClusterFeed {
   private final long paceNanos;
   private final Deque<Entry> entries = new ArrayDeque<>();
 
-  /** Rare events that were dropped from {@link #entries}; all older than those. */
+  /** Rare events that were dropped from {@link #entries}, and so are older than all its events. */
   private final Deque<Entry> rare = new ArrayDeque<>();
 
   private final Map<String, Long> numbers = new HashMap<>();
@@ -61,12 +61,14 @@ final class ClusterFeed {
     this.paceNanos = paceNanos;
   }
 
-  /** The stream's name, which tells it from earlier streams and those of other nodes. */
+  /**
+   * The stream's name, which distinguishes it from earlier streams and from other nodes' streams.
+   */
   synchronized String name() {
     return name;
   }
 
-  /** Begins a new stream, because the nodes' next events don't continue the earlier ones. */
+  /** Starts a new stream, because there is a gap between the earlier events and the next events. */
   synchronized void restart() {
     name = newName();
     entries.clear();
@@ -94,7 +96,7 @@ final class ClusterFeed {
     answer(urgent);
   }
 
-  /** Delivers the available events to the readers that have waited for the pace. */
+  /** Delivers the available events to the readers that have waited for the minimum interval. */
   synchronized void answerDue() {
     answer(List.of());
   }
@@ -127,10 +129,11 @@ final class ClusterFeed {
   }
 
   /**
-   * The events from this number on that pass the filter, once there are any; an empty chunk if
-   * there are none for a while.
+   * Reads the matching events from this number on, waiting until there are any. Returns an empty
+   * chunk if none arrive for a while.
    *
-   * @return null once the stream has ended; a caller that stops waiting completes it itself
+   * @return completes with null once the stream has ended; a caller that stops waiting must
+   *     complete the future itself
    */
   synchronized CompletionStage<Chunk> read(long from, Predicate<StreamEvent> filter) {
     CompletableFuture<Chunk> chunk = new CompletableFuture<>();

@@ -17,8 +17,8 @@ import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 
 /**
- * Events of the whole cluster as server-sent events: {@code GET /v1/events}. A client that
- * reconnects continues after the event whose id it sends, as long as that event is kept.
+ * Streams the events of the whole cluster as server-sent events: {@code GET /v1/events}. A client
+ * that reconnects resumes after the event whose ID it sends, if that event is still retained.
  */
 public final class EventsHandler {
   private static final int MAX_READERS = 64;
@@ -55,7 +55,7 @@ public final class EventsHandler {
     private long from;
 
     /**
-     * Whether the reader is new: it gets the kept events, and no notice of those dropped before.
+     * Whether the reader is new. A new reader gets the retained events, without a notice of loss.
      */
     private boolean isNew;
 
