@@ -35,6 +35,8 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.framing.FrameReader;
 import synod.node.message.ChaosMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NetworkFaults;
 import synod.node.runtime.NodeContext;
@@ -159,7 +161,6 @@ public final class Node {
       node.peers().use(channels(loop, system, node));
       addShutdownTasks(system, node);
       CredentialRenewal.begin(system, config.security());
-      ActorRef<RoleMessage> gateway = node.role(Role.GATEWAY);
       NodeServices services =
           new NodeServices(
               system,
@@ -167,9 +168,9 @@ public final class Node {
               node::members,
               node.status(),
               node.events(),
-              gateway == null ? null : gateway.narrow(),
+              node.roles().gateway().actor(),
               chaos,
-              node.role(Role.LEARNER),
+              node.roles().learner().actor(),
               system.systemActorOf(
                   Supervision.resuming(ReconfigurationActor.create(node)),
                   ReconfigurationActor.NAME,
@@ -234,7 +235,7 @@ public final class Node {
 
             @Override
             public void receive(String from, Role role, Message message) {
-              node.tell(role, new RoleMessage.FromPeer(from, message));
+              node.roles().get(role).tell(new RoleMessage.FromPeer(from, message));
             }
           });
     } catch (IOException e) {
@@ -282,15 +283,15 @@ public final class Node {
         goingAway,
         "hand over leadership",
         system,
-        node.role(Role.PROPOSER),
-        RoleMessage.HandOver::new);
+        node.roles().proposer().actor(),
+        ProposerMessage.HandOver::new);
     addTask(
         shutdown,
         CoordinatedShutdown.PhaseServiceStop(),
         "finish requests",
         system,
-        node.role(Role.GATEWAY),
-        RoleMessage.Drain::new);
+        node.roles().gateway().actor(),
+        GatewayMessage.Drain::new);
   }
 
   private static CompletionStage<Done> drain(NodeContext node) {
@@ -304,19 +305,19 @@ public final class Node {
    * Adds a shutdown step for a role, if the node runs it; a failure of the step doesn't stop the
    * shutdown.
    */
-  private static void addTask(
+  private static <M> void addTask(
       CoordinatedShutdown shutdown,
       String phase,
       String name,
       ActorSystem<?> system,
-      ActorRef<RoleMessage> role,
-      Function<ActorRef<RoleMessage.Done>, RoleMessage> message) {
+      ActorRef<M> role,
+      Function<ActorRef<Done>, M> message) {
     if (role != null) {
       shutdown.addTask(
           phase,
           name,
           () ->
-              AskPattern.<RoleMessage, RoleMessage.Done>ask(
+              AskPattern.<M, Done>ask(
                       role, message::apply, NodeConfig.SHUTDOWN_STEP_TIMEOUT, system.scheduler())
                   .handle((done, error) -> Done.done()));
     }

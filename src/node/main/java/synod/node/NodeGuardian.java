@@ -14,20 +14,20 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import synod.node.actor.AcceptorShell;
+import synod.node.actor.AcceptorActor;
 import synod.node.actor.ChaosActor;
-import synod.node.actor.GatewayShell;
-import synod.node.actor.LearnerShell;
-import synod.node.actor.ProposerShell;
-import synod.node.actor.RoleActor;
+import synod.node.actor.GatewayActor;
+import synod.node.actor.LearnerActor;
+import synod.node.actor.ProposerActor;
 import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.FormationActor;
 import synod.node.cluster.HousekeepingActor;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
-import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
 import synod.node.status.NodeEvent;
 import synod.paxos.Role;
@@ -65,10 +65,10 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     super(context);
     this.node = node;
     node.peers(new Peers(context.getSystem(), node));
-    spawn(Role.LEARNER, LearnerShell::new);
-    spawn(Role.ACCEPTOR, AcceptorShell::new);
-    spawn(Role.PROPOSER, ProposerShell::new);
-    spawn(Role.GATEWAY, GatewayShell::new);
+    spawn(Role.LEARNER, LearnerActor.create(node), node.roles().learner());
+    spawn(Role.ACCEPTOR, AcceptorActor.create(node), node.roles().acceptor());
+    spawn(Role.PROPOSER, ProposerActor.create(node), node.roles().proposer());
+    spawn(Role.GATEWAY, GatewayActor.create(node), node.roles().gateway());
     context.spawn(
         Supervision.restarting(FormationActor.create(node)),
         FormationActor.NAME,
@@ -93,14 +93,12 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                 timers -> new NodeGuardian(context, timers, node, membership, started)));
   }
 
-  private void spawn(Role role, RoleActor.ShellFactory factory) {
+  private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
     if (node.config().has(role)) {
-      ActorRef<RoleMessage> actor =
-          getContext()
-              .spawn(RoleActor.create(node, role, factory), role.label(), NodeDispatchers.LOOP);
+      ActorRef<M> actor = getContext().spawn(behavior, role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
-      node.role(role, actor);
+      address.bind(actor);
     }
   }
 
@@ -123,9 +121,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onTerminated(Terminated ended) {
     Role role = roleOf.get(ended.getRef());
     node.lifecycle(role).ended("it ended with an error that this node's log may show");
-    if (role == Role.LEARNER && node.role(Role.PROPOSER) != null) {
+    if (role == Role.LEARNER && node.roles().proposer().actor() != null) {
       // A leader needs its node's learner to supply chosen values to the others.
-      getContext().stop(node.role(Role.PROPOSER));
+      getContext().stop(node.roles().proposer().actor());
       String why = node.status().view().roles().get(Role.LEARNER).detail();
       node.lifecycle(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);
@@ -159,7 +157,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (low != node.status().view().lowSpace()) {
       node.status().update(view -> view.withLowSpace(low));
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
-      node.tell(Role.ACCEPTOR, new RoleMessage.SpaceChanged(low));
+      node.roles().acceptor().tell(new AcceptorMessage.SpaceChanged(low));
     }
     return this;
   }

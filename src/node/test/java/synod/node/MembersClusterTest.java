@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.model.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
+import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.message.RoleMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeEvent;
@@ -159,7 +159,7 @@ class MembersClusterTest {
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
       put(cluster, "n1", "before");
-      services.learner().tell(new RoleMessage.TakeSnapshot(services.system().ignoreRef()));
+      services.learner().tell(new LearnerMessage.TakeSnapshot(services.system().ignoreRef()));
       TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
       assertDone(cluster.change("n1", nodes));
 

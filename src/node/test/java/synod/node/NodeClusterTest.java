@@ -27,6 +27,7 @@ import synod.model.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.message.LearnerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.status.NodeStatus;
 import synod.paxos.Message;
@@ -337,15 +338,15 @@ class NodeClusterTest {
   }
 
   private static void assertReplicasAgree(TestCluster cluster, String... names) {
-    List<RoleMessage.StateDigest> digests = new ArrayList<>();
+    List<LearnerMessage.StateDigest> digests = new ArrayList<>();
     TestCluster.await(
         () -> {
           digests.clear();
           Stream.of(names).map(cluster::digest).forEach(digests::add);
-          return digests.stream().map(RoleMessage.StateDigest::slot).distinct().count() == 1;
+          return digests.stream().map(LearnerMessage.StateDigest::slot).distinct().count() == 1;
         },
         "all replicas have applied the same slots");
-    for (RoleMessage.StateDigest digest : digests) {
+    for (LearnerMessage.StateDigest digest : digests) {
       assertThat(digest.sha256()).isEqualTo(digests.get(0).sha256());
     }
   }

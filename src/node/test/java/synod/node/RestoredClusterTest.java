@@ -18,7 +18,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.service.NodeServices;
 import synod.paxos.Snapshot;
 import synod.storage.Restore;
@@ -84,8 +84,8 @@ class RestoredClusterTest {
 
   /** They may be at different slots for a moment. */
   private static boolean isLike(TestCluster cluster, String one, String other) {
-    RoleMessage.StateDigest first = cluster.digest(one);
-    RoleMessage.StateDigest second = cluster.digest(other);
+    LearnerMessage.StateDigest first = cluster.digest(one);
+    LearnerMessage.StateDigest second = cluster.digest(other);
     if (first.slot() == second.slot()) {
       assertThat(second.sha256()).isEqualTo(first.sha256());
     }
@@ -108,9 +108,9 @@ class RestoredClusterTest {
 
   private static byte[] backup(NodeServices node) {
     Snapshot snapshot =
-        AskPattern.<RoleMessage, RoleMessage.SnapshotReply>ask(
+        AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
                 node.learner(),
-                RoleMessage.TakeSnapshot::new,
+                LearnerMessage.TakeSnapshot::new,
                 Duration.ofSeconds(20),
                 node.system().scheduler())
             .toCompletableFuture()

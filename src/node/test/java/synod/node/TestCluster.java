@@ -35,8 +35,8 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.message.RoleMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
@@ -270,11 +270,11 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  RoleMessage.StateDigest digest(String name) {
+  LearnerMessage.StateDigest digest(String name) {
     NodeServices services = node(name).services();
-    return AskPattern.<RoleMessage, RoleMessage.StateDigest>ask(
+    return AskPattern.<LearnerMessage, LearnerMessage.StateDigest>ask(
             services.learner(),
-            RoleMessage.DigestQuery::new,
+            LearnerMessage.DigestQuery::new,
             PATIENCE,
             services.system().scheduler())
         .toCompletableFuture()

@@ -20,7 +20,7 @@ import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.Envelope;
 import synod.node.message.GatewayMessage;
-import synod.node.message.RoleMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -79,10 +79,11 @@ public final class VirtualNode {
    * @param replyTo the path of the actor that gets the {@link GatewayMessage.Replies}
    */
   public void ask(String replyTo, Request request) {
-    node.tell(
-        Role.GATEWAY,
-        new GatewayMessage.Requests(
-            List.of(request), ActorRefResolver.get(system).resolveActorRef(replyTo)));
+    node.roles()
+        .gateway()
+        .tell(
+            new GatewayMessage.Requests(
+                List.of(request), ActorRefResolver.get(system).resolveActorRef(replyTo)));
   }
 
   /** Makes the chaos scheduler stop a role once. */
@@ -101,7 +102,7 @@ public final class VirtualNode {
 
   /** Makes a leader hand over leadership. */
   public void handOver() {
-    node.tell(Role.PROPOSER, new RoleMessage.HandOver(system.ignoreRef()));
+    node.roles().proposer().tell(new ProposerMessage.HandOver(system.ignoreRef()));
   }
 
   /** Reports a failed write. */

@@ -67,7 +67,7 @@ import synod.http.live.EventsHandler;
 import synod.http.live.PageHandler;
 import synod.http.live.RecentSlots;
 import synod.http.live.StatusJson;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
@@ -481,12 +481,12 @@ final class Routes {
 
   /** A checksum of this replica's state. Replicas that have applied the same slots agree on it. */
   private CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
-    return Actors.<RoleMessage, RoleMessage.StateDigest>ask(
+    return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(
             services.system(),
             "learner",
             services.learner(),
             options.timeout(request, target),
-            RoleMessage.DigestQuery::new)
+            LearnerMessage.DigestQuery::new)
         .thenApply(
             digest ->
                 Json.response(

@@ -35,8 +35,8 @@ import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LeaderMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.message.RelayMessage;
-import synod.node.message.RoleMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
@@ -67,8 +67,8 @@ public final class ServerFixture implements AutoCloseable {
   volatile ChaosMessage.Answer chaosAnswer = new ChaosMessage.Answer(true, "as you wish");
 
   /** The learner's answer to a request for a snapshot, and the snapshot's content. */
-  public volatile RoleMessage.SnapshotReply snapshotAnswer =
-      new RoleMessage.SnapshotReply(null, "none in this test");
+  public volatile LearnerMessage.SnapshotReply snapshotAnswer =
+      new LearnerMessage.SnapshotReply(null, "none in this test");
 
   public volatile SnapshotBytes snapshot = (offset, length) -> Optional.empty();
 
@@ -96,7 +96,7 @@ public final class ServerFixture implements AutoCloseable {
     ActorRef<GatewayMessage> gatewayRef =
         system.systemActorOf(gateway.behavior(), "gateway", Props.empty());
     ActorRef<ChaosMessage> chaos = system.systemActorOf(chaos(config), "chaos", Props.empty());
-    ActorRef<RoleMessage> learner = system.systemActorOf(learner(), "learner", Props.empty());
+    ActorRef<LearnerMessage> learner = system.systemActorOf(learner(), "learner", Props.empty());
     ActorRef<RelayMessage> relay =
         system.systemActorOf(NodeControls.relay(config), "relay", Props.empty());
     ActorRef<LeaderMessage> leadership =
@@ -245,13 +245,15 @@ public final class ServerFixture implements AutoCloseable {
     }
   }
 
-  private Behavior<RoleMessage> learner() {
+  private Behavior<LearnerMessage> learner() {
     return Behaviors.receiveMessage(
         message -> {
-          if (message instanceof RoleMessage.DigestQuery query) {
-            query.replyTo().tell(new RoleMessage.StateDigest(10, 9, new byte[] {1, (byte) 0xfe}));
+          if (message instanceof LearnerMessage.DigestQuery query) {
+            query
+                .replyTo()
+                .tell(new LearnerMessage.StateDigest(10, 9, new byte[] {1, (byte) 0xfe}));
           }
-          if (message instanceof RoleMessage.TakeSnapshot query) {
+          if (message instanceof LearnerMessage.TakeSnapshot query) {
             query.replyTo().tell(snapshotAnswer);
           }
           return Behaviors.same();

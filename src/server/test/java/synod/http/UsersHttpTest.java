@@ -23,7 +23,7 @@ import synod.model.Command;
 import synod.model.Principal;
 import synod.model.request.Operation;
 import synod.node.NodeControls;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.status.NodeStatus;
@@ -56,7 +56,7 @@ class UsersHttpTest {
   @Test
   void anAnonymousSnapshotRequestIsRefusedIfUsersAreEnabledMeanwhile() {
     server.snapshotAnswer =
-        new RoleMessage.SnapshotReply(new Snapshot(17, "ab".repeat(32), 1), null);
+        new LearnerMessage.SnapshotReply(new Snapshot(17, "ab".repeat(32), 1), null);
     server.snapshot = (offset, length) -> Optional.of(new byte[1]);
     assertThat(server.get("/v1/snapshot").status()).isEqualTo(200);
     server.gateway.answer =

@@ -87,7 +87,7 @@ class BrokenShellsTest {
             "a restarted proposer that has forgotten its round",
             "the disk never goes back",
             200,
-            "ProposerShell",
+            "ProposerActor",
             "node.storage().round()",
             "0"),
         mistake(

@@ -55,7 +55,7 @@ final class BlockingWork {
         });
   }
 
-  /** See {@link RoleShell#takeBlocking}. */
+  /** See {@link RoleHandler#takeBlocking}. */
   Supplier<List<Effect>> take() {
     if (left.isEmpty()) {
       return null;

@@ -61,7 +61,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private Behavior<ChaosMessage> onKill(ChaosMessage.Kill kill) {
     Role role = kill.role();
     ChaosMessage.Answer answer;
-    if (node.role(role) == null) {
+    if (node.roles().get(role).actor() == null) {
       answer = new ChaosMessage.Answer(false, node.name() + " runs no " + role.label());
     } else if (!node.status().view().isUp(role)) {
       answer =
@@ -69,7 +69,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
               false, "the " + role.label() + " of " + node.name() + " is not up");
     } else {
       Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(role);
-      node.tell(role, new RoleMessage.Stop(downtime));
+      node.roles().get(role).tell(new RoleMessage.Stop(downtime));
       answer =
           new ChaosMessage.Answer(
               true,
@@ -122,7 +122,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
     if (node.status().view().isUp(due.role())) {
-      node.tell(due.role(), new RoleMessage.Stop(downtime));
+      node.roles().get(due.role()).tell(new RoleMessage.Stop(downtime));
     }
     return this;
   }

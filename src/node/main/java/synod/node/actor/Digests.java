@@ -3,7 +3,7 @@ package synod.node.actor;
 import akka.actor.typed.ActorRef;
 import java.util.ArrayList;
 import java.util.List;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.store.KvStateMachine;
 import synod.store.StateDigest;
 
@@ -15,8 +15,8 @@ final class Digests {
   /** About a millisecond's work. */
   private static final long STEP_BYTES = 1L << 20;
 
-  private final List<ActorRef<RoleMessage.StateDigest>> waiting = new ArrayList<>();
-  private final List<ActorRef<RoleMessage.StateDigest>> asked = new ArrayList<>();
+  private final List<ActorRef<LearnerMessage.StateDigest>> waiting = new ArrayList<>();
+  private final List<ActorRef<LearnerMessage.StateDigest>> asked = new ArrayList<>();
 
   /** The digest being computed; null if there is none. */
   private StateDigest current;
@@ -24,7 +24,7 @@ final class Digests {
   private long slot;
   private long revision;
 
-  void ask(ActorRef<RoleMessage.StateDigest> asker) {
+  void ask(ActorRef<LearnerMessage.StateDigest> asker) {
     waiting.add(asker);
   }
 
@@ -47,7 +47,7 @@ final class Digests {
             sha256 -> {
               current = null;
               asked.forEach(
-                  asker -> asker.tell(new RoleMessage.StateDigest(slot, revision, sha256)));
+                  asker -> asker.tell(new LearnerMessage.StateDigest(slot, revision, sha256)));
               asked.clear();
             });
   }

@@ -3,11 +3,10 @@ package synod.node.actor;
 import akka.actor.typed.ActorRef;
 import java.util.function.Consumer;
 import synod.model.FormatVersion;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
-import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.KvStateMachine;
@@ -43,11 +42,11 @@ final class LearnerSnapshots {
    *
    * @param asker gets the result; null if nobody asked
    */
-  void take(KvStateMachine machine, ActorRef<RoleMessage.SnapshotReply> asker) {
-    Consumer<RoleMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
+  void take(KvStateMachine machine, ActorRef<LearnerMessage.SnapshotReply> asker) {
+    Consumer<LearnerMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
     if (!isSupported(machine)) {
       answer.accept(
-          new RoleMessage.SnapshotReply(
+          new LearnerMessage.SnapshotReply(
               null,
               "no snapshots before all nodes run a program that supports them: the cluster's format"
                   + " version is "
@@ -58,12 +57,12 @@ final class LearnerSnapshots {
     }
     store.take(
         snapshot -> {
-          node.tell(Role.LEARNER, new RoleMessage.SnapshotTaken(snapshot));
-          answer.accept(new RoleMessage.SnapshotReply(snapshot, null));
+          node.roles().learner().tell(new LearnerMessage.SnapshotTaken(snapshot));
+          answer.accept(new LearnerMessage.SnapshotReply(snapshot, null));
         },
         problem -> {
           node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
-          answer.accept(new RoleMessage.SnapshotReply(null, problem));
+          answer.accept(new LearnerMessage.SnapshotReply(null, problem));
         });
   }
 
@@ -88,7 +87,7 @@ final class LearnerSnapshots {
         snapshot,
         part.offset(),
         part.bytes(),
-        upTo -> node.tell(Role.LEARNER, new RoleMessage.SnapshotKept(snapshot, upTo)),
+        upTo -> node.roles().learner().tell(new LearnerMessage.SnapshotKept(snapshot, upTo)),
         unusable(snapshot));
   }
 
@@ -96,11 +95,12 @@ final class LearnerSnapshots {
   void verify(Snapshot snapshot) {
     store.verify(
         snapshot,
-        () -> node.tell(Role.LEARNER, new RoleMessage.SnapshotVerified(snapshot)),
+        () -> node.roles().learner().tell(new LearnerMessage.SnapshotVerified(snapshot)),
         unusable(snapshot));
   }
 
   private Consumer<String> unusable(Snapshot snapshot) {
-    return reason -> node.tell(Role.LEARNER, new RoleMessage.SnapshotUnusable(snapshot, reason));
+    return reason ->
+        node.roles().learner().tell(new LearnerMessage.SnapshotUnusable(snapshot, reason));
   }
 }

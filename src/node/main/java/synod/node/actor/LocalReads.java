@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import synod.gateway.Gateway;
 import synod.model.Query;
-import synod.node.message.RoleMessage;
+import synod.node.message.GatewayMessage;
 import synod.node.runtime.NodeContext;
-import synod.paxos.Role;
 import synod.store.KvStateMachine;
 
 /**
@@ -33,15 +32,16 @@ final class LocalReads {
       return;
     }
     if (machine.neverHad(read.minRevision())) {
-      node.tell(
-          Role.GATEWAY,
-          new RoleMessage.ReadRefused(
-              read.incarnation(),
-              read.id(),
-              "revision "
-                  + read.minRevision()
-                  + " is of the time before this store was restored from a backup, and what it"
-                  + " changed isn't here: read without a least revision"));
+      node.roles()
+          .gateway()
+          .tell(
+              new GatewayMessage.ReadRefused(
+                  read.incarnation(),
+                  read.id(),
+                  "revision "
+                      + read.minRevision()
+                      + " is of the time before this store was restored from a backup, and what it"
+                      + " changed isn't here: read without a least revision"));
       return;
     }
     if (isReached(read, machine)) {
@@ -87,8 +87,10 @@ final class LocalReads {
   private void answer(Gateway.LocalRead read, KvStateMachine machine) {
     List<Query.Answer> answers = new ArrayList<>(read.queries().size());
     read.queries().forEach(query -> answers.add(machine.read(query)));
-    node.tell(
-        Role.GATEWAY,
-        new RoleMessage.ReadAnswers(read.incarnation(), read.id(), answers, machine.applied()));
+    node.roles()
+        .gateway()
+        .tell(
+            new GatewayMessage.ReadAnswers(
+                read.incarnation(), read.id(), answers, machine.applied()));
   }
 }

@@ -1,5 +1,6 @@
 package synod.node.actor;
 
+import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
@@ -17,10 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import synod.node.message.Envelope;
 import synod.node.message.Fragment;
+import synod.node.message.GatewayMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
@@ -35,28 +39,33 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * The actor of a role: its lifecycle, with failures and recovery, and the messages, writes and
- * events that its core asks for.
+ * The restart and persistence logic shared by {@link ProposerActor}, {@link AcceptorActor}, {@link
+ * LearnerActor} and {@link GatewayActor}.
  *
- * <p>A stopped role stays down for its downtime and loses every message of that time; then it waits
- * until every read and write of its earlier incarnations has ended, recovers its durable state, and
- * resumes. The effects that a write releases are carried out when the write is durable, by the
- * incarnation that wrote it, or never. What may block on the disk is done on a separate thread, and
- * later messages wait. A violated invariant or failed storage stops the role for good; every other
- * failure restarts it, after a delay if storage lacks a resource that may become available. It is
- * restarted, never spawned anew, so that its address stays valid.
+ * <p>Effects that depend on a write are executed only after the write is durable, and only by the
+ * incarnation that issued it. Work that may block on the disk runs on a storage thread while later
+ * messages wait.
+ *
+ * <p>A stopped role loses every message that arrives during its downtime. It then waits for all
+ * reads and writes of its earlier incarnations, recovers its durable state, and resumes. The actor
+ * is restarted rather than respawned, so that its address stays valid.
+ *
+ * @param <M> the role's protocol; the behavior is narrowed to it to hide the internal messages
  */
-public final class RoleActor extends AbstractBehavior<RoleMessage> {
-  /** Between a failure and the next incarnation, which waits for the rest of the downtime. */
+final class RoleActor<M> extends AbstractBehavior<Object> {
+  /**
+   * Delay before the next incarnation starts. That incarnation waits out the remaining downtime.
+   */
   static final Duration RESTART_DELAY = Duration.ofMillis(50);
 
   /** The downtime of a role whose storage can't open its files. */
   static final Duration STORAGE_RETRY = Duration.ofSeconds(1);
 
-  /** Creates the shell of one incarnation from the durable state. May block. */
-  public interface ShellFactory {
-    RoleShell create(NodeContext node);
-  }
+  /** Restarts a role. Without a stash, messages that arrive meanwhile are lost, as in a crash. */
+  static final SupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(RESTART_DELAY, RESTART_DELAY, 0.0)
+          .withStashCapacity(0)
+          .withLogLevel(Level.DEBUG);
 
   private enum Stage {
     /** Stopped by chaos. */
@@ -67,33 +76,32 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     RECOVERING,
     /** Handles messages. */
     UP,
-    /** Does something on another thread that may block on the disk; later messages wait. */
+    /** Runs blocking work on a storage thread; later messages wait. */
     BLOCKING,
-    /** Has lost its data and takes no part. */
+    /** Has lost its data and does not participate. */
     FORGOTTEN
   }
 
-  private record DowntimeOver() implements RoleMessage {}
+  private record DowntimeOver() {}
 
   /**
-   * Everything that earlier incarnations had begun has ended.
+   * All reads and writes of earlier incarnations have ended.
    *
-   * @param failure of their last blocking work, if they didn't see its end
+   * @param failure the failure of their last blocking work, if they ended before seeing it
    */
-  private record Recovered(long incarnation, Throwable failure) implements RoleMessage {}
+  private record Recovered(long incarnation, Throwable failure) {}
 
-  private record Created(long incarnation, RoleShell shell, Throwable failure)
-      implements RoleMessage {}
+  private record Created(long incarnation, RoleHandler<?> handler, Throwable failure) {}
 
-  private record Written(long incarnation, long id) implements RoleMessage {}
+  private record Written(long incarnation, long id) {}
 
   /**
-   * The result of what was done on another thread. Those of earlier incarnations arrive before
-   * {@link Recovered}, and are ignored.
+   * The result of blocking work. Results for earlier incarnations arrive before {@link Recovered},
+   * and are ignored.
    */
-  private record Unblocked(List<Effect> effects, Throwable failure) implements RoleMessage {}
+  private record Unblocked(List<Effect> effects, Throwable failure) {}
 
-  private enum Signal implements RoleMessage {
+  private enum Signal {
     WAKE_UP,
     FLUSH
   }
@@ -101,38 +109,41 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
   private final NodeContext node;
   private final Role role;
   private final RoleLifecycle lifecycle;
-  private final ShellFactory factory;
-  private final TimerScheduler<RoleMessage> timers;
-  private final Reassembler assembler;
+  private final Class<M> protocol;
+  private final Function<NodeContext, RoleHandler<M>> factory;
+  private final TimerScheduler<Object> timers;
+  private final Reassembler reassembler;
 
-  /** Tells completions of this incarnation's writes from those of earlier ones. */
+  /** Distinguishes this incarnation's completions from those of earlier incarnations. */
   private final long incarnation;
 
   private Stage stage;
-  private RoleShell shell;
+  private RoleHandler<M> handler;
 
   /** Writes in flight, with the effects that they release. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   /** Messages that arrived while {@link Stage#BLOCKING}, in order. */
-  private final Deque<RoleMessage> waiting = new ArrayDeque<>();
+  private final Deque<Object> waiting = new ArrayDeque<>();
 
   private boolean flushQueued;
   private long wakeUpAt = Long.MAX_VALUE;
 
   private RoleActor(
-      ActorContext<RoleMessage> context,
-      TimerScheduler<RoleMessage> timers,
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
       NodeContext node,
       Role role,
-      ShellFactory factory) {
+      Class<M> protocol,
+      Function<NodeContext, RoleHandler<M>> factory) {
     super(context);
     this.node = node;
     this.role = role;
     this.lifecycle = node.lifecycle(role);
+    this.protocol = protocol;
     this.factory = factory;
     this.timers = timers;
-    this.assembler = new Reassembler(context.getSystem());
+    this.reassembler = new Reassembler(context.getSystem());
     this.incarnation = lifecycle.nextIncarnation();
     long downtime = lifecycle.downtimeLeft();
     if (downtime > 0) {
@@ -147,28 +158,25 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     }
   }
 
-  public static Behavior<RoleMessage> create(NodeContext node, Role role, ShellFactory factory) {
-    Behavior<RoleMessage> actor =
-        Behaviors.setup(
+  /**
+   * Returns the unsupervised behavior of a role.
+   *
+   * @param factory creates each incarnation's handler from the durable state; may block
+   */
+  static <M> Behavior<M> create(
+      NodeContext node,
+      Role role,
+      Class<M> protocol,
+      Function<NodeContext, RoleHandler<M>> factory) {
+    return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RoleActor(context, timers, node, role, factory)));
-    Behavior<RoleMessage> failStop =
-        Behaviors.supervise(
-                Behaviors.supervise(actor)
-                    .onFailure(InvariantViolation.class, SupervisorStrategy.stop()))
-            .onFailure(StorageFailure.class, SupervisorStrategy.stop());
-    // Without a stash, what arrives between the failure and the restart is lost, as with a crash.
-    return Behaviors.supervise(failStop)
-        .onFailure(
-            Exception.class,
-            SupervisorStrategy.restartWithBackoff(RESTART_DELAY, RESTART_DELAY, 0.0)
-                .withStashCapacity(0)
-                .withLogLevel(Level.DEBUG));
+                    timers -> new RoleActor<>(context, timers, node, role, protocol, factory)))
+        .narrow();
   }
 
   @Override
-  public Receive<RoleMessage> createReceive() {
+  public Receive<Object> createReceive() {
     return newReceiveBuilder()
         .onAnyMessage(this::onAny)
         .onSignal(PreRestart.class, signal -> onEnd())
@@ -176,18 +184,18 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
         .build();
   }
 
-  private Behavior<RoleMessage> onEnd() {
+  private Behavior<Object> onEnd() {
     if (stage == Stage.BLOCKING) {
-      RoleShell working = shell;
+      RoleHandler<M> working = handler;
       lifecycle.blocks(
           lifecycle.lastBlocking().whenComplete((effects, failure) -> working.close()));
-    } else if (shell != null) {
-      shell.close();
+    } else if (handler != null) {
+      handler.close();
     }
     return this;
   }
 
-  private Behavior<RoleMessage> onAny(RoleMessage message) {
+  private Behavior<Object> onAny(Object message) {
     try {
       if (message instanceof RoleMessage.StorageLost lost) {
         throw lost.cause();
@@ -219,13 +227,13 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     }
   }
 
-  // While it takes no part: messages from others are lost
+  // While the role is down, messages from other actors are dropped
 
-  private void onDown(RoleMessage message) {
-    if (message instanceof RoleMessage.HandOver leaving) {
-      leaving.replyTo().tell(new RoleMessage.Done());
-    } else if (message instanceof RoleMessage.Drain leaving) {
-      leaving.replyTo().tell(new RoleMessage.Done());
+  private void onDown(Object message) {
+    if (message instanceof ProposerMessage.HandOver leaving) {
+      leaving.replyTo().tell(Done.done());
+    } else if (message instanceof GatewayMessage.Drain leaving) {
+      leaving.replyTo().tell(Done.done());
     } else if (stage == Stage.DOWN && message instanceof DowntimeOver) {
       begin();
     } else if ((stage == Stage.UNSETTLED || stage == Stage.FORGOTTEN)
@@ -242,15 +250,15 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     }
   }
 
-  /** Ends what this role does, although it may be up. Writes under way release nothing. */
+  /** Takes the role out of service, even if it is up. Writes in flight release no effects. */
   private void bar() {
     onEnd();
-    shell = null;
+    handler = null;
     lifecycle.recovering();
     stage = Stage.FORGOTTEN;
   }
 
-  /** Whether this role takes no part, since the node has lost its data. */
+  /** Whether this role must not participate because the node has lost its data. */
   private boolean isBarred() {
     return node.isDiskLost() || (writes() && node.standing().standing() == Standing.FORGOTTEN);
   }
@@ -277,7 +285,8 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
                 if (writes() && failure == null) {
                   node.storage().barrier(recovered);
                 } else {
-                  // No write to wait for, and after a failed one it would wait for ever.
+                  // There is no write to wait for, and a barrier after a failed write never
+                  // completes.
                   recovered.run();
                 }
               });
@@ -295,7 +304,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
       throw cause(earlierFailure);
     }
     block(
-        () -> factory.create(node),
+        () -> factory.apply(node),
         (created, failure) -> new Created(incarnation, created, failure));
   }
 
@@ -304,17 +313,19 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     if (created.failure() != null) {
       throw cause(created.failure());
     }
-    shell = created.shell();
+    @SuppressWarnings("unchecked") // It comes from this actor's own factory.
+    RoleHandler<M> recovered = (RoleHandler<M>) created.handler();
+    handler = recovered;
     stage = Stage.UP;
     lifecycle.resumed(incarnation);
-    shell.resumed();
-    // What was told since the shell was made is lost.
-    execute(shell.membersChanged(node.now()));
+    handler.resumed();
+    // Membership changes announced since the handler was created were dropped.
+    execute(handler.membersChanged(node.now()));
     settle();
   }
 
-  /** Does some work on a thread that may block, and tells this actor how it ended. */
-  private <T> void block(Supplier<T> work, BiFunction<T, Throwable, RoleMessage> report) {
+  /** Runs work on a storage thread and sends the outcome to this actor. */
+  private <T> void block(Supplier<T> work, BiFunction<T, Throwable, Object> report) {
     var self = getContext().getSelf();
     Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
     lifecycle.blocks(
@@ -322,44 +333,44 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
             .whenComplete((result, failure) -> self.tell(report.apply(result, failure))));
   }
 
-  // While it is up
+  // While the role is up
 
-  private void onUp(RoleMessage message) {
+  private void onUp(Object message) {
     long now = node.now();
     if (message instanceof Envelope envelope) {
       if (node.peers().admits(envelope)) {
-        execute(shell.receive(envelope.from(), envelope.message(), now));
+        execute(handler.receive(envelope.from(), envelope.message(), now));
       }
     } else if (message instanceof RoleMessage.FromHere here) {
-      execute(shell.receive(node.name(), here.message(), now));
+      execute(handler.receive(node.name(), here.message(), now));
     } else if (message instanceof RoleMessage.FromPeer sent) {
-      execute(shell.receive(sent.peer(), sent.message(), now));
+      execute(handler.receive(sent.peer(), sent.message(), now));
     } else if (message instanceof Written written) {
       if (written.incarnation() == incarnation) {
         release(written.id());
       }
     } else if (message == Signal.FLUSH) {
       flushQueued = false;
-      execute(shell.flush(now));
+      execute(handler.flush(now));
     } else if (message == Signal.WAKE_UP) {
       wakeUpAt = Long.MAX_VALUE;
-      if (shell.wakeUpAt() <= now) {
-        execute(shell.tick(now));
+      if (handler.wakeUpAt() <= now) {
+        execute(handler.tick(now));
       }
     } else if (message instanceof Fragment part) {
-      assembler.add(part).ifPresent(whole -> onAny((RoleMessage) whole));
+      reassembler.add(part).ifPresent(this::onAny);
       return;
     } else if (message instanceof RoleMessage.Settled) {
-      execute(shell.membersChanged(now));
+      execute(handler.membersChanged(now));
     } else if (!(message instanceof DowntimeOver
         || message instanceof Recovered
         || message instanceof RoleMessage.Stop)) {
-      execute(shell.receiveHere(message, now));
+      execute(handler.onMessage(protocol.cast(message), now));
     }
     settle();
   }
 
-  private void onBlocking(RoleMessage message) {
+  private void onBlocking(Object message) {
     if (!(message instanceof Unblocked ended)) {
       waiting.add(message);
       return;
@@ -378,7 +389,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
     }
   }
 
-  /** The exception thrown on the other thread. */
+  /** Unwraps the exception that was thrown on the storage thread. */
   private static RuntimeException cause(Throwable failure) {
     Throwable thrown = failure instanceof CompletionException ? failure.getCause() : failure;
     if (thrown instanceof Error error) {
@@ -389,22 +400,22 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
 
   private void settle() {
     if (!waiting.isEmpty()) {
-      return; // so that what may block of all that waits is done together
+      return; // so that the blocking work of all waiting messages runs as one batch
     }
-    // Before more work that may block: under load there is always some.
-    shell.settle();
-    if (!flushQueued && shell.wantsFlush()) {
+    // Settle before starting more blocking work, because under load there is always more.
+    handler.settle();
+    if (!flushQueued && handler.wantsFlush()) {
       // Queued after all messages that have arrived by now, so that the flush covers them.
       flushQueued = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }
-    long due = shell.wakeUpAt();
+    long due = handler.wakeUpAt();
     if (due < wakeUpAt) {
       wakeUpAt = due;
       timers.startSingleTimer(
           Signal.WAKE_UP, Duration.ofNanos(Math.max(1_000_000, due - node.now())));
     }
-    Supplier<List<Effect>> blocking = shell.takeBlocking();
+    Supplier<List<Effect>> blocking = handler.takeBlocking();
     if (blocking != null) {
       stage = Stage.BLOCKING;
       block(blocking, Unblocked::new);
@@ -419,7 +430,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
         persist(persist);
       } else {
         throw new IllegalStateException(
-            "the shell didn't carry out " + effect.getClass().getSimpleName());
+            "the handler didn't carry out " + effect.getClass().getSimpleName());
       }
     }
   }
@@ -434,9 +445,9 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
 
   private void persist(Effect.Persist persist) {
     if (persist.records().isEmpty() && writing.isEmpty()) {
-      // Every earlier write of this incarnation is durable, and those of earlier ones had ended
-      // before.
-      shell.persisted(persist.id());
+      // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
+      // ended before it started.
+      handler.persisted(persist.id());
       persist.release().forEach(this::execute);
       return;
     }
@@ -451,7 +462,7 @@ public final class RoleActor extends AbstractBehavior<RoleMessage> {
   }
 
   private void release(long upTo) {
-    shell.persisted(upTo);
+    handler.persisted(upTo);
     while (!writing.isEmpty() && writing.peek().id() <= upTo) {
       writing.remove().release().forEach(this::execute);
     }

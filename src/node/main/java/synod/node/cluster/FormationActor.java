@@ -298,7 +298,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       formation.advanced(step.get());
       node.standing(step.get());
       if (step.get().standing().isSettled()) {
-        node.tellAll(new RoleMessage.Settled());
+        node.roles().tellAll(new RoleMessage.Settled());
       }
     }
     if (marked == null && isVoter() && marks.mayMark(node.now())) {
@@ -306,7 +306,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     }
     if (!node.isDiskConfirmed() && marks.mayVote()) {
       node.diskConfirmed();
-      node.tellAll(new RoleMessage.Settled());
+      node.roles().tellAll(new RoleMessage.Settled());
     }
   }
 
@@ -346,7 +346,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
             + " have its disk admitted by \"synod member replace "
             + node.name()
             + "\"");
-    node.tellAll(new RoleMessage.Settled());
+    node.roles().tellAll(new RoleMessage.Settled());
   }
 
   // Marks on this acceptor's disk

@@ -26,7 +26,7 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 import synod.node.message.GatewayMessage;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Peers;
 import synod.node.status.NodeEvent;
@@ -94,7 +94,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private final NodeContext node;
   private final TimerScheduler<Message> timers;
-  private final ActorRef<RoleMessage.Report> reports;
+  private final ActorRef<LearnerMessage.Report> reports;
   private final ActorRef<GatewayMessage.Replies> answers;
 
   private final AnnouncedVersions announced = new AnnouncedVersions();
@@ -125,7 +125,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     reportAt = node.now();
     reports =
         context.messageAdapter(
-            RoleMessage.Report.class, answer -> new Report(answer.report(), answer.revision()));
+            LearnerMessage.Report.class, answer -> new Report(answer.report(), answer.revision()));
     answers = context.messageAdapter(GatewayMessage.Replies.class, Answered::new);
     timers.startTimerWithFixedDelay(Internal.LOOK, INTERVAL);
     ActorRef<Message> self = context.getSelf();
@@ -168,7 +168,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private Behavior<Message> onLook() {
-    node.tell(Role.LEARNER, new RoleMessage.Scrub(SCRUB_STEPS));
+    node.roles().learner().tell(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
@@ -192,7 +192,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
     if (replica.clusterVersion() >= 2 && node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
-      node.tell(Role.LEARNER, new RoleMessage.ReportQuery(reports));
+      node.roles().learner().tell(new LearnerMessage.ReportQuery(reports));
     }
     return this;
   }
@@ -300,7 +300,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (!node.status().knowsAccess()) {
       Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0));
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
-      node.tell(Role.GATEWAY, new GatewayMessage.Requests(List.of(request), answers));
+      node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
     } else if (node.status().replica().clusterVersion() >= FormatVersion.USER_LIMITS) {
       AccessControl access = node.status().access();
       Message state =
@@ -350,7 +350,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       DiskUse use = node.status().diskUse();
       long state = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, 0L);
       boolean fits = !use.low() && use.freeBytes() > state;
-      node.tell(Role.LEARNER, new RoleMessage.ReclaimSpace(use.overQuota() && fits));
+      node.roles().learner().tell(new LearnerMessage.ReclaimSpace(use.overQuota() && fits));
     }
   }
 
@@ -400,7 +400,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     Command authorized = node.status().access().authorized(Principal.NODE, false, command);
     Request request =
         new Request(++lastId, new Operation.Write(authorized), null, TIMEOUT.toMillis());
-    node.tell(Role.GATEWAY, new GatewayMessage.Requests(List.of(request), answers));
+    node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Behavior<Message> onAnswered(Answered answer) {

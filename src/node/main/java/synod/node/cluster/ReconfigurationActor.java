@@ -352,7 +352,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     Command command = new Command.Configure(change.from(), bytes);
     long millis = Math.max(1, Duration.ofNanos(deadline - node.now()).toMillis());
     Request request = new Request(lastId, new Operation.Write(command), null, millis);
-    node.tell(Role.GATEWAY, new GatewayMessage.Requests(List.of(request), answers));
+    node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Members next(MembersMessage.Change change, Seen seen) {

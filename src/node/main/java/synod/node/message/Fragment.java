@@ -11,4 +11,4 @@ package synod.node.message;
  */
 public record Fragment(
     String sender, long id, int index, int count, int serializer, String manifest, byte[] bytes)
-    implements GatewayMessage, CborSerializable {}
+    implements RoleMessage, CborSerializable {}

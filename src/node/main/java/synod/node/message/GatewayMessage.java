@@ -1,26 +1,53 @@
 package synod.node.message;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import synod.model.Query;
 import synod.model.request.Reply;
 import synod.model.request.Request;
+import synod.store.log.AppliedCommand;
 
-/** A message to a gateway actor. */
-public interface GatewayMessage extends RoleMessage {
-  /** Requests. Replies to several requests may come together. */
+/** The protocol of the gateway actor. Paxos messages arrive as a {@link RoleMessage}. */
+public sealed interface GatewayMessage
+    permits RoleMessage,
+        GatewayMessage.Requests,
+        GatewayMessage.Drain,
+        GatewayMessage.ReadAnswers,
+        GatewayMessage.ReadRefused,
+        GatewayMessage.ResultsHere,
+        GatewayMessage.LearnerResumed,
+        GatewayMessage.ResultsLost {
+  /** Client requests. Each one is answered once, within its timeout. */
   record Requests(List<Request> requests, ActorRef<Replies> replyTo) implements GatewayMessage {
     public Requests {
       requests = List.copyOf(requests);
     }
   }
 
-  /**
-   * Answers to some of the requests that were sent. Each request is answered once, within its
-   * timeout.
-   */
+  /** Replies to one or more requests, not necessarily from the same {@link Requests}. */
   record Replies(List<Reply> replies) {
     public Replies {
       replies = List.copyOf(replies);
     }
   }
+
+  /** The node is stopping. The gateway refuses new requests and replies when none is in flight. */
+  record Drain(ActorRef<Done> replyTo) implements GatewayMessage {}
+
+  /** The learner's answers to a {@link LearnerMessage.ReadHere}. */
+  record ReadAnswers(long incarnation, long id, List<Query.Answer> answers, long appliedSlot)
+      implements GatewayMessage {}
+
+  /** The learner will never be able to answer a {@link LearnerMessage.ReadHere}. */
+  record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
+
+  /** The results of commands that came from this gateway, in log order. */
+  record ResultsHere(List<AppliedCommand> results) implements GatewayMessage {}
+
+  /** The learner has restarted. Its pending reads and unsent results are lost. */
+  record LearnerResumed() implements GatewayMessage {}
+
+  /** The learner installed a snapshot and will not send results for the commands that it covers. */
+  record ResultsLost() implements GatewayMessage {}
 }

@@ -1,12 +1,10 @@
 package synod.node.runtime;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import synod.model.FormatVersion;
@@ -42,9 +40,7 @@ public final class NodeContext {
   /** The incarnation in every ballot of this process's proposer. */
   private final long incarnation;
 
-  /** Sorted, so that messages to all roles are sent in the same order in every run. */
-  private final Map<Role, ActorRef<RoleMessage>> roles = new ConcurrentSkipListMap<>();
-
+  private final LocalRoles roles = new LocalRoles();
   private final Map<Role, RoleLifecycle> lifecycles = new EnumMap<>(Role.class);
   private volatile Formation.Report standing;
   private volatile LogTime logTime = new LogTime(0, Long.MAX_VALUE, 0);
@@ -196,29 +192,12 @@ public final class NodeContext {
     peers = way;
   }
 
-  /** The actor of a role of this node, or null if it runs none. */
-  public ActorRef<RoleMessage> role(Role role) {
-    return roles.get(role);
-  }
-
-  public void role(Role role, ActorRef<RoleMessage> actor) {
-    roles.put(role, actor);
-  }
-
-  /** Sends to a role of this node, if it runs it. */
-  public void tell(Role role, RoleMessage message) {
-    ActorRef<RoleMessage> actor = roles.get(role);
-    if (actor != null) {
-      actor.tell(message);
-    }
+  public LocalRoles roles() {
+    return roles;
   }
 
   public RoleLifecycle lifecycle(Role role) {
     return lifecycles.get(role);
-  }
-
-  public void tellAll(RoleMessage message) {
-    roles.values().forEach(actor -> actor.tell(message));
   }
 
   /**
@@ -265,7 +244,7 @@ public final class NodeContext {
     showMembership();
     peers.membersChanged();
     events.publish(new NodeEvent.EpochBegan(name(), next));
-    tellAll(new RoleMessage.Settled());
+    roles.tellAll(new RoleMessage.Settled());
   }
 
   /**

@@ -82,10 +82,7 @@ public final class Peers {
    */
   public void send(String to, Role role, Message message) {
     if (to.equals(node.name())) {
-      ActorRef<RoleMessage> here = node.role(role);
-      if (here != null) {
-        here.tell(new RoleMessage.FromHere(message));
-      }
+      node.roles().get(role).tell(new RoleMessage.FromHere(message));
       return;
     }
     NetworkFaults present = disturbance;

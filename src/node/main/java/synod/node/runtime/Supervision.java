@@ -6,9 +6,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 
 /**
- * Supervises a node's actors other than its roles: otherwise an exception would end them until the
- * process restarts. Every actor of a node is spawned through here, except {@link
- * synod.node.actor.RoleActor}, which supervises itself.
+ * Supervision strategies for a node's auxiliary actors. Without one, an exception would stop the
+ * actor until the process restarts. The four role actors declare their own strategies.
  */
 public final class Supervision {
   private static final Duration RESTART_MIN = Duration.ofMillis(100);

@@ -8,9 +8,9 @@ import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LeaderMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
-import synod.node.message.RoleMessage;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
 import synod.storage.snapshot.SnapshotReader;
@@ -20,8 +20,8 @@ import synod.storage.snapshot.SnapshotReader;
  *
  * @param members the present ones
  * @param gateway null on a node without that role
- * @param learner answers a {@link RoleMessage.DigestQuery} and a {@link RoleMessage.TakeSnapshot};
- *     null on a node without that role
+ * @param learner answers a {@link LearnerMessage.DigestQuery} and a {@link
+ *     LearnerMessage.TakeSnapshot}; null on a node without that role
  * @param membership changes the members
  * @param leadership transfers leadership to another node
  * @param snapshots reads the learner's snapshots
@@ -35,7 +35,7 @@ public record NodeServices(
     NodeEvents events,
     ActorRef<GatewayMessage> gateway,
     ActorRef<ChaosMessage> chaos,
-    ActorRef<RoleMessage> learner,
+    ActorRef<LearnerMessage> learner,
     ActorRef<MembersMessage> membership,
     ActorRef<LeaderMessage> leadership,
     SnapshotReader snapshots,

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
@@ -48,7 +51,7 @@ class ChaosActorTest {
     NodeContext node =
         new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> 0, () -> 0, new Random(1));
     for (Role role : Role.values()) {
-      node.role(role, kit.<RoleMessage>createTestProbe().getRef());
+      node.roles().get(role).bind(kit.system().ignoreRef());
       node.lifecycle(role).resumed(1);
     }
     return node;
@@ -68,8 +71,8 @@ class ChaosActorTest {
   @Test
   void itIsOffByDefault() {
     NodeContext node = node();
-    TestProbe<RoleMessage> acceptor = kit.createTestProbe();
-    node.role(Role.ACCEPTOR, acceptor.getRef());
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    node.roles().acceptor().bind(acceptor.getRef());
     kit.spawn(ChaosActor.create(node));
 
     time.expectNoMessageFor(MINUTE, acceptor);
@@ -78,10 +81,10 @@ class ChaosActorTest {
   @Test
   void itStopsTheChosenRolesAndNoOther() {
     NodeContext node = node();
-    TestProbe<RoleMessage> acceptor = kit.createTestProbe();
-    TestProbe<RoleMessage> learner = kit.createTestProbe();
-    node.role(Role.ACCEPTOR, acceptor.getRef());
-    node.role(Role.LEARNER, learner.getRef());
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    TestProbe<LearnerMessage> learner = kit.createTestProbe();
+    node.roles().acceptor().bind(acceptor.getRef());
+    node.roles().learner().bind(learner.getRef());
     configure(kit.spawn(ChaosActor.create(node)), Set.of(Role.ACCEPTOR));
 
     time.timePasses(MINUTE);
@@ -98,8 +101,8 @@ class ChaosActorTest {
   /** Of the acceptor, until the tenth stop. */
   private List<Duration> downtimes() {
     NodeContext node = node();
-    TestProbe<RoleMessage> acceptor = kit.createTestProbe();
-    node.role(Role.ACCEPTOR, acceptor.getRef());
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    node.roles().acceptor().bind(acceptor.getRef());
     ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
     configure(chaos, Set.of(Role.ACCEPTOR));
     List<Duration> downtimes = new ArrayList<>();
@@ -120,8 +123,8 @@ class ChaosActorTest {
   @Test
   void itCanBeSwitchedOff() {
     NodeContext node = node();
-    TestProbe<RoleMessage> acceptor = kit.createTestProbe();
-    node.role(Role.ACCEPTOR, acceptor.getRef());
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    node.roles().acceptor().bind(acceptor.getRef());
     ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
     configure(chaos, Set.of(Role.ACCEPTOR));
     configure(chaos, Set.of());
@@ -133,8 +136,8 @@ class ChaosActorTest {
   @Test
   void aSingleShotHitsOnlyARoleThatIsUp() {
     NodeContext node = node();
-    TestProbe<RoleMessage> proposer = kit.createTestProbe();
-    node.role(Role.PROPOSER, proposer.getRef());
+    TestProbe<ProposerMessage> proposer = kit.createTestProbe();
+    node.roles().proposer().bind(proposer.getRef());
     ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
 
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, Duration.ofSeconds(3), answers.getRef()));

@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -39,10 +40,14 @@ import synod.model.request.Request;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
@@ -73,8 +78,8 @@ public class RoleActorTest {
   private final FakeStorage storage = new FakeStorage();
   private final NodeContext node =
       new NodeContext(config(), storage, nanos::get, () -> nanos.get() / 1_000_000, new Random(1));
-  private final TestProbe<RoleMessage> proposer = kit.createTestProbe("proposer");
-  private final TestProbe<RoleMessage> learner = kit.createTestProbe("learner");
+  private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
+  private final TestProbe<LearnerMessage> learner = kit.createTestProbe("learner");
   private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
 
   public static NodeConfig config() {
@@ -116,8 +121,8 @@ public class RoleActorTest {
   @BeforeEach
   void connect() {
     node.peers(new Peers(kit.system(), node));
-    node.role(Role.PROPOSER, proposer.getRef());
-    node.role(Role.LEARNER, learner.getRef());
+    node.roles().proposer().bind(proposer.getRef());
+    node.roles().learner().bind(learner.getRef());
     node.events().listen(events::add);
   }
 
@@ -127,18 +132,27 @@ public class RoleActorTest {
   }
 
   private ActorRef<RoleMessage> start(Role role) {
+    return switch (role) {
+      case PROPOSER -> start(role, ProposerActor.create(node), node.roles().proposer()).narrow();
+      case ACCEPTOR -> start(role, AcceptorActor.create(node), node.roles().acceptor()).narrow();
+      case LEARNER -> startLearner().narrow();
+      case GATEWAY -> startGateway().narrow();
+    };
+  }
+
+  private ActorRef<LearnerMessage> startLearner() {
+    return start(Role.LEARNER, LearnerActor.create(node), node.roles().learner());
+  }
+
+  private ActorRef<GatewayMessage> startGateway() {
+    return start(Role.GATEWAY, GatewayActor.create(node), node.roles().gateway());
+  }
+
+  private <M> ActorRef<M> start(Role role, Behavior<M> behavior, RoleRef<M> address) {
     node.diskConfirmed();
-    RoleActor.ShellFactory shell =
-        switch (role) {
-          case ACCEPTOR -> AcceptorShell::new;
-          case PROPOSER -> ProposerShell::new;
-          case LEARNER -> LearnerShell::new;
-          case GATEWAY -> GatewayShell::new;
-        };
-    ActorRef<RoleMessage> actor = kit.spawn(RoleActor.create(node, role, shell), role.label());
-    node.role(role, actor);
+    address.bind(kit.spawn(behavior, role.label()));
     awaitState(role, NodeStatus.RoleState.UP);
-    return actor;
+    return address.actor();
   }
 
   private void awaitState(Role role, NodeStatus.RoleState state) {
@@ -152,7 +166,7 @@ public class RoleActorTest {
     nanos.addAndGet(duration.toNanos());
   }
 
-  private void stop(ActorRef<RoleMessage> actor, Role role) {
+  private void stop(ActorRef<? super RoleMessage> actor, Role role) {
     actor.tell(new RoleMessage.Stop(DOWNTIME));
     awaitState(role, NodeStatus.RoleState.DOWN);
   }
@@ -295,8 +309,8 @@ public class RoleActorTest {
   void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
     BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
     AtomicLong settled = new AtomicLong();
-    RoleShell busy =
-        new RoleShell() {
+    RoleHandler<RoleMessage> busy =
+        new RoleHandler<>() {
           private boolean hasWork;
 
           @Override
@@ -324,7 +338,7 @@ public class RoleActorTest {
           }
         };
     ActorRef<RoleMessage> actor =
-        kit.spawn(RoleActor.create(node, Role.GATEWAY, here -> busy), "busy");
+        kit.spawn(RoleActor.create(node, Role.GATEWAY, RoleMessage.class, here -> busy), "busy");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
     RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
     actor.tell(message);
@@ -340,11 +354,11 @@ public class RoleActorTest {
 
   /** Closing frees native memory that the work may still use. */
   @Test
-  void aShellIsClosedOnlyWhenItsBlockingWorkHasEnded() {
+  void aHandlerIsClosedOnlyWhenItsBlockingWorkHasEnded() {
     CompletableFuture<List<Effect>> work = new CompletableFuture<>();
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    RoleShell blocking =
-        new RoleShell() {
+    RoleHandler<RoleMessage> blocking =
+        new RoleHandler<>() {
           @Override
           public List<Effect> receive(String from, Message message, long now) {
             return List.of();
@@ -362,7 +376,8 @@ public class RoleActorTest {
           }
         };
     ActorRef<RoleMessage> actor =
-        kit.spawn(RoleActor.create(node, Role.GATEWAY, here -> blocking), "blocking");
+        kit.spawn(
+            RoleActor.create(node, Role.GATEWAY, RoleMessage.class, here -> blocking), "blocking");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
 
     kit.stop(actor);
@@ -563,24 +578,25 @@ public class RoleActorTest {
    */
   private Ballot campaign(ActorRef<RoleMessage> real) {
     Queue<Ballot> prepared = new ConcurrentLinkedQueue<>();
-    node.role(
-        Role.ACCEPTOR,
-        kit.spawn(
-            Behaviors.receiveMessage(
-                received -> {
-                  Message message = ((RoleMessage.FromHere) received).message();
-                  if (message instanceof Message.PreCampaign question) {
-                    real.tell(
-                        new RoleMessage.FromHere(
-                            new Message.Progress(1, 0, node.members().configuration())));
-                    real.tell(
-                        new RoleMessage.FromHere(
-                            new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
-                  } else if (message instanceof Message.Prepare prepare) {
-                    prepared.add(prepare.ballot());
-                  }
-                  return Behaviors.same();
-                })));
+    node.roles()
+        .acceptor()
+        .bind(
+            kit.spawn(
+                Behaviors.receiveMessage(
+                    received -> {
+                      Message message = ((RoleMessage.FromHere) received).message();
+                      if (message instanceof Message.PreCampaign question) {
+                        real.tell(
+                            new RoleMessage.FromHere(
+                                new Message.Progress(1, 0, node.members().configuration())));
+                        real.tell(
+                            new RoleMessage.FromHere(
+                                new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
+                      } else if (message instanceof Message.Prepare prepare) {
+                        prepared.add(prepare.ballot());
+                      }
+                      return Behaviors.same();
+                    })));
     TestCluster.await(
         () -> {
           pass(Duration.ofMillis(100));
@@ -592,9 +608,9 @@ public class RoleActorTest {
 
   @Test
   void aRestartedLearnerContinuesAfterItsLastAppliedSlot() {
-    TestProbe<RoleMessage> gateway = kit.createTestProbe();
-    node.role(Role.GATEWAY, gateway.getRef());
-    ActorRef<RoleMessage> real = start(Role.LEARNER);
+    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
+    node.roles().gateway().bind(gateway.getRef());
+    ActorRef<LearnerMessage> real = startLearner();
     learn(real, 1);
     TestCluster.await(() -> node.status().view().appliedSlot() == 1, "slot 1 is applied");
 
@@ -608,69 +624,69 @@ public class RoleActorTest {
     gateway.fishForMessage(
         Duration.ofSeconds(5),
         message ->
-            message instanceof RoleMessage.LearnerResumed
+            message instanceof GatewayMessage.LearnerResumed
                 ? FishingOutcomes.complete()
                 : FishingOutcomes.continueAndIgnore());
   }
 
   @Test
   void aLearnerDoesNothingForReadsThatNobodyWaitsForAnyMore() {
-    TestProbe<RoleMessage> gateway = kit.createTestProbe();
-    node.role(Role.GATEWAY, gateway.getRef());
-    ActorRef<RoleMessage> real = start(Role.LEARNER);
+    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
+    node.roles().gateway().bind(gateway.getRef());
+    ActorRef<LearnerMessage> real = startLearner();
 
     real.tell(localRead(1, nanos.get()));
     real.tell(localRead(2, nanos.get() + 1));
 
-    assertThat(gateway.receiveMessage()).isInstanceOf(RoleMessage.LearnerResumed.class);
-    assertThat(((RoleMessage.ReadAnswers) gateway.receiveMessage()).id()).isEqualTo(2);
+    assertThat(gateway.receiveMessage()).isInstanceOf(GatewayMessage.LearnerResumed.class);
+    assertThat(((GatewayMessage.ReadAnswers) gateway.receiveMessage()).id()).isEqualTo(2);
   }
 
-  private static RoleMessage localRead(long id, long deadline) {
+  private static LearnerMessage localRead(long id, long deadline) {
     return localRead(id, deadline, 0);
   }
 
-  private static RoleMessage localRead(long id, long deadline, long minRevision) {
+  private static LearnerMessage localRead(long id, long deadline, long minRevision) {
     Query query = new Query.Get(new byte[] {1});
-    return new RoleMessage.ReadHere(
+    return new LearnerMessage.ReadHere(
         new Gateway.LocalRead(7, id, 0, minRevision, deadline, List.of(query)));
   }
 
   @Test
   void aLearnerOfARestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
-    TestProbe<RoleMessage> gateway = kit.createTestProbe();
-    node.role(Role.GATEWAY, gateway.getRef());
+    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
+    node.roles().gateway().bind(gateway.getRef());
     Renumbering.require(storage.state());
-    ActorRef<RoleMessage> real = start(Role.LEARNER);
+    ActorRef<LearnerMessage> real = startLearner();
 
     real.tell(localRead(1, Long.MAX_VALUE, 5));
     real.tell(localRead(2, Long.MAX_VALUE, 0));
 
-    assertThat(gateway.receiveMessage()).isInstanceOf(RoleMessage.LearnerResumed.class);
-    assertThat(((RoleMessage.ReadRefused) gateway.receiveMessage()).reason())
+    assertThat(gateway.receiveMessage()).isInstanceOf(GatewayMessage.LearnerResumed.class);
+    assertThat(((GatewayMessage.ReadRefused) gateway.receiveMessage()).reason())
         .contains("revision 5", "restored from a backup");
     long revision =
-        ((RoleMessage.ReadAnswers) gateway.receiveMessage()).answers().get(0).revision();
+        ((GatewayMessage.ReadAnswers) gateway.receiveMessage()).answers().get(0).revision();
     assertThat(revision).isGreaterThanOrEqualTo(1_000_000_000);
   }
 
-  private void learn(ActorRef<RoleMessage> real, long slot) {
+  private void learn(ActorRef<LearnerMessage> real, long slot) {
     real.tell(new RoleMessage.FromHere(new Message.ChosenHere(slot, Entry.NO_OP)));
     real.tell(new RoleMessage.FromHere(new Message.Chosen(LOW, 1, slot)));
   }
 
   @Test
   void aGatewayThatIsRestartedServesNewRequests() {
-    ActorRef<RoleMessage> real = start(Role.GATEWAY);
+    ActorRef<GatewayMessage> real = startGateway();
     stop(real, Role.GATEWAY);
     TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
     real.tell(staleRead(1, client));
     awaitResumed(Role.GATEWAY);
 
     real.tell(staleRead(2, client));
-    RoleMessage.ReadHere asked = (RoleMessage.ReadHere) learner.receiveMessage();
+    LearnerMessage.ReadHere asked = (LearnerMessage.ReadHere) learner.receiveMessage();
     real.tell(
-        new RoleMessage.ReadAnswers(
+        new GatewayMessage.ReadAnswers(
             asked.read().incarnation(),
             asked.read().id(),
             List.of(new Query.KeyAnswer(null, 5)),
@@ -683,7 +699,7 @@ public class RoleActorTest {
   @Test
   void aNodeThatHasAppliedNothingSendsNewCommandsToOthersInsteadOfCallingThemInvalid() {
     node.status().update(view -> view.withAwaitedVersion(false));
-    ActorRef<RoleMessage> real = start(Role.GATEWAY);
+    ActorRef<GatewayMessage> real = startGateway();
     TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
     Operation grant = new Operation.Write(new Command.GrantLease(7, 10_000, ""));
 
@@ -696,7 +712,7 @@ public class RoleActorTest {
             refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE));
   }
 
-  private static RoleMessage staleRead(long id, TestProbe<GatewayMessage.Replies> client) {
+  private static GatewayMessage staleRead(long id, TestProbe<GatewayMessage.Replies> client) {
     Request request =
         new Request(id, new Operation.StaleRead(new Query.Get(new byte[] {1}), 0), null, 5_000);
     return new GatewayMessage.Requests(List.of(request), client.getRef());
@@ -719,11 +735,9 @@ public class RoleActorTest {
   void anAcceptorThatLostItsDataTakesNoPart() {
     storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
     node.standing(storage.standing());
-    ActorRef<RoleMessage> acceptor =
-        kit.spawn(RoleActor.create(node, Role.ACCEPTOR, AcceptorShell::new), "acceptor");
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(node), "acceptor");
 
     acceptor.tell(prepare(LOW));
-    acceptor.tell(new RoleMessage.HandOver(kit.<RoleMessage.Done>createTestProbe().getRef()));
     proposer.expectNoMessage(Duration.ofMillis(200));
     assertThat(storage.acceptorLog().promised()).isEqualTo(Ballot.NONE);
   }
@@ -747,9 +761,8 @@ public class RoleActorTest {
 
   @Test
   void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
-    ActorRef<RoleMessage> acceptor =
-        kit.spawn(RoleActor.create(node, Role.ACCEPTOR, AcceptorShell::new), "acceptor");
-    node.role(Role.ACCEPTOR, acceptor);
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(node), "acceptor");
+    node.roles().acceptor().bind(acceptor);
     acceptor.tell(prepare(LOW));
     proposer.expectNoMessage(Duration.ofMillis(200));
 

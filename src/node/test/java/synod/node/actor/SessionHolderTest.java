@@ -29,18 +29,18 @@ class SessionHolderTest {
 
   private final NodeContext node =
       new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> NOW, () -> 0, new Random(1));
-  private GatewayShell shell;
+  private GatewayActor gateway;
 
   @BeforeEach
   void start() {
     node.status().update(view -> view.withAwaitedVersion(false));
-    shell = new GatewayShell(node);
-    shell.receive("n1", new Message.LeaderKnown(new Ballot(1, "n1", 1)), NOW);
+    gateway = new GatewayActor(node);
+    gateway.receive("n1", new Message.LeaderKnown(new Ballot(1, "n1", 1)), NOW);
   }
 
   private Command opened(Command.OpenSession open) {
-    shell.receiveHere(requests(open, TestInbox.create()), NOW);
-    Message.Submit sent = (Message.Submit) ((Effect.Send) shell.flush(NOW).get(0)).message();
+    gateway.onMessage(requests(open, TestInbox.create()), NOW);
+    Message.Submit sent = (Message.Submit) ((Effect.Send) gateway.flush(NOW).get(0)).message();
     return CommandCodec.decode(sent.commands()).commands().get(0).command();
   }
 
@@ -69,10 +69,10 @@ class SessionHolderTest {
   void aNodeThatIsCatchingUpOpensNoneSinceItWouldPassForItsGatewaysOwn() {
     node.status().update(view -> view.withLearner(new Ballot(1, "n1", 1), true, 1_000, 0, 0));
     TestInbox<GatewayMessage.Replies> client = TestInbox.create();
-    shell.receiveHere(requests(new Command.OpenSession(5_000, "10.0.0.7"), client), NOW);
-    shell.settle();
+    gateway.onMessage(requests(new Command.OpenSession(5_000, "10.0.0.7"), client), NOW);
+    gateway.settle();
 
-    assertThat(shell.flush(NOW)).isEmpty();
+    assertThat(gateway.flush(NOW)).isEmpty();
     assertThat(client.receiveMessage().replies().get(0).outcome())
         .isInstanceOfSatisfying(
             Outcome.Refused.class,

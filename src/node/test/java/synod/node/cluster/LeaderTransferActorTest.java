@@ -18,12 +18,12 @@ import synod.node.actor.RoleActorTest;
 import synod.node.config.ConfigFiles;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LeaderMessage.Result;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Peers;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
-import synod.paxos.Role;
 import synod.storage.FakeStorage;
 
 /** Leadership is transferred to n1, whose proposer is a probe, on manual time. */
@@ -42,14 +42,14 @@ class LeaderTransferActorTest {
   private final NodeContext node =
       new NodeContext(
           RoleActorTest.config(), new FakeStorage(), nanos::get, () -> 0, new Random(1));
-  private final TestProbe<RoleMessage> proposer = kit.createTestProbe("proposer");
+  private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LeaderMessage.Moved> asker = kit.createTestProbe("asker");
   private ActorRef<LeaderMessage> actor;
 
   @BeforeEach
   void start() {
     node.peers(new Peers(kit.system(), node));
-    node.role(Role.PROPOSER, proposer.getRef());
+    node.roles().proposer().bind(proposer.getRef());
     leaderIs(OTHER);
     actor = kit.spawn(LeaderTransferActor.create(node));
   }

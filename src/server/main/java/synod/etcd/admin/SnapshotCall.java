@@ -18,7 +18,7 @@ import synod.etcd.rpc.Requests;
 import synod.model.AccessControl;
 import synod.model.Query;
 import synod.model.request.Operation;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.service.NodeServices;
 import synod.paxos.Snapshot;
 import synod.server.SharedResources;
@@ -57,16 +57,16 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
         .thenCompose(
             outcome -> {
               Outcomes.answer(outcome);
-              return AskPattern.<RoleMessage, RoleMessage.SnapshotReply>ask(
+              return AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
                   services.learner(),
-                  RoleMessage.TakeSnapshot::new,
+                  LearnerMessage.TakeSnapshot::new,
                   call.timeout(),
                   services.system().scheduler());
             })
         .thenComposeAsync(this::begin, resources.loop());
   }
 
-  private CompletionStage<Void> begin(RoleMessage.SnapshotReply taken) {
+  private CompletionStage<Void> begin(LearnerMessage.SnapshotReply taken) {
     // Checked after the read, because the replica may not have known that authentication is
     // enabled.
     AccessControl access = services.status().access();

@@ -21,7 +21,7 @@ import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 import synod.model.Query;
 import synod.model.request.Outcome;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.paxos.Snapshot;
@@ -65,12 +65,12 @@ public final class SnapshotHandler {
               if (!(outcome instanceof Outcome.Answered)) {
                 throw Problems.of(outcome);
               }
-              return Actors.<RoleMessage, RoleMessage.SnapshotReply>ask(
+              return Actors.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
                   services.system(),
                   "learner",
                   services.learner(),
                   timeout,
-                  RoleMessage.TakeSnapshot::new);
+                  LearnerMessage.TakeSnapshot::new);
             })
         .thenApply(
             answer -> {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.model.request.Outcome;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.paxos.Snapshot;
 
 /** A snapshot is sent at the client's pace, and either arrives whole or breaks the connection. */
@@ -142,12 +142,12 @@ class SnapshotHttpTest {
     assertThat(server.get("/v1/snapshot").problem()).isEqualTo("unavailable");
     assertThat(server.get("/v1/snapshot").detail()).contains("no quorum");
     server.gateway.answer = null;
-    server.snapshotAnswer = new RoleMessage.SnapshotReply(null, "the disk is full");
+    server.snapshotAnswer = new LearnerMessage.SnapshotReply(null, "the disk is full");
     assertThat(server.get("/v1/snapshot?consistency=stale").detail()).isEqualTo("the disk is full");
     assertThat(server.get("/v1/snapshot?prefix=a").status()).isEqualTo(400);
   }
 
   private void offer(long bytes) {
-    server.snapshotAnswer = new RoleMessage.SnapshotReply(new Snapshot(17, NAME, bytes), null);
+    server.snapshotAnswer = new LearnerMessage.SnapshotReply(new Snapshot(17, NAME, bytes), null);
   }
 }

@@ -2,6 +2,7 @@ package synod.node.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.ReplicaView;
 import synod.paxos.Role;
@@ -25,26 +26,26 @@ import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 
 /** The gateway of a node that is starting or stopping. */
-class GatewayShellTest {
+class GatewayAvailabilityTest {
   private static final long NOW = 1_000_000_000L;
 
   private final NodeContext node =
       new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> NOW, () -> 1, new Random(1));
-  private final TestInbox<RoleMessage> learner = TestInbox.create();
+  private final TestInbox<LearnerMessage> learner = TestInbox.create();
   private final TestInbox<GatewayMessage.Replies> client = TestInbox.create();
-  private final TestInbox<RoleMessage.Done> leaving = TestInbox.create();
-  private GatewayShell shell;
+  private final TestInbox<Done> leaving = TestInbox.create();
+  private GatewayActor gateway;
 
   @BeforeEach
   void start() {
-    node.role(Role.LEARNER, learner.getRef());
-    shell = new GatewayShell(node);
+    node.roles().learner().bind(learner.getRef());
+    gateway = new GatewayActor(node);
   }
 
   /** As the actor does it with each message. */
-  private void receive(RoleMessage message) {
-    shell.receiveHere(message, NOW);
-    shell.settle();
+  private void receive(GatewayMessage message) {
+    gateway.onMessage(message, NOW);
+    gateway.settle();
   }
 
   private void read(long id) {
@@ -55,14 +56,14 @@ class GatewayShellTest {
 
   /** The learner answers what the gateway asked it last. */
   private void answer() {
-    Gateway.LocalRead asked = ((RoleMessage.ReadHere) learner.receiveMessage()).read();
+    Gateway.LocalRead asked = ((LearnerMessage.ReadHere) learner.receiveMessage()).read();
     receive(
-        new RoleMessage.ReadAnswers(
+        new GatewayMessage.ReadAnswers(
             asked.incarnation(), asked.id(), List.of(new Query.KeyAnswer(null, 5)), 9));
   }
 
   private void drain() {
-    receive(new RoleMessage.Drain(leaving.getRef()));
+    receive(new GatewayMessage.Drain(leaving.getRef()));
   }
 
   private void write(long id) {
@@ -72,8 +73,8 @@ class GatewayShellTest {
   }
 
   private void tick(long millisLater) {
-    shell.tick(NOW + millisLater * 1_000_000);
-    shell.settle();
+    gateway.tick(NOW + millisLater * 1_000_000);
+    gateway.settle();
   }
 
   private List<Outcome.Reason> refusals() {
@@ -130,7 +131,7 @@ class GatewayShellTest {
   void anIdleGatewayMayStopAtOnce() {
     drain();
 
-    assertThat(leaving.getAllReceived()).containsExactly(new RoleMessage.Done());
+    assertThat(leaving.getAllReceived()).containsExactly(Done.done());
   }
 
   @Test
@@ -143,7 +144,7 @@ class GatewayShellTest {
 
     assertThat(client.receiveMessage().replies())
         .containsExactly(new Reply(1, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
-    assertThat(leaving.receiveMessage()).isEqualTo(new RoleMessage.Done());
+    assertThat(leaving.receiveMessage()).isEqualTo(Done.done());
   }
 
   @Test

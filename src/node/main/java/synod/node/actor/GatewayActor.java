@@ -1,6 +1,11 @@
 package synod.node.actor;
 
+import static akka.actor.typed.javadsl.Behaviors.supervise;
+
+import akka.Done;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -18,19 +23,25 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
 import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.storage.file.StorageFailure;
 
-/** One incarnation of this node's gateway: maps requests to their senders, and groups replies. */
-public final class GatewayShell implements RoleShell, Gateway.Output {
-  private static final Logger LOG = LoggerFactory.getLogger(GatewayShell.class);
+/**
+ * The entry point for client requests: its {@link Gateway} core sends writes to the leader and
+ * reads to this node's learner. The actor tracks the sender of each request and batches the
+ * replies.
+ */
+public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayActor.class);
 
   private static final Outcome.Refused LEAVING =
       new Outcome.Refused(
@@ -60,7 +71,7 @@ public final class GatewayShell implements RoleShell, Gateway.Output {
    * Those to be told when no request is in flight any more. Unless it is empty, new requests are
    * refused.
    */
-  private final List<ActorRef<RoleMessage.Done>> leaving = new ArrayList<>();
+  private final List<ActorRef<Done>> leaving = new ArrayList<>();
 
   /** Replies that are sent together when the current message is handled. */
   private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
@@ -73,7 +84,18 @@ public final class GatewayShell implements RoleShell, Gateway.Output {
 
   private record Asker(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
 
-  public GatewayShell(NodeContext node) {
+  /**
+   * Returns the supervised actor. The gateway has no durable state; a restart loses the requests in
+   * flight.
+   */
+  public static Behavior<GatewayMessage> create(NodeContext node) {
+    var actor = RoleActor.create(node, Role.GATEWAY, GatewayMessage.class, GatewayActor::new);
+    actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
+    actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
+    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+  }
+
+  GatewayActor(NodeContext node) {
     this.node = node;
     this.incarnation = node.randomPositive();
     this.gateway =
@@ -92,28 +114,28 @@ public final class GatewayShell implements RoleShell, Gateway.Output {
   }
 
   @Override
-  public List<Effect> receiveHere(RoleMessage message, long now) {
-    if (message instanceof RoleMessage.ResultsHere applied) {
+  public List<Effect> onMessage(GatewayMessage message, long now) {
+    if (message instanceof GatewayMessage.ResultsHere applied) {
       gateway.applied(applied.results(), now);
     } else if (message instanceof GatewayMessage.Requests requests) {
       request(requests.replyTo(), requests.requests(), now);
-    } else if (message instanceof RoleMessage.ReadAnswers answers) {
+    } else if (message instanceof GatewayMessage.ReadAnswers answers) {
       if (answers.incarnation() == incarnation) {
         gateway.answered(answers.id(), answers.answers(), answers.appliedSlot());
       }
-    } else if (message instanceof RoleMessage.ReadRefused refused) {
+    } else if (message instanceof GatewayMessage.ReadRefused refused) {
       if (refused.incarnation() == incarnation) {
         gateway.readRefused(refused.id(), refused.reason());
       }
-    } else if (message instanceof RoleMessage.LearnerResumed) {
+    } else if (message instanceof GatewayMessage.LearnerResumed) {
       gateway.learnerRestarted();
-    } else if (message instanceof RoleMessage.ResultsLost) {
+    } else if (message instanceof GatewayMessage.ResultsLost) {
       gateway.resultsLost();
-    } else if (message instanceof RoleMessage.Drain drain) {
+    } else if (message instanceof GatewayMessage.Drain drain) {
       leaving.add(drain.replyTo());
       refuse(held.takeAll(), LEAVING);
     } else {
-      return RoleShell.super.receiveHere(message, now);
+      return RoleHandler.super.onMessage(message, now);
     }
     return takeEffects();
   }
@@ -299,7 +321,7 @@ public final class GatewayShell implements RoleShell, Gateway.Output {
     replies.clear();
     node.status().load().gateway(gateway.inFlight(), gateway.waiting());
     if (!leaving.isEmpty() && gateway.inFlight() == 0) {
-      leaving.forEach(asker -> asker.tell(new RoleMessage.Done()));
+      leaving.forEach(asker -> asker.tell(Done.done()));
     }
   }
 
@@ -323,7 +345,7 @@ public final class GatewayShell implements RoleShell, Gateway.Output {
 
   @Override
   public void read(Gateway.LocalRead read) {
-    node.tell(Role.LEARNER, new RoleMessage.ReadHere(read));
+    node.roles().learner().tell(new LearnerMessage.ReadHere(read));
   }
 
   @Override

@@ -1,5 +1,9 @@
 package synod.node.actor;
 
+import static akka.actor.typed.javadsl.Behaviors.supervise;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +14,9 @@ import synod.bytes.CodecException;
 import synod.model.FormatVersion;
 import synod.node.config.ClusterId;
 import synod.node.config.NodeConfig;
-import synod.node.message.RoleMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
@@ -21,6 +27,7 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.paxos.learner.Learner;
+import synod.storage.file.StorageFailure;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
@@ -29,12 +36,12 @@ import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 
 /**
- * One incarnation of this node's learner: feeds its state machine with the chosen log. Most entries
- * and reads need nothing but memory. The others, and all that belongs to snapshots, are left for a
- * thread that may block, and so is what comes behind them.
+ * The Paxos learner: applies the values that the {@link Learner} core delivers to the state
+ * machine, and answers reads. Most entries and reads need only memory. Work that may need the disk,
+ * including all snapshot work, is deferred to a storage thread together with everything after it.
  */
-public final class LearnerShell implements RoleShell {
-  private static final Logger LOG = LoggerFactory.getLogger(LearnerShell.class);
+public final class LearnerActor implements RoleHandler<LearnerMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
 
   /**
    * Limit on the results of one run of entries. It is twice the memory that clients can reserve for
@@ -65,7 +72,18 @@ public final class LearnerShell implements RoleShell {
 
   private final BlockingWork work = new BlockingWork(true);
 
-  public LearnerShell(NodeContext node) {
+  /**
+   * Returns the supervised actor. A damaged replica must not serve, and a restart would not repair
+   * it.
+   */
+  public static Behavior<LearnerMessage> create(NodeContext node) {
+    var actor = RoleActor.create(node, Role.LEARNER, LearnerMessage.class, LearnerActor::new);
+    actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
+    actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
+    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+  }
+
+  LearnerActor(NodeContext node) {
     this.node = node;
     this.snapshots = node.storage().snapshots();
     this.reads = new LocalReads(node);
@@ -84,9 +102,9 @@ public final class LearnerShell implements RoleShell {
           node.name(),
           machine.applied(),
           before);
-      node.tell(Role.PROPOSER, new RoleMessage.LearnerWentBack());
+      node.roles().proposer().tell(new ProposerMessage.LearnerWentBack());
     }
-    node.tell(Role.GATEWAY, new RoleMessage.LearnerResumed());
+    node.roles().gateway().tell(new GatewayMessage.LearnerResumed());
     work.runOrLeave(BlockingWork.ALWAYS, this::makeStateAvailable);
   }
 
@@ -199,32 +217,32 @@ public final class LearnerShell implements RoleShell {
   }
 
   @Override
-  public List<Effect> receiveHere(RoleMessage message, long now) {
-    if (message instanceof RoleMessage.ReadHere here) {
+  public List<Effect> onMessage(LearnerMessage message, long now) {
+    if (message instanceof LearnerMessage.ReadHere here) {
       work.runOrLeave(
           () -> LocalReads.mayBlock(here.read(), machine),
           () -> reads.answerOrWait(here.read(), machine));
-    } else if (message instanceof RoleMessage.DigestQuery query) {
+    } else if (message instanceof LearnerMessage.DigestQuery query) {
       digests.ask(query.replyTo());
-    } else if (message instanceof RoleMessage.ReportQuery query) {
-      query.replyTo().tell(new RoleMessage.Report(machine.report(), machine.revision()));
-    } else if (message instanceof RoleMessage.Scrub scrub) {
+    } else if (message instanceof LearnerMessage.ReportQuery query) {
+      query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
+    } else if (message instanceof LearnerMessage.Scrub scrub) {
       work.runOrLeave(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
-    } else if (message instanceof RoleMessage.TakeSnapshot take) {
+    } else if (message instanceof LearnerMessage.TakeSnapshot take) {
       work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, take.replyTo()));
-    } else if (message instanceof RoleMessage.ReclaimSpace reclaim) {
+    } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
       work.runOrLeave(
           BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges(), machine));
-    } else if (message instanceof RoleMessage.SnapshotTaken taken) {
+    } else if (message instanceof LearnerMessage.SnapshotTaken taken) {
       return work.doOrLeave(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
-    } else if (message instanceof RoleMessage.SnapshotKept kept) {
+    } else if (message instanceof LearnerMessage.SnapshotKept kept) {
       return carryOut(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
-    } else if (message instanceof RoleMessage.SnapshotVerified verified) {
+    } else if (message instanceof LearnerMessage.SnapshotVerified verified) {
       return work.doOrLeave(BlockingWork.ALWAYS, () -> put(verified.snapshot(), now));
-    } else if (message instanceof RoleMessage.SnapshotUnusable unusable) {
+    } else if (message instanceof LearnerMessage.SnapshotUnusable unusable) {
       return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), now);
     } else {
-      return RoleShell.super.receiveHere(message, now);
+      return RoleHandler.super.onMessage(message, now);
     }
     return List.of();
   }
@@ -234,7 +252,7 @@ public final class LearnerShell implements RoleShell {
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
     } else if (isSound.isEmpty() && steps > 1) {
-      node.tell(Role.LEARNER, new RoleMessage.Scrub(steps - 1));
+      node.roles().learner().tell(new LearnerMessage.Scrub(steps - 1));
     }
   }
 
@@ -259,7 +277,7 @@ public final class LearnerShell implements RoleShell {
     // Responses take their revision from the status, which must not be older than any result.
     work.runOrLeave(BlockingWork.NEVER, this::settle);
     if (!ours.isEmpty()) {
-      node.tell(Role.GATEWAY, new RoleMessage.ResultsHere(ours));
+      node.roles().gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
     work.runOrLeave(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
     long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
@@ -345,7 +363,7 @@ public final class LearnerShell implements RoleShell {
     snapshots.install(snapshot);
     begin();
     settle();
-    node.tell(Role.GATEWAY, new RoleMessage.ResultsLost());
+    node.roles().gateway().tell(new GatewayMessage.ResultsLost());
     reads.answerReached(machine);
     makeStateAvailable();
     return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));

@@ -18,7 +18,7 @@ import synod.model.SessionId;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
-import synod.node.message.RoleMessage;
+import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
@@ -32,7 +32,7 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /** Upgrades and the scrub of a node's learner. */
-class LearnerShellTest {
+class LearnerReplicaTest {
   private static final long NOW = 1_000_000_000L;
 
   @Test
@@ -48,25 +48,25 @@ class LearnerShellTest {
   @Test
   void aRaisedVersionSurvivesACrash() {
     FakeStorage storage = new FakeStorage();
-    LearnerShell shell = shell(storage);
+    LearnerActor learner = learner(storage);
 
-    shell.receive("n1", new Message.ChosenHere(1, raiseTo(FormatVersion.LATEST)), NOW);
-    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+    learner.receive("n1", new Message.ChosenHere(1, raiseTo(FormatVersion.LATEST)), NOW);
+    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
     MemoryStore disk = (MemoryStore) storage.state();
     disk.crash(disk.unflushedCommits());
 
     assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
   }
 
-  /** Under load the shell settles late, and responses take their revision from the status. */
+  /** Under load the learner settles late, and responses take their revision from the status. */
   @Test
   void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
     NodeContext node = node(new FakeStorage());
-    LearnerShell shell = new LearnerShell(node);
+    LearnerActor learner = new LearnerActor(node);
     Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
 
-    shell.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
-    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+    learner.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
+    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
 
     assertThat(node.status().view().revision()).isEqualTo(1);
   }
@@ -80,9 +80,9 @@ class LearnerShellTest {
 
     for (long step : List.of(2 * patience, patience - 1, 1L)) {
       clock.addAndGet(step);
-      LearnerShell shell = new LearnerShell(node); // restarts don't prolong the wait
-      shell.receive("n2", new Message.Chosen(new Ballot(1, "n2", 1), 1, 0), clock.get());
-      shell.settle();
+      LearnerActor learner = new LearnerActor(node); // restarts don't prolong the wait
+      learner.receive("n2", new Message.Chosen(new Ballot(1, "n2", 1), 1, 0), clock.get());
+      learner.settle();
       awaited.add(node.status().view().progress().awaitsVersion());
     }
 
@@ -91,7 +91,7 @@ class LearnerShellTest {
 
   @Test
   void theNextStepOfAScrubWaitsBehindOtherMessages() {
-    assertThat(toItselfAfterScrub(100, 3)).containsExactly(new RoleMessage.Scrub(2));
+    assertThat(toItselfAfterScrub(100, 3)).containsExactly(new LearnerMessage.Scrub(2));
   }
 
   @Test
@@ -105,7 +105,7 @@ class LearnerShellTest {
   }
 
   /** The messages that a learner with this many values of 4 KiB sends itself after one step. */
-  private static List<RoleMessage> toItselfAfterScrub(int values, int steps) {
+  private static List<LearnerMessage> toItselfAfterScrub(int values, int steps) {
     List<Command> puts = new ArrayList<>();
     for (int key = 0; key < values; key++) {
       puts.add(
@@ -114,14 +114,14 @@ class LearnerShellTest {
     FakeStorage storage = new FakeStorage();
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
     NodeContext node = node(storage);
-    TestInbox<RoleMessage> learner = TestInbox.create();
-    node.role(Role.LEARNER, learner.getRef());
-    LearnerShell shell = new LearnerShell(node);
+    TestInbox<LearnerMessage> self = TestInbox.create();
+    node.roles().learner().bind(self.getRef());
+    LearnerActor learner = new LearnerActor(node);
 
-    shell.receiveHere(new RoleMessage.Scrub(steps), NOW);
-    Optional.ofNullable(shell.takeBlocking()).ifPresent(Supplier::get);
+    learner.onMessage(new LearnerMessage.Scrub(steps), NOW);
+    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
 
-    return learner.getAllReceived();
+    return self.getAllReceived();
   }
 
   private static byte[] raiseTo(int version) {
@@ -138,8 +138,8 @@ class LearnerShellTest {
     return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", all)));
   }
 
-  private static LearnerShell shell(FakeStorage storage) {
-    return new LearnerShell(node(storage));
+  private static LearnerActor learner(FakeStorage storage) {
+    return new LearnerActor(node(storage));
   }
 
   private static NodeContext node(FakeStorage storage) {
@@ -155,8 +155,8 @@ class LearnerShellTest {
   private static List<Message> toOtherLearners(int version) {
     FakeStorage storage = new FakeStorage();
     new KvStateMachine(storage.state()).apply(1, List.of(raiseTo(version)));
-    LearnerShell shell = shell(storage);
-    return shell.tick(shell.wakeUpAt()).stream()
+    LearnerActor learner = learner(storage);
+    return learner.tick(learner.wakeUpAt()).stream()
         .filter(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER)
         .map(send -> ((Effect.Send) send).message())
         .toList();

@@ -1,35 +1,53 @@
 package synod.node.actor;
 
+import static akka.actor.typed.javadsl.Behaviors.supervise;
+
+import akka.Done;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
-import synod.node.message.RoleMessage;
+import synod.node.message.ProposerMessage;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 import synod.paxos.proposer.Proposer;
+import synod.storage.file.StorageFailure;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 
-/** One incarnation of this node's proposer. */
-public final class ProposerShell implements RoleShell {
-  private static final Logger LOG = LoggerFactory.getLogger(ProposerShell.class);
+/**
+ * The Paxos proposer: campaigns for leadership and, as leader, gets the gateways' commands chosen,
+ * using the {@link Proposer} core. Its round is durable, so a restart never reuses a ballot.
+ */
+public final class ProposerActor implements RoleHandler<ProposerMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProposerActor.class);
 
   private final NodeContext node;
   private final Proposer proposer;
   private boolean led;
 
   /** Those to be told when leadership was handed over, or nobody took it. */
-  private final List<ActorRef<RoleMessage.Done>> leaving = new ArrayList<>();
+  private final List<ActorRef<Done>> leaving = new ArrayList<>();
 
-  public ProposerShell(NodeContext node) {
+  /** Returns the supervised actor. A proposer that cannot record its round could reuse a ballot. */
+  public static Behavior<ProposerMessage> create(NodeContext node) {
+    var actor = RoleActor.create(node, Role.PROPOSER, ProposerMessage.class, ProposerActor::new);
+    actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
+    actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
+    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+  }
+
+  ProposerActor(NodeContext node) {
     this.node = node;
     this.proposer =
         new Proposer(
@@ -70,14 +88,14 @@ public final class ProposerShell implements RoleShell {
   }
 
   @Override
-  public List<Effect> receiveHere(RoleMessage message, long now) {
-    if (message instanceof RoleMessage.HandOver handOver) {
+  public List<Effect> onMessage(ProposerMessage message, long now) {
+    if (message instanceof ProposerMessage.HandOver handOver) {
       leaving.add(handOver.replyTo());
       return proposer.handOver(now);
-    } else if (message instanceof RoleMessage.LearnerWentBack) {
+    } else if (message instanceof ProposerMessage.LearnerWentBack) {
       throw new IntendedRestart("the learner has lost its latest commits");
     }
-    return RoleShell.super.receiveHere(message, now);
+    return RoleHandler.super.onMessage(message, now);
   }
 
   @Override
@@ -126,7 +144,7 @@ public final class ProposerShell implements RoleShell {
   }
 
   private void answerLeaving() {
-    leaving.forEach(asker -> asker.tell(new RoleMessage.Done()));
+    leaving.forEach(asker -> asker.tell(Done.done()));
     leaving.clear();
   }
 

@@ -1,23 +1,41 @@
 package synod.node.actor;
 
+import static akka.actor.typed.javadsl.Behaviors.supervise;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import synod.node.message.RoleMessage;
+import synod.node.message.AcceptorMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Acceptor;
+import synod.storage.file.StorageFailure;
 
-/** One incarnation of this node's acceptor. */
-public final class AcceptorShell implements RoleShell {
+/**
+ * The Paxos acceptor: answers prepare and accept requests using the {@link Acceptor} core. A
+ * promise or vote is sent only after its record is durable, and a restart recovers both from the
+ * log.
+ */
+public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   private final NodeContext node;
   private final Acceptor acceptor;
   private final BlockingWork work = new BlockingWork(false);
 
-  public AcceptorShell(NodeContext node) {
+  /** Returns the supervised actor. An acceptor that cannot trust its log must not vote again. */
+  public static Behavior<AcceptorMessage> create(NodeContext node) {
+    var actor = RoleActor.create(node, Role.ACCEPTOR, AcceptorMessage.class, AcceptorActor::new);
+    actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
+    actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
+    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+  }
+
+  AcceptorActor(NodeContext node) {
     this.node = node;
     this.acceptor =
         new Acceptor(
@@ -67,12 +85,12 @@ public final class AcceptorShell implements RoleShell {
   }
 
   @Override
-  public List<Effect> receiveHere(RoleMessage message, long now) {
-    if (message instanceof RoleMessage.SpaceChanged space) {
+  public List<Effect> onMessage(AcceptorMessage message, long now) {
+    if (message instanceof AcceptorMessage.SpaceChanged space) {
       acceptor.setLowSpace(space.low());
       return List.of();
     }
-    return RoleShell.super.receiveHere(message, now);
+    return RoleHandler.super.onMessage(message, now);
   }
 
   @Override

@@ -1,0 +1,72 @@
+package synod.node.message;
+
+import akka.actor.typed.ActorRef;
+import synod.gateway.Gateway;
+import synod.model.Command;
+import synod.paxos.Snapshot;
+
+/** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
+public sealed interface LearnerMessage
+    permits RoleMessage,
+        LearnerMessage.ReadHere,
+        LearnerMessage.TakeSnapshot,
+        LearnerMessage.ReclaimSpace,
+        LearnerMessage.SnapshotTaken,
+        LearnerMessage.SnapshotKept,
+        LearnerMessage.SnapshotVerified,
+        LearnerMessage.SnapshotUnusable,
+        LearnerMessage.Scrub,
+        LearnerMessage.ReportQuery,
+        LearnerMessage.DigestQuery {
+  /** Queries from the gateway, to be answered from this node's replica. */
+  record ReadHere(Gateway.LocalRead read) implements LearnerMessage {}
+
+  /** Makes the learner take a snapshot now. The reply may be sent from any thread. */
+  record TakeSnapshot(ActorRef<SnapshotReply> replyTo) implements LearnerMessage {}
+
+  /** Either the snapshot or the reason why none was taken; the other field is null. */
+  record SnapshotReply(Snapshot snapshot, String problem) {}
+
+  /**
+   * A quota is exhausted. The learner takes a snapshot so that the log can be trimmed.
+   *
+   * @param merges whether it also merges its tables to free the space of deleted data
+   */
+  record ReclaimSpace(boolean merges) implements LearnerMessage {}
+
+  /** A snapshot that this node took is durable. */
+  record SnapshotTaken(Snapshot snapshot) implements LearnerMessage {}
+
+  /** The snapshot being fetched is durable up to this byte. */
+  record SnapshotKept(Snapshot snapshot, long upTo) implements LearnerMessage {}
+
+  /** The fetched snapshot was verified and may be installed. */
+  record SnapshotVerified(Snapshot snapshot) implements LearnerMessage {}
+
+  /** The fetched snapshot is unusable and has been deleted. */
+  record SnapshotUnusable(Snapshot snapshot, String reason) implements LearnerMessage {}
+
+  /**
+   * Makes the learner continue to verify its stored records.
+   *
+   * @param steps the maximum number of steps; other messages are handled between steps
+   */
+  record Scrub(int steps) implements LearnerMessage {}
+
+  /** Asks for the report that the other replicas compare with their own state. */
+  record ReportQuery(ActorRef<Report> replyTo) implements LearnerMessage {}
+
+  /** The replica's report and the store's current revision. */
+  record Report(Command.ReportState report, long revision) {}
+
+  /** Asks for the digest of the replicated state. */
+  record DigestQuery(ActorRef<StateDigest> replyTo) implements LearnerMessage {}
+
+  /**
+   * The digest of the replicated state.
+   *
+   * @param slot the last applied slot
+   * @param sha256 equal on all replicas that have applied the same slots
+   */
+  record StateDigest(long slot, long revision, byte[] sha256) {}
+}

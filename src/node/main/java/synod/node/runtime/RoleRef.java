@@ -1,0 +1,28 @@
+package synod.node.runtime;
+
+import akka.actor.typed.ActorRef;
+
+/**
+ * The address of one role of this node, usable before its actor is spawned. Thread-safe.
+ *
+ * @param <M> the role's protocol
+ */
+public final class RoleRef<M> {
+  private volatile ActorRef<M> actor;
+
+  public void bind(ActorRef<M> spawned) {
+    actor = spawned;
+  }
+
+  /** Returns the role's actor, or null if this node does not run the role. */
+  public ActorRef<M> actor() {
+    return actor;
+  }
+
+  /** Sends a message, or drops it if this node does not run the role. */
+  public void tell(M message) {
+    if (actor != null) {
+      actor.tell(message);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package synod.node.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.node.actor.SingleNode.next;
+import static synod.node.actor.SingleNode.paxos;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.gateway.Gateway;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Reply;
+import synod.model.request.Request;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/** A linearizable read as the gateway routes it, with the test playing the other roles. */
+class GatewayActorTest {
+  @RegisterExtension final SingleNode node = new SingleNode();
+  private final TestProbe<ProposerMessage> leader = node.probe(node.roles.proposer());
+  private final TestProbe<LearnerMessage> learner = node.probe(node.roles.learner());
+  private final TestProbe<GatewayMessage.Replies> client = node.kit.createTestProbe();
+  private final ActorRef<GatewayMessage> gateway =
+      node.start(Role.GATEWAY, GatewayActor.create(node.context));
+
+  @Test
+  void asksTheLeaderForAReadIndexAndItsOwnLearnerForTheValue() {
+    node.context.status().update(view -> view.withAwaitedVersion(false));
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    Operation get = new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
+    gateway.tell(
+        new GatewayMessage.Requests(List.of(new Request(1, get, null, 5_000)), client.getRef()));
+
+    Message.ReadIndexRequest request = next(leader, Message.ReadIndexRequest.class);
+    gateway.tell(paxos(new Message.ReadIndex(request.incarnation(), request.id(), 9)));
+
+    Gateway.LocalRead read = next(learner, LearnerMessage.ReadHere.class).read();
+    assertThat(read.minSlot()).isEqualTo(9);
+    Query.Answer absent = new Query.KeyAnswer(null, 5);
+    gateway.tell(new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), List.of(absent), 9));
+
+    assertThat(next(client, GatewayMessage.Replies.class).replies())
+        .containsExactly(new Reply(1, new Outcome.Answered(absent, 9)));
+  }
+}

@@ -1,0 +1,56 @@
+package synod.node.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.node.actor.SingleNode.next;
+import static synod.node.actor.SingleNode.paxos;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.gateway.Gateway;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.SessionId;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** The learner as the gateway sees it. */
+class LearnerActorTest {
+  private static final byte[] KEY = {1};
+  private static final byte[] VALUE = {42};
+
+  @RegisterExtension final SingleNode node = new SingleNode();
+  private final TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
+  private final ActorRef<LearnerMessage> learner =
+      node.start(Role.LEARNER, LearnerActor.create(node.context));
+
+  @Test
+  void answersAReadOnceItHasAppliedTheRequiredSlot() {
+    long slot = 1;
+    learner.tell(
+        new LearnerMessage.ReadHere(
+            new Gateway.LocalRead(7, 1, slot, 0, Long.MAX_VALUE, List.of(new Query.Get(KEY)))));
+
+    learner.tell(paxos(new Message.ChosenHere(slot, entryThatPuts(KEY, VALUE))));
+
+    GatewayMessage.ReadAnswers read = next(gateway, GatewayMessage.ReadAnswers.class);
+    assertThat(read.appliedSlot()).isEqualTo(slot);
+    assertThat(((Query.KeyAnswer) read.answers().get(0)).found().value()).isEqualTo(VALUE);
+  }
+
+  private static byte[] entryThatPuts(byte[] key, byte[] value) {
+    Command put = new Command.Put(key, value, Command.Condition.NONE, false);
+    List<SessionCommand> commands =
+        List.of(
+            new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)),
+            new SessionCommand(1, new SessionId(1, 0), 1, 0, put));
+    return EntryCodec.encode(0, List.of(CommandCodec.encode(7, "n1", commands)));
+  }
+}

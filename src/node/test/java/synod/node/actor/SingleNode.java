@@ -1,0 +1,127 @@
+package synod.node.actor;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import synod.node.TestCluster;
+import synod.node.config.ConfigFiles;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
+import synod.node.runtime.RoleRef;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+
+/**
+ * A one-node cluster with a fake disk and manual time, in which one role is a real actor and the
+ * rest are probes.
+ */
+final class SingleNode implements AfterEachCallback {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STEP = Duration.ofMillis(100);
+
+  final ActorTestKit kit =
+      ActorTestKit.create(
+          "synod",
+          ManualTime.config()
+              .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
+              .withFallback(ConfigFiles.DEFAULT.load()));
+  private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
+  final FakeStorage disk = new FakeStorage();
+  final NodeContext context =
+      new NodeContext(RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1));
+  final LocalRoles roles = context.roles();
+
+  SingleNode() {
+    context.peers(new Peers(kit.system(), context));
+    context.diskConfirmed();
+  }
+
+  /** Spawns a role and waits until it is up. */
+  <M> ActorRef<M> start(Role role, Behavior<M> behavior) {
+    ActorRef<M> actor = kit.spawn(behavior, role.label());
+    roles.get(role).bind(actor.unsafeUpcast());
+    TestCluster.await(() -> context.status().view().isUp(role), role + " is up");
+    return actor;
+  }
+
+  private void pass(Duration duration) {
+    nanos.addAndGet(duration.toNanos());
+    ManualTime.get(kit.system()).timePasses(duration);
+  }
+
+  /** Lets time pass until the probe receives a message, and returns that message. */
+  <T> T passTimeUntil(TestProbe<?> probe, Class<T> type) {
+    for (int step = 0; ; step++) {
+      pass(STEP);
+      try {
+        return type.cast(unwrap(probe.receiveMessage(STEP)));
+      } catch (AssertionError nothingYet) {
+        if (step == TIMEOUT.dividedBy(STEP)) {
+          throw nothingYet;
+        }
+      }
+    }
+  }
+
+  /** Lets time pass until a role that was stopped is up again. */
+  void awaitRestart(Role role) {
+    TestCluster.await(() -> !context.status().view().isUp(role), role + " is down");
+    TestCluster.await(
+        () -> {
+          pass(STEP);
+          return context.status().view().isUp(role);
+        },
+        role + " is up again");
+  }
+
+  /** Puts a probe in the place of a role. */
+  <M> TestProbe<M> probe(RoleRef<M> role) {
+    TestProbe<M> probe = kit.createTestProbe();
+    role.bind(probe.getRef());
+    return probe;
+  }
+
+  /** Wraps a Paxos message as if another role of this node had sent it. */
+  static RoleMessage paxos(Message message) {
+    return new RoleMessage.FromHere(message);
+  }
+
+  /** Returns the probe's next message of the given type, skipping others such as heartbeats. */
+  static <T> T next(TestProbe<?> probe, Class<T> type) {
+    return next(probe, type, any -> true);
+  }
+
+  static <T> T next(TestProbe<?> probe, Class<T> type, Predicate<T> wanted) {
+    List<?> seen =
+        probe.fishForMessage(
+            TIMEOUT,
+            message ->
+                type.isInstance(unwrap(message)) && wanted.test(type.cast(unwrap(message)))
+                    ? FishingOutcomes.complete()
+                    : FishingOutcomes.continueAndIgnore());
+    return type.cast(unwrap(seen.get(0)));
+  }
+
+  private static Object unwrap(Object message) {
+    return message instanceof RoleMessage.FromHere here ? here.message() : message;
+  }
+
+  @Override
+  public void afterEach(ExtensionContext test) {
+    kit.shutdownTestKit();
+  }
+}
