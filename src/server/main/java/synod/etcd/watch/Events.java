@@ -27,15 +27,13 @@ final class Events {
 
   private CommonFields<WatchResponse> answer;
 
-  /**
-   * A change whose event messages are built once and shared by all watches.
-   *
-   * @param previous the version that the change replaced; null if there was none, or if no watch
-   *     asks for it
-   */
+  /** A change whose event messages are built once and shared by all watches. */
   static final class Change {
     private final KeyChange change;
+
+    /** The version that the change replaced. Null if there was none, or no watch asks for it. */
     private final synod.model.KeyValue previous;
+
     private Event plain;
     private Event withPrevious;
 
