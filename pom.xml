@@ -545,6 +545,8 @@
           <artifactId>pitest-maven</artifactId>
           <version>${pitest.plugin.version}</version>
           <configuration>
+            <!-- The store module enables it, for itself and its dependencies. -->
+            <skip>true</skip>
             <outputFormats>
               <param>HTML</param>
               <param>CSV</param>

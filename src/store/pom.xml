@@ -15,6 +15,11 @@
   <name>Synod: state machine</name>
   <description>The replicated key-value state machine and the gateway. They use no thread, clock, disk or socket.</description>
 
+  <properties>
+    <!-- The classes that scripts/mutation changes. A property, so that the command line can override it. -->
+    <targetClasses>synod.*</targetClasses>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -25,6 +30,26 @@
       <artifactId>synod-model</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- scripts/mutation: one run covers paxos, model and store, because the store's tests exercise most of the model. -->
+      <plugin>
+        <groupId>org.pitest</groupId>
+        <artifactId>pitest-maven</artifactId>
+        <configuration>
+          <skip>false</skip>
+          <crossModule>true</crossModule>
+          <targetTests>
+            <param>synod.*</param>
+          </targetTests>
+          <additionalClasspathElements>
+            <element>${project.basedir}/../model/target/test-classes</element>
+          </additionalClasspathElements>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
