@@ -1,2 +1,6 @@
-/** The entry point of the command line, the console, and the commands that run other commands. */
+/**
+ * The entry point of the command line, the console, and the commands that run other commands.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.cli;

@@ -6,5 +6,7 @@
  * fsync; a failed write is final and never retried; a directory that is foreign, damaged or has
  * lost acknowledged writes is refused at opening ({@link
  * synod.storage.file.StorageRefusedException}) and never repaired by guessing.
+ *
+ * <p>Internal API: may change in any release.
  */
 package synod.storage;

@@ -1,2 +1,6 @@
-/** The event loop, memory budgets and authentication that the HTTP and etcd APIs share. */
+/**
+ * The event loop, memory budgets and authentication that the HTTP and etcd APIs share.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.server;

@@ -1,2 +1,6 @@
-/** The replicated state machine: it applies log entries and compares replicas. */
+/**
+ * The replicated state machine: it applies log entries and compares replicas.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.store;

@@ -1,2 +1,6 @@
-/** Throughput, failover, recovery, soak and watch runs. */
+/**
+ * Throughput, failover, recovery, soak and watch runs.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.bench.scenario;

@@ -1,2 +1,6 @@
-/** Output, exit codes and errors of commands. */
+/**
+ * Output, exit codes and errors of commands.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.cli.io;

@@ -1,2 +1,6 @@
-/** A cluster of processes on this machine. */
+/**
+ * A cluster of processes on this machine.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.cli.local;

@@ -1,2 +1,6 @@
-/** Connects a command to a running cluster. */
+/**
+ * Connects a command to a running cluster.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.cli.remote;

@@ -1,2 +1,6 @@
-/** Batching, sessions, failover and connections of the Java client. */
+/**
+ * Batching, sessions, failover and connections of the Java client.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.client.internal;

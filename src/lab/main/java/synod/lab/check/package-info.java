@@ -4,5 +4,7 @@
  * etcd's revisions. {@link synod.lab.history.OperationHistory} holds a history in memory, {@link
  * synod.lab.history.HistoryWriter} records one to a file, {@link
  * synod.lab.check.LinearizabilityChecker} and {@link synod.lab.check.HistoryFiles} check them.
+ *
+ * <p>Internal API: may change in any release.
  */
 package synod.lab.check;

@@ -1,2 +1,6 @@
-/** The faults of a torture run, and their schedule. */
+/**
+ * The faults of a torture run, and their schedule.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.lab.fault;

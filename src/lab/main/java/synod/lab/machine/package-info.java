@@ -1,2 +1,6 @@
-/** Isolated networks, disks and clocks for the nodes of a torture run. */
+/**
+ * Isolated networks, disks and clocks for the nodes of a torture run.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.lab.machine;

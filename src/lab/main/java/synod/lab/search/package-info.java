@@ -1,2 +1,6 @@
-/** The linearizability search, for any model. */
+/**
+ * The linearizability search, for any model.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.lab.search;

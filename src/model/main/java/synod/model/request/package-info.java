@@ -1,2 +1,6 @@
-/** The requests and replies that clients and gateways exchange, and their codecs. */
+/**
+ * The requests and replies that clients and gateways exchange, and their codecs.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.model.request;

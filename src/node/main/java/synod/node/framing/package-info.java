@@ -1,2 +1,6 @@
-/** Protects the Akka port from malformed and unfinished frames. */
+/**
+ * Protects the Akka port from malformed and unfinished frames.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.node.framing;

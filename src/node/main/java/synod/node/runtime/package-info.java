@@ -1,2 +1,6 @@
-/** Supervision, scheduling and messaging that a node's actors share. */
+/**
+ * Supervision, scheduling and messaging that a node's actors share.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.node.runtime;

@@ -1,2 +1,6 @@
-/** Certificates and access tokens. */
+/**
+ * Certificates and access tokens.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.node.security;

@@ -1,2 +1,6 @@
-/** The status and events that a node publishes to observers. */
+/**
+ * The status and events that a node publishes to observers.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.node.status;

@@ -1,2 +1,6 @@
-/** The acceptor's write-ahead log. */
+/**
+ * The acceptor's write-ahead log.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.storage.log;

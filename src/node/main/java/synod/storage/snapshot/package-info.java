@@ -1,2 +1,6 @@
-/** Takes, receives and installs snapshots. */
+/**
+ * Takes, receives and installs snapshots.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.storage.snapshot;

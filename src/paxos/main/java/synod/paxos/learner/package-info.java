@@ -1,2 +1,6 @@
-/** The learner: it delivers chosen values in slot order, and catches up from logs or snapshots. */
+/**
+ * The learner: it delivers chosen values in slot order, and catches up from logs or snapshots.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.paxos.learner;

@@ -1,2 +1,6 @@
-/** The proposer: elections, both phases of Paxos, and the confirmation of reads. */
+/**
+ * The proposer: elections, both phases of Paxos, and the confirmation of reads.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.paxos.proposer;

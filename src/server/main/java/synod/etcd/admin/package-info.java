@@ -1,2 +1,6 @@
-/** The Auth, Cluster and Maintenance services of the etcd API. */
+/**
+ * The Auth, Cluster and Maintenance services of the etcd API.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.etcd.admin;

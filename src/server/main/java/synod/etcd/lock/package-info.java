@@ -1,2 +1,6 @@
-/** The Lock and Election services of the etcd API. */
+/**
+ * The Lock and Election services of the etcd API.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.etcd.lock;

@@ -1,2 +1,6 @@
-/** Calls over gRPC and JSON, with flow control. */
+/**
+ * Calls over gRPC and JSON, with flow control.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.etcd.rpc;

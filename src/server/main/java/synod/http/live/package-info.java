@@ -1,2 +1,6 @@
-/** HTTP handlers for status, events and the live page. */
+/**
+ * HTTP handlers for status, events and the live page.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.http.live;

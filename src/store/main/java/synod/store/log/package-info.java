@@ -1,2 +1,6 @@
-/** The contents of a log entry and their encoding. */
+/**
+ * The contents of a log entry and their encoding.
+ *
+ * <p>Internal API: may change in any release.
+ */
 package synod.store.log;
