@@ -20,6 +20,7 @@
   </licenses>
 
   <modules>
+    <module>src/bom</module>
     <module>src/testkit</module>
     <module>src/paxos</module>
     <module>src/model</module>
@@ -82,7 +83,9 @@
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
 
+    <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
     <google.java.format.version>1.28.0</google.java.format.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <maven.assembly.plugin.version>3.7.1</maven.assembly.plugin.version>
     <maven.clean.plugin.version>3.5.0</maven.clean.plugin.version>
     <maven.compiler.plugin.version>3.14.1</maven.compiler.plugin.version>
@@ -107,6 +110,8 @@
     <lint>all</lint>
     <!-- JVM flags of the test run that only newer JDKs know; see the profiles. -->
     <test.jvm.flags/>
+    <!-- Set by the coverage profile. -->
+    <test.jvm.agent/>
     <!-- Tests with these tags take too long for every change. The options of scripts/test select them in a second run. -->
     <test.excluded>long,nightly</test.excluded>
     <test.long.groups>long &amp; !nightly</test.long.groups>
@@ -527,6 +532,9 @@
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
             </archive>
           </configuration>
           <executions>
@@ -536,6 +544,13 @@
               <goals>
                 <goal>test-jar</goal>
               </goals>
+              <configuration>
+                <archive>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}.tests</Automatic-Module-Name>
+                  </manifestEntries>
+                </archive>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -692,7 +707,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <!-- What lies in no package below synod comes first: the rules of the source tree. -->
           <runOrder>alphabetical</runOrder>
           <!-- Hardly a test runs for long enough to earn back what the optimizing compiler takes: half of the processor time. -->
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.flags}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.flags} ${test.jvm.agent}</argLine>
           <!-- The same for nodes that tests start as processes. -->
           <environmentVariables>
             <SYNOD_JAVA_OPTS>-XX:TieredStopAtLevel=1</SYNOD_JAVA_OPTS>
@@ -760,6 +775,8 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <!-- Not every method needs a comment, but a comment that Javadoc can't read fails the build. -->
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
+          <!-- Use the class path, although the jars have module names. -->
+          <legacyMode>true</legacyMode>
         </configuration>
         <executions>
           <execution>
@@ -768,6 +785,32 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             <goals>
               <goal>jar</goal>
             </goals>
+            <configuration>
+              <!-- The supported API. SupportedApiTest compares this list with docs/api.md and with the package comments. -->
+              <sourceFileIncludes>
+                <include>synod/akka/*.java</include>
+                <include>synod/client/*.java</include>
+                <include>synod/client/config/*.java</include>
+                <include>synod/client/exception/*.java</include>
+                <include>synod/client/recipe/*.java</include>
+                <include>synod/etcd/EtcdServer.java</include>
+                <include>synod/http/HttpEndpoint.java</include>
+                <include>synod/junit/*.java</include>
+                <include>synod/model/*.java</include>
+                <include>synod/node/Synod.java</include>
+                <include>synod/node/config/ConfigurationException.java</include>
+                <include>synod/node/config/StartException.java</include>
+                <include>synod/storage/file/StorageRefusedException.java</include>
+              </sourceFileIncludes>
+              <!-- The listed classes refer to internal classes of their own module. A source path would crash the Javadoc of JDK 17. -->
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -797,6 +840,75 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
       <properties>
         <test.excluded/>
       </properties>
+    </profile>
+    <profile>
+      <!-- scripts/coverage: the tests of all modules record into one file. -->
+      <id>coverage</id>
+      <properties>
+        <test.jvm.agent>-javaagent:target/coverage/agent.jar=destfile=target/coverage/jacoco.exec,includes=synod.*:akka.remote.artery.tcp.TcpFraming*</test.jvm.agent>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jacoco</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.agent</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>runtime</classifier>
+                      <destFileName>agent.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.cli</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>nodeps</classifier>
+                      <destFileName>cli.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/coverage</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- scripts/test uses this to check the Javadoc of internal packages too, which is not published. -->
+      <id>doclint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>doclint</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>javadoc-no-fork</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/doclint</outputDirectory>
+                  <staleDataPath>${project.build.directory}/doclint-stale-data.txt</staleDataPath>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>jdk-21-and-newer</id>

@@ -75,9 +75,14 @@ find_java() {
   export JAVA_HOME="$home"
 }
 
-# Checks for the additional tools of a build: Maven and a compiler.
+# Checks for the additional tools of a build, Maven and a compiler, and sets MAVEN. If Maven is not installed, the wrapper downloads it.
 find_build_tools() {
-  command -v mvn >/dev/null || die "mvn is not installed: install Maven, 3.8 or newer (Debian: apt install maven)"
+  if ! MAVEN="$(command -v mvn)"; then
+    # Without unzip, the wrapper downloads a different archive, which fails its checksum test.
+    command -v unzip >/dev/null ||
+      die "mvn is not installed: install Maven, 3.8 or newer (Debian: apt install maven), or unzip, which the Maven wrapper needs"
+    MAVEN="$SYNOD_ROOT/mvnw"
+  fi
   [[ -x "$JAVA_HOME/bin/javac" ]] ||
     die "$JAVA_HOME has no compiler: install a JDK, 17 or newer (Debian: apt install openjdk-17-jdk-headless)"
 }
@@ -103,7 +108,7 @@ with_build_lock() {
 }
 
 # A build ends before an optimizing compiler would pay off.
-run_maven() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
+run_maven() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {

@@ -14,12 +14,23 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>synod</groupId>
+        <artifactId>synod-bom</artifactId>
+        <version>0.1.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <!-- The replica, which includes the client. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-node</artifactId>
-      <version>0.1.0</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -15,6 +15,10 @@
   <name>Synod: client for Akka</name>
   <description>The client as a typed actor, and Akka's coordination lease.</description>
 
+  <properties>
+    <module.name>synod.akka</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -16,6 +16,7 @@
   <description>Measures Synod, alone or beside etcd. It is not part of a release.</description>
 
   <properties>
+    <module.name>synod.bench</module.name>
     <!-- No other project depends on this module. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -15,6 +15,10 @@
   <name>Synod: command line</name>
   <description>The synod command: nodes, local clusters, the console and the tools for operators.</description>
 
+  <properties>
+    <module.name>synod.cli</module.name>
+  </properties>
+
   <dependencies>
     <!-- First on the class path: its classes are too old for Java's class data archive, so each command looks for them there. -->
     <dependency>
@@ -181,6 +185,35 @@
   </build>
 
   <profiles>
+    <!-- Lists the libraries of the package in target/synod-VERSION.cdx.json, a software bill of materials in CycloneDX format. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx.plugin.version}</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>synod-${project.version}.cdx</outputName>
+                  <outputDirectory>${project.basedir}/../../target</outputDirectory>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Only scripts/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
     <profile>
       <id>fuzz</id>

@@ -15,6 +15,10 @@
   <name>Synod: client</name>
   <description>The client for any Java program. Needs nothing but the data model and SLF4J.</description>
 
+  <properties>
+    <module.name>synod.client</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

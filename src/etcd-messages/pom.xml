@@ -16,6 +16,7 @@
   <description>The messages of etcd's v3 interface, generated from main/proto.</description>
 
   <properties>
+    <module.name>synod.etcd.messages</module.name>
     <!-- Nobody reads the documentation of generated classes. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>

@@ -15,6 +15,10 @@
   <name>Synod: for tests</name>
   <description>A cluster in the JVM of an application's tests, as a JUnit 5 extension.</description>
 
+  <properties>
+    <module.name>synod.junit</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

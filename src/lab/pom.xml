@@ -16,6 +16,7 @@
   <description>What proves and measures: checker, simulators, explorer, demo, torture.</description>
 
   <properties>
+    <module.name>synod.lab</module.name>
     <!-- No other project depends on this module. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -96,6 +97,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- EmbeddingTest starts Maven, which is not on the PATH if the wrapper downloaded it. -->
+            <maven.command>${maven.home}/bin/mvn</maven.command>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>long-tests</id>
@@ -139,6 +146,11 @@
             <configuration>
               <classesDirectory>${project.build.directory}/rocksdb</classesDirectory>
               <classifier>rocksdb</classifier>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>rocksdbjni</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
             </configuration>
           </execution>
         </executions>

@@ -15,6 +15,10 @@
   <name>Synod: data model</name>
   <description>The commands, queries and results that clients and nodes exchange, with their binary encoding.</description>
 
+  <properties>
+    <module.name>synod.model</module.name>
+  </properties>
+
   <profiles>
     <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
     <profile>

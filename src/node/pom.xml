@@ -16,6 +16,7 @@
   <description>What acts: the roles as supervised actors, the log on disk, configuration.</description>
 
   <properties>
+    <module.name>synod.node</module.name>
     <!-- None of them measures anything. -->
     <test.long.forks>2</test.long.forks>
   </properties>

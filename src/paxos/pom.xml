@@ -15,6 +15,10 @@
   <name>Synod: Paxos</name>
   <description>Multi-Paxos as deterministic state machines. It needs only the JDK, and works without the store.</description>
 
+  <properties>
+    <module.name>synod.paxos</module.name>
+  </properties>
+
   <profiles>
     <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
     <profile>

@@ -15,6 +15,10 @@
   <name>Synod: server</name>
   <description>The network APIs of a node: HTTP with the live page, and etcd's interface.</description>
 
+  <properties>
+    <module.name>synod.server</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -16,6 +16,7 @@
   <description>The replicated key-value state machine and the gateway. They use no thread, clock, disk or socket.</description>
 
   <properties>
+    <module.name>synod.store</module.name>
     <!-- The classes that scripts/mutation changes. A property, so that the command line can override it. -->
     <targetClasses>synod.*</targetClasses>
   </properties>

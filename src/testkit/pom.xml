@@ -14,4 +14,8 @@
   <artifactId>synod-testkit</artifactId>
   <name>Synod: test support</name>
   <description>Helpers and JUnit settings that the tests of several modules share.</description>
+
+  <properties>
+    <module.name>synod.testkit</module.name>
+  </properties>
 </project>

@@ -105,6 +105,7 @@ class EmbeddingTest {
     install(group, "synod", Path.of(""));
     for (String module :
         List.of(
+            "bom",
             "paxos",
             "model",
             "store",
@@ -126,7 +127,7 @@ class EmbeddingTest {
     // Not offline: an external project reads the POMs of versions that Synod's own build overrides.
     run(
         DIRECTORY,
-        "mvn",
+        System.getProperty("maven.command", "mvn"),
         "-B",
         "-q",
         "test-compile",

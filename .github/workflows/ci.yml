@@ -1,0 +1,67 @@
+# All checks are in .ci/run, so that they also run without GitHub.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      nightly:
+        description: Run the nightly checks, which take hours
+        type: boolean
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: JDK ${{ matrix.jdk }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.nightly) && 360 || 90 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        jdk: [17, 25]
+    # .ci/run installs Debian packages. The tests create network namespaces and mount disks (--privileged), and wait for
+    # orphaned processes to end (--init).
+    container:
+      image: debian:bookworm
+      options: --privileged --init
+    steps:
+      - name: Install the basic tools
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git procps
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('pom.xml', 'src/*/pom.xml') }}
+          restore-keys: maven-
+      - name: Run the checks
+        run: bash .ci/run ${{ (github.event_name == 'schedule' || inputs.nightly) && '--nightly' || '' }}
+      - name: Upload the failure logs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: failure-logs-jdk-${{ matrix.jdk }}
+          path: |
+            target/failure-logs
+            target/etcd-suites/logs
+            target/nightly
+            target/simulation
+            target/fuzz/*/log
+            target/fuzz/*/crash-*
+            src/*/target/surefire-reports
+          retention-days: 14
