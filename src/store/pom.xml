@@ -17,8 +17,9 @@
 
   <properties>
     <module.name>synod.store</module.name>
-    <!-- The classes that scripts/mutation changes. A property, so that the command line can override it. -->
+    <!-- What scripts/mutation changes and runs. These are properties so that the command line can override them. -->
     <targetClasses>synod.*</targetClasses>
+    <targetTests>synod.*</targetTests>
   </properties>
 
   <dependencies>
@@ -41,9 +42,6 @@
         <configuration>
           <skip>false</skip>
           <crossModule>true</crossModule>
-          <targetTests>
-            <param>synod.*</param>
-          </targetTests>
           <additionalClasspathElements>
             <element>${project.basedir}/../model/target/test-classes</element>
           </additionalClasspathElements>
