@@ -102,7 +102,10 @@ public final class Authorization {
           .withHeader("WWW-Authenticate", error("insufficient_scope"));
     }
     return credentials(request, SCHEME).isEmpty()
-        ? unauthorized("this node asks for a token, as in Authorization: Bearer TOKEN", CHALLENGE)
+        ? unauthorized(
+            "this node asks for a token, as in Authorization: Bearer TOKEN; users get one from"
+                + " POST /v1/token, and commands take --user or --token-file",
+            CHALLENGE)
         : unauthorized("this node doesn't know the token", error("invalid_token"));
   }
 
