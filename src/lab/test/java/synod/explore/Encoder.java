@@ -29,54 +29,62 @@ public final class Encoder {
           "Acceptor.hasLearner",
           "Acceptor.settings",
           "Acceptor.log",
-          "Proposer.node",
-          "Proposer.incarnation",
-          "Proposer.values",
+          "ProposerContext.node",
+          "ProposerContext.incarnation",
+          "ProposerContext.values",
           "Phase1.values",
           "Phase2.values",
-          "Proposer.settings",
-          "Proposer.assemble",
-          "Proposer.random",
+          "ProposerContext.settings",
+          "ProposerContext.assemble",
           "Phase1.quorums",
           "Phase2.quorums",
           "Phase2.settings",
           "Phase2.assemble",
           "ReadRounds.quorums",
+          // The proposer's context, which is encoded once.
+          "Following.context",
+          "Campaign.context",
+          "Leadership.context",
+          "Handover.context",
           // Learners are not in these worlds.
-          "Proposer.notices",
+          "Leadership.notices",
           // Bytes waiting for the disk: a small world stays far below the bound.
           "Acceptor.pendingBytes",
           // Nobody asks whether a leader is missed.
           "Acceptor.questions",
           // Times. Nothing is ever due but what the explorer lets happen.
           "Acceptor.leaderHeardAt",
-          "Proposer.patience",
-          "Proposer.deadline",
-          "Proposer.checkAt",
-          "Proposer.repeatAt",
-          "Proposer.heartbeatAt",
-          "Proposer.heardAt",
+          "ProposerContext.timeouts",
+          "Following.deadline",
+          "Campaign.deadline",
+          "Following.checkAt",
+          "Campaign.repeatAt",
+          "Recovery.repeatAt",
+          "Leadership.heartbeatAt",
           "InFlight.startedAt",
           "InFlight.interval",
           "InFlight.repeatAt",
           "ReadRounds.repeatAt",
           // Numbers of writes only name them; those under way are encoded relative to the first.
           "Acceptor.lastWrite",
-          "Proposer.lastWrite",
+          "ProposerContext.lastWrite",
+          "Campaign.write",
           // Numbers of heartbeats, whose answers are not in this world, and whom to hand over to.
-          "Proposer.nonce",
-          "Proposer.votedUpTo",
+          "ProposerContext.nonce",
+          "Leadership.contacts",
+          "Handover.contacts",
           // Compared with heartbeats only; a leader's own ballot is in its phase 2 as well.
-          "Proposer.leader");
+          "ProposerContext.leader");
 
   /** Fields that hold the number of a write. */
   static final Set<String> WRITES = Set.of("PendingWrite.id", "Persist.id");
 
   /** A higher round that was heard of counts at the next campaign only, and if it is higher. */
-  static final String HEARD_OF = "Proposer.highestSeen";
+  static final String HEARD_OF = "ProposerContext.highestSeen";
 
   /** Of the members only the epoch: the others follow from it. */
-  static final Set<String> EPOCHS = Set.of("Acceptor.configuration", "Proposer.configuration");
+  static final Set<String> EPOCHS =
+      Set.of("Acceptor.configuration", "ProposerContext.configuration");
 
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
@@ -184,10 +192,10 @@ public final class Encoder {
     }
   }
 
-  private static long roundOf(Object proposer) {
-    return FIELDS.get(proposer.getClass()).stream()
-        .filter(field -> name(field).equals("Proposer.round"))
-        .mapToLong(field -> (long) get(field, proposer))
+  private static long roundOf(Object context) {
+    return FIELDS.get(context.getClass()).stream()
+        .filter(field -> name(field).equals("ProposerContext.round"))
+        .mapToLong(field -> (long) get(field, context))
         .findFirst()
         .orElseThrow();
   }

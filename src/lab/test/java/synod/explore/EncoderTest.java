@@ -25,7 +25,12 @@ class EncoderTest {
         List.of(
             "acceptor.Acceptor",
             "acceptor.Acceptor$PendingWrite",
-            "proposer.Proposer",
+            "proposer.ProposerContext",
+            "proposer.Following",
+            "proposer.Campaign",
+            "proposer.Leadership",
+            "proposer.Leadership$Recovery",
+            "proposer.Handover",
             "proposer.Phase1",
             "proposer.Phase2",
             "proposer.Phase2$InFlight",

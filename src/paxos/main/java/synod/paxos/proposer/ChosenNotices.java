@@ -30,7 +30,7 @@ final class ChosenNotices {
   private final Phase2 phase2;
 
   /** The learners that don't know all of the chosen prefix, and when each is told at the latest. */
-  private final Map<String, Long> untold = new TreeMap<>();
+  private final Map<String, Long> pending = new TreeMap<>();
 
   /** The nodes that wait for a chosen slot, until all slots before it are chosen too. */
   private final TreeMap<Long, Set<String>> awaited = new TreeMap<>();
@@ -47,7 +47,7 @@ final class ChosenNotices {
 
   /** When {@link #overdue} has something to tell; {@link Long#MAX_VALUE} if all is told. */
   long dueAt() {
-    return untold.values().stream().mapToLong(due -> due).min().orElse(Long.MAX_VALUE);
+    return pending.values().stream().mapToLong(due -> due).min().orElse(Long.MAX_VALUE);
   }
 
   /**
@@ -63,17 +63,17 @@ final class ChosenNotices {
     Map<Long, Set<String>> reached = awaited.headMap(phase2.chosenUpTo(), true);
     if (!reached.isEmpty()) {
       learners.forEach(
-          learner -> untold.putIfAbsent(learner, now + PaxosSettings.NOTICE_DELAY.toNanos()));
-      tell(node, notices);
-      reached.values().forEach(nodes -> nodes.forEach(waiting -> tell(waiting, notices)));
+          learner -> pending.putIfAbsent(learner, now + PaxosSettings.NOTICE_DELAY.toNanos()));
+      sendPending(node, notices);
+      reached.values().forEach(nodes -> nodes.forEach(waiting -> sendPending(waiting, notices)));
       reached.clear();
     }
     return notices;
   }
 
   /** Tells the learner of a node that is sent something else anyway, unless it knows all. */
-  void tell(String learner, List<Effect> effects) {
-    if (untold.remove(learner) != null) {
+  void sendPending(String learner, List<Effect> effects) {
+    if (pending.remove(learner) != null) {
       effects.add(notice(learner));
     }
   }
@@ -82,8 +82,8 @@ final class ChosenNotices {
   List<Effect> overdue(long now) {
     List<Effect> notices = new ArrayList<>();
     for (String learner : learners) {
-      if (untold.getOrDefault(learner, Long.MAX_VALUE) <= now) {
-        tell(learner, notices);
+      if (pending.getOrDefault(learner, Long.MAX_VALUE) <= now) {
+        sendPending(learner, notices);
       }
     }
     return notices;
@@ -91,7 +91,7 @@ final class ChosenNotices {
 
   /** Notices for all learners, whether or not they were told before. */
   List<Effect> all() {
-    untold.clear();
+    pending.clear();
     return learners.stream().<Effect>map(this::notice).toList();
   }
 

@@ -1,0 +1,69 @@
+package synod.paxos.proposer;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import synod.paxos.PaxosSettings;
+
+/** What a leader has heard from each acceptor: when it last answered, and how far it has voted. */
+final class AcceptorContacts {
+  private final PaxosSettings settings;
+  private final ProposerTimeouts timeouts;
+  private final Map<String, Long> heardAt = new HashMap<>();
+  private final Map<String, Long> votedUpTo = new HashMap<>();
+
+  AcceptorContacts(
+      Set<String> acceptors, PaxosSettings settings, ProposerTimeouts timeouts, long now) {
+    this.settings = settings;
+    this.timeouts = timeouts;
+    acceptors.forEach(acceptor -> heardAt.put(acceptor, now));
+  }
+
+  void heard(String acceptor, long now) {
+    heardAt.put(acceptor, now);
+  }
+
+  void voted(String acceptor, long slot, long now) {
+    heard(acceptor, now);
+    votedUpTo.merge(acceptor, slot, Math::max);
+  }
+
+  /** The highest slot that a node has voted for; 0 if it has not voted. */
+  long votedUpTo(String node) {
+    return votedUpTo.getOrDefault(node, 0L);
+  }
+
+  /** Whether a node is an acceptor that has not answered within the shortest election timeout. */
+  boolean isSilent(String node, long now) {
+    Long at = heardAt.get(node);
+    return at != null && now - at > settings.electionTimeoutMin().toNanos();
+  }
+
+  /**
+   * The acceptors that have answered within the {@linkplain ProposerTimeouts#quorumTimeout quorum
+   * timeout}.
+   */
+  Set<String> responsive(long now) {
+    long since = now - timeouts.quorumTimeout();
+    Set<String> responsive = new HashSet<>(heardAt.keySet());
+    responsive.removeIf(acceptor -> heardAt.get(acceptor) < since);
+    return responsive;
+  }
+
+  void discountPause(long pause, long now) {
+    long timeout = timeouts.quorumTimeout();
+    heardAt.replaceAll((acceptor, at) -> timeouts.afterPause(at + timeout, pause, now) - timeout);
+  }
+
+  /** The progress of each acceptor within the leader's chosen slots, {@code [from, chosenUpTo]}. */
+  Map<String, Proposer.Contact> report(long from, long chosenUpTo, long now) {
+    Map<String, Proposer.Contact> contacts = new HashMap<>();
+    heardAt.forEach(
+        (acceptor, at) -> {
+          long behind = Math.max(0, chosenUpTo - votedUpTo.getOrDefault(acceptor, from - 1));
+          contacts.put(acceptor, new Proposer.Contact(behind, now - at));
+        });
+    return contacts;
+  }
+}

@@ -1,0 +1,107 @@
+package synod.paxos.proposer;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+
+/**
+ * The phase in which a proposer runs phase 1 with a new ballot ("Paxos Made Simple" §2.2). The
+ * ballot's round is made durable before any prepare is sent (§2.5). {@link Leadership} begins when
+ * a phase-1 quorum has promised.
+ */
+final class Campaign implements ProposerState {
+  private final ProposerContext context;
+  private final Phase1 phase1;
+
+  /** The {@link Effect.Persist#id()} of the write that stores the round. */
+  private final long write;
+
+  private boolean roundDurable;
+  private long deadline;
+  private long repeatAt;
+
+  private Campaign(ProposerContext context, Phase1 phase1, long write, long now) {
+    this.context = context;
+    this.phase1 = phase1;
+    this.write = write;
+    this.deadline = now + context.timeouts.electionTimeout();
+    this.repeatAt = now + context.timeouts.prepareInterval();
+  }
+
+  static Campaign start(ProposerContext context, long now, List<Effect> effects) {
+    Configuration configuration = context.configuration();
+    long from = context.firstUnchosen();
+    Invariant.check(
+        from >= configuration.from(),
+        "slot %d isn't of epoch %d, which begins at %d",
+        from,
+        configuration.epoch(),
+        configuration.from());
+    Ballot ballot = context.nextBallot();
+    Phase1 phase1 = new Phase1(ballot, from, configuration.quorums(), context.values);
+    List<Effect.Released> release = new ArrayList<>(phase1.prepares());
+    release.add(new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, from)));
+    long write = context.nextWrite();
+    effects.add(
+        new Effect.Persist(write, List.of(new DurableRecord.Round(ballot.round())), release));
+    return new Campaign(context, phase1, write, now);
+  }
+
+  Ballot ballot() {
+    return phase1.ballot();
+  }
+
+  void persisted(long id) {
+    if (id == write) {
+      roundDurable = true;
+    }
+  }
+
+  ProposerState promised(String acceptor, Message.Promise promise, long now, List<Effect> effects) {
+    if (phase1.promise(acceptor, promise)) {
+      effects.addAll(phase1.prepares());
+    }
+    return phase1.isComplete() ? Leadership.start(context, phase1, now, effects) : this;
+  }
+
+  @Override
+  public Proposer.Phase phase() {
+    return Proposer.Phase.PREPARING;
+  }
+
+  @Override
+  public long wakeUpAt() {
+    return Math.min(deadline, repeatAt);
+  }
+
+  @Override
+  public ProposerState tick(long now, List<Effect> effects) {
+    if (now >= deadline) {
+      return Following.stepDown(context, ballot(), "no quorum of promises in time", now, effects);
+    }
+    if (now >= repeatAt) {
+      repeatAt = now + context.timeouts.prepareInterval();
+      if (roundDurable) {
+        ProposerState.addRepeated(phase1.prepares(), effects);
+      }
+    }
+    return this;
+  }
+
+  @Override
+  public void discountPause(long pause, long now) {
+    deadline = context.timeouts.afterPause(deadline, pause, now);
+  }
+
+  @Override
+  public void restartTimers(long deadline, long repeatAt) {
+    this.deadline = deadline;
+    this.repeatAt = repeatAt;
+  }
+}

@@ -1,0 +1,99 @@
+package synod.paxos.proposer;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * A leader's request that one other node take over. The leader keeps leading until a higher ballot
+ * deposes it, so a successor that does not answer causes no outage. If the successor declines or
+ * times out, the next best node is asked.
+ */
+final class Handover {
+  private final ProposerContext context;
+  private final AcceptorContacts contacts;
+  private final String successor;
+
+  /** The successor, and the nodes that were asked before it and did not take over. */
+  private final Set<String> asked;
+
+  private final long deadline;
+  private long repeatAt;
+
+  private Handover(
+      ProposerContext context,
+      AcceptorContacts contacts,
+      String successor,
+      Set<String> askedBefore,
+      long now) {
+    this.context = context;
+    this.contacts = contacts;
+    this.successor = successor;
+    this.asked = new HashSet<>(askedBefore);
+    this.asked.add(successor);
+    this.deadline = now + context.settings.electionTimeoutMax().toNanos();
+  }
+
+  /**
+   * Asks the responsive proposer whose acceptor has voted for the highest slot.
+   *
+   * @param excluded the nodes that must not be asked again
+   * @return null if no node is left to ask
+   */
+  static Handover start(
+      ProposerContext context,
+      AcceptorContacts contacts,
+      Set<String> excluded,
+      long now,
+      List<Effect> effects) {
+    Optional<String> best =
+        context.configuration().proposers().stream()
+            .filter(other -> !other.equals(context.node) && !excluded.contains(other))
+            .filter(other -> !contacts.isSilent(other, now))
+            .max(Comparator.comparingLong(contacts::votedUpTo));
+    if (best.isEmpty()) {
+      return null;
+    }
+    Handover handover = new Handover(context, contacts, best.get(), excluded, now);
+    handover.ask(now, effects);
+    return handover;
+  }
+
+  String successor() {
+    return successor;
+  }
+
+  long wakeUpAt() {
+    return Math.min(repeatAt, deadline);
+  }
+
+  /**
+   * Repeats the request or moves on to the next node. Returns the current handover, or null if no
+   * node is left to ask.
+   */
+  Handover tick(long now, List<Effect> effects) {
+    if (now >= deadline) {
+      return askNext(now, effects);
+    }
+    if (now >= repeatAt) {
+      ask(now, effects);
+    }
+    return this;
+  }
+
+  /** Gives up on this successor. Returns the next handover, or null if no node is left to ask. */
+  Handover askNext(long now, List<Effect> effects) {
+    return start(context, contacts, asked, now, effects);
+  }
+
+  private void ask(long now, List<Effect> effects) {
+    repeatAt = now + context.settings.retransmitInterval().toNanos();
+    Message request = new Message.Handover(context.leader(), context.configuration().epoch());
+    effects.add(new Effect.Send(successor, Role.PROPOSER, request));
+  }
+}

@@ -1,0 +1,318 @@
+package synod.paxos.proposer;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+
+/**
+ * The phase in which a proposer is the leader ("Paxos Made Simple" §3). Phase 1 has been run once
+ * for all slots, so each new value needs only {@link Phase2}. The leader also sends heartbeats,
+ * notifies the learners ({@link ChosenNotices}) and confirms reads ({@link ReadRounds}). It steps
+ * down when it no longer hears from a phase-2 quorum.
+ */
+final class Leadership implements ProposerState {
+  private final ProposerContext context;
+  private final Ballot ballot;
+  private final Phase2 phase2;
+  private final ChosenNotices notices;
+  private final ReadRounds reads;
+  private final AcceptorContacts contacts;
+  private long heartbeatAt;
+
+  /** Null once the last piece of the promises has been passed to phase 2. */
+  private Recovery recovery;
+
+  /** Null unless a successor has been asked to take over. */
+  private Handover handover;
+
+  /** The rest of phase 1, when the promises report a log that is too long for one piece. */
+  private static final class Recovery {
+    private final Phase1 phase1;
+    private long repeatAt;
+
+    Recovery(Phase1 phase1, long repeatAt) {
+      this.phase1 = phase1;
+      this.repeatAt = repeatAt;
+    }
+  }
+
+  private Leadership(ProposerContext context, Ballot ballot, Phase1.Piece first, long now) {
+    Configuration configuration = context.configuration();
+    Quorums quorums = configuration.quorums();
+    this.context = context;
+    this.ballot = ballot;
+    this.phase2 =
+        new Phase2(
+            ballot, first, quorums, context.settings, context.assemble.get(), context.values);
+    this.notices = new ChosenNotices(ballot, context.node, configuration.learners(), phase2);
+    this.reads = new ReadRounds(ballot, quorums);
+    this.contacts =
+        new AcceptorContacts(quorums.acceptors(), context.settings, context.timeouts, now);
+  }
+
+  /** Starts to lead, once a phase-1 quorum has reported the first piece of its promises. */
+  static ProposerState start(
+      ProposerContext context, Phase1 phase1, long now, List<Effect> effects) {
+    context.setLeader(phase1.ballot());
+    Set<String> promisedBy = phase1.promisedBy();
+    Phase1.Piece first = phase1.take();
+    Leadership leadership = new Leadership(context, phase1.ballot(), first, now);
+    leadership.continuePhase1(phase1, first, promisedBy, now, effects);
+    leadership.sendHeartbeats(now, effects);
+    return leadership.flush(now, effects);
+  }
+
+  // Proposing and reading
+
+  void submit(String gateway, Message.Submit submit) {
+    phase2.submit(gateway, submit);
+  }
+
+  void read(String gateway, Message.ReadIndexRequest request) {
+    reads.request(gateway, request);
+  }
+
+  boolean wantsFlush() {
+    return phase2.canPropose() || canRecoverMore() || canStartRead();
+  }
+
+  /** Proposes recovered and queued values, and starts a round of reads. */
+  ProposerState flush(long now, List<Effect> effects) {
+    if (canRecoverMore()) {
+      Phase1 phase1 = recovery.phase1;
+      Set<String> promisedBy = phase1.promisedBy();
+      Phase1.Piece next = phase1.take();
+      if (next.from() > phase2.recoverUpTo() + 1) {
+        // The slots that this leader reports as chosen at its ballot must form one range.
+        return stepDown(
+            "slots up to " + (next.from() - 1) + " are chosen and trimmed", now, effects);
+      }
+      phase2.recover(next);
+      continuePhase1(phase1, next, promisedBy, now, effects);
+    }
+    propose(now, effects);
+    if (canStartRead()) {
+      effects.addAll(reads.start(context.nextNonce(), phase2.chosenUpTo(), retransmitAt(now)));
+    }
+    return this;
+  }
+
+  private void propose(long now, List<Effect> effects) {
+    for (Effect.Send accept : phase2.propose(now)) {
+      if (accept.message() instanceof Message.Accept proposal) {
+        context.timeouts.backoff.proposed(proposal.slot(), proposal.value());
+      }
+      // Values that a silent acceptor does not read from its connection would pile up in this
+      // node's memory. If its vote turns out to be needed, Phase2.repeat asks for it.
+      if (!contacts.isSilent(accept.node(), now)) {
+        effects.add(accept);
+        notices.sendPending(accept.node(), effects);
+      }
+    }
+  }
+
+  private boolean canStartRead() {
+    return reads.wantsRound() && phase2.isRecovered() && !phase2.isEpochOver();
+  }
+
+  /** Counts a vote (phase 2b), and announces the slot if it is now chosen. */
+  void accepted(String acceptor, Message.Accepted accepted, long now, List<Effect> effects) {
+    if (!accepted.ballot().equals(ballot)) {
+      return;
+    }
+    contacts.voted(acceptor, accepted.slot(), now);
+    Phase2.ChosenSlot chosen = phase2.vote(acceptor, accepted.slot());
+    if (chosen == null) {
+      return;
+    }
+    context.timeouts.backoff.chosen(phase2.chosenUpTo()); // The local learner may be down.
+    effects.add(
+        new Effect.Send(
+            context.node, Role.LEARNER, new Message.ChosenHere(chosen.slot(), chosen.value())));
+    effects.add(
+        new Effect.Publish(
+            new ProtocolEvent.SlotChosen(
+                chosen.slot(),
+                ballot,
+                chosen.votes(),
+                chosen.value().length,
+                (now - chosen.startedAt()) / 1_000)));
+    // The next epoch needs the other nodes, and this leader may be gone before its next notice.
+    effects.addAll(
+        phase2.isEpochOver()
+            ? notices.all()
+            : notices.chosen(chosen.slot(), chosen.gateways(), now));
+  }
+
+  /** Handles a heartbeat reply from an acceptor that has promised no higher ballot. */
+  void acknowledged(String acceptor, Message.HeartbeatAck ack, long now, List<Effect> effects) {
+    contacts.heard(acceptor, now);
+    for (Effect.Send readIndex : reads.acknowledge(acceptor, ack)) {
+      notices.sendPending(readIndex.node(), effects);
+      effects.add(readIndex);
+    }
+  }
+
+  // Recovering a long log
+
+  /** Collects the next piece of the promises. The next {@link #flush} proposes it. */
+  void promised(String acceptor, Message.Promise promise, List<Effect> effects) {
+    if (recovery != null && recovery.phase1.promise(acceptor, promise)) {
+      effects.addAll(recovery.phase1.prepares());
+    }
+  }
+
+  private boolean awaitsPromises() {
+    return recovery != null && !recovery.phase1.isComplete();
+  }
+
+  private boolean canRecoverMore() {
+    return recovery != null && recovery.phase1.isComplete() && phase2.wantsNextPiece();
+  }
+
+  /** Requests the next piece while the given piece is proposed again, unless it is the last. */
+  private void continuePhase1(
+      Phase1 phase1, Phase1.Piece piece, Set<String> promisedBy, long now, List<Effect> effects) {
+    if (piece.isLast()) {
+      recovery = null;
+      effects.add(
+          new Effect.Publish(
+              new ProtocolEvent.LeaderElected(
+                  ballot, phase2.from(), phase2.recoverUpTo(), promisedBy)));
+    } else {
+      recovery = new Recovery(phase1, now + context.timeouts.prepareInterval());
+      effects.addAll(phase1.prepares());
+    }
+  }
+
+  // Handing over
+
+  void handOver(long now, List<Effect> effects) {
+    if (handover == null) {
+      handover = Handover.start(context, contacts, Set.of(), now, effects);
+    }
+  }
+
+  boolean isHandingOver() {
+    return handover != null;
+  }
+
+  boolean isSuccessor(String node) {
+    return handover != null && handover.successor().equals(node);
+  }
+
+  /** Asks the next node if the successor turns out to be far behind. */
+  void successorReported(Message.Progress progress, long now, List<Effect> effects) {
+    if (handover != null
+        && ProposerContext.isFarBehind(progress.firstUnchosenSlot(), phase2.chosenUpTo())) {
+      handover = handover.askNext(now, effects);
+    }
+  }
+
+  // Timers
+
+  @Override
+  public long wakeUpAt() {
+    long next = Math.min(heartbeatAt, Math.min(phase2.repeatAt(), notices.dueAt()));
+    if (handover != null) {
+      next = Math.min(next, handover.wakeUpAt());
+    }
+    if (awaitsPromises()) {
+      next = Math.min(next, recovery.repeatAt);
+    }
+    return reads.isInFlight() ? Math.min(next, reads.repeatAt()) : next;
+  }
+
+  @Override
+  public ProposerState tick(long now, List<Effect> effects) {
+    if (!phase2.quorums().isPhase2(contacts.responsive(now))) {
+      return stepDown("no quorum heard", now, effects);
+    }
+    if (now >= heartbeatAt) {
+      sendHeartbeats(now, effects);
+    }
+    if (handover != null) {
+      handover = handover.tick(now, effects);
+    } else if (!context.mayLead()) {
+      handOver(now, effects);
+    }
+    if (awaitsPromises() && now >= recovery.repeatAt) {
+      recovery.repeatAt = now + context.timeouts.prepareInterval();
+      ProposerState.addRepeated(recovery.phase1.prepares(), effects);
+    }
+    ProposerState.addRepeated(phase2.repeat(now), effects);
+    if (reads.isInFlight() && now >= reads.repeatAt()) {
+      ProposerState.addRepeated(reads.repeat(retransmitAt(now)), effects);
+    }
+    effects.addAll(notices.overdue(now));
+    return flush(now, effects);
+  }
+
+  @Override
+  public void discountPause(long pause, long now) {
+    contacts.discountPause(pause, now);
+  }
+
+  @Override
+  public void restartTimers(long deadline, long repeatAt) {
+    if (recovery != null) {
+      recovery.repeatAt = repeatAt;
+    }
+  }
+
+  private void sendHeartbeats(long now, List<Effect> effects) {
+    heartbeatAt = now + context.settings.heartbeatInterval().toNanos();
+    Message.Heartbeat heartbeat = new Message.Heartbeat(ballot, context.nextNonce());
+    for (String acceptor : phase2.quorums().acceptors()) {
+      effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, heartbeat));
+    }
+    for (String proposer : context.configuration().proposers()) {
+      if (!proposer.equals(context.node)) {
+        effects.add(new Effect.Send(proposer, Role.PROPOSER, heartbeat));
+      }
+    }
+    effects.addAll(notices.all());
+  }
+
+  private long retransmitAt(long now) {
+    return now + context.settings.retransmitInterval().toNanos();
+  }
+
+  private Following stepDown(String reason, long now, List<Effect> effects) {
+    return Following.stepDown(context, ballot, reason, now, effects);
+  }
+
+  // Status
+
+  @Override
+  public Proposer.Phase phase() {
+    return Proposer.Phase.LEADING;
+  }
+
+  boolean isEpochOver() {
+    return phase2.isEpochOver();
+  }
+
+  boolean isInFlight(long slot) {
+    return phase2.isInFlight(slot);
+  }
+
+  int slotsInFlight() {
+    return phase2.slotsInFlight();
+  }
+
+  int submissionsQueued() {
+    return phase2.submissionsQueued();
+  }
+
+  Map<String, Proposer.Contact> contacts(long now) {
+    return contacts.report(phase2.from(), phase2.chosenUpTo(), now);
+  }
+}

@@ -1,0 +1,158 @@
+package synod.paxos.proposer;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+
+/**
+ * The phase in which a proposer asks the acceptors whether they have lost contact with the leader
+ * too, and the learners how far the log is chosen. Asking writes nothing to disk and deposes no
+ * leader. A {@link Campaign} begins only if a phase-1 quorum misses the leader.
+ *
+ * <p>"Paxos Made Simple" leaves the election open (§2.4). Raft calls this step pre-vote.
+ */
+final class PreCampaign implements ProposerState {
+  private final ProposerContext context;
+  private final long nonce;
+
+  /**
+   * The first unchosen slot when the previous pre-campaign postponed a campaign; 0 if it did not.
+   */
+  private final long postponedBeforeAt;
+
+  /** The acceptors that have answered. */
+  private final Set<String> answered = new HashSet<>();
+
+  /** The acceptors that have answered that they miss the leader. */
+  private final Set<String> missingLeader = new HashSet<>();
+
+  /** The learners that have reported their progress. */
+  private final Set<String> reported = new HashSet<>();
+
+  /** Whether enough time has passed that the nodes that have not answered may be down. */
+  private boolean hasWaited;
+
+  private long deadline;
+  private long repeatAt;
+
+  private PreCampaign(ProposerContext context, long now) {
+    this.context = context;
+    this.nonce = context.nextNonce();
+    this.postponedBeforeAt = context.takePostponedAt();
+    this.deadline = now + context.timeouts.electionTimeout();
+  }
+
+  static PreCampaign start(ProposerContext context, long now, List<Effect> effects) {
+    PreCampaign preCampaign = new PreCampaign(context, now);
+    effects.add(new Effect.Publish(new ProtocolEvent.PreCampaignStarted(context.node)));
+    preCampaign.ask(now, effects);
+    return preCampaign;
+  }
+
+  private void ask(long now, List<Effect> effects) {
+    repeatAt = now + context.settings.retransmitInterval().toNanos();
+    for (String learner : context.configuration().learners()) {
+      if (learner.equals(context.node) || !reported.contains(learner)) {
+        effects.add(new Effect.Send(learner, Role.LEARNER, new Message.ProgressQuery()));
+      }
+    }
+    for (String acceptor : context.configuration().quorums().acceptors()) {
+      if (!answered.contains(acceptor)) {
+        effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, new Message.PreCampaign(nonce)));
+      }
+    }
+  }
+
+  /**
+   * @param isNewRival whether the reply reveals a campaign of another proposer for the first time
+   */
+  ProposerState answered(
+      String acceptor,
+      Message.PreCampaignReply reply,
+      boolean isNewRival,
+      long now,
+      List<Effect> effects) {
+    if (reply.nonce() != nonce) {
+      return this;
+    }
+    if (isNewRival && context.timeouts.backoff.factor() > 1) {
+      // Large promises may still be in flight to the rival, so give it a full timeout.
+      return new Following(context, now);
+    }
+    answered.add(acceptor);
+    if (reply.missesLeader()) {
+      missingLeader.add(acceptor);
+    }
+    return campaignIfMissed(now, effects);
+  }
+
+  ProposerState reported(String learner, long now, List<Effect> effects) {
+    reported.add(learner);
+    return campaignIfMissed(now, effects);
+  }
+
+  /**
+   * Campaigns if a phase-1 quorum misses the leader. A node that is far behind first tries to catch
+   * up, since as the leader it would have to recover a long log before serving clients. If it makes
+   * no progress between two pre-campaigns, no other node can help it. It then campaigns anyway,
+   * because the cluster might otherwise stay without a leader.
+   */
+  private ProposerState campaignIfMissed(long now, List<Effect> effects) {
+    if (context.firstUnchosen() == 0
+        || !context.configuration().quorums().isPhase1(missingLeader)
+        || !(hasWaited || haveReported(missingLeader))) {
+      return this;
+    }
+    if (context.isFarBehind() && context.firstUnchosen() != postponedBeforeAt) {
+      context.postponeCampaign();
+      return this;
+    }
+    return Campaign.start(context, now, effects);
+  }
+
+  private boolean haveReported(Set<String> nodes) {
+    Set<String> learners = context.configuration().learners();
+    return nodes.stream().allMatch(node -> reported.contains(node) || !learners.contains(node));
+  }
+
+  @Override
+  public Proposer.Phase phase() {
+    return Proposer.Phase.ASKING;
+  }
+
+  @Override
+  public long wakeUpAt() {
+    return Math.min(deadline, repeatAt);
+  }
+
+  @Override
+  public ProposerState tick(long now, List<Effect> effects) {
+    if (now < wakeUpAt()) {
+      return this;
+    }
+    hasWaited = true;
+    if (campaignIfMissed(now, effects) instanceof Campaign campaign) {
+      return campaign;
+    }
+    if (now >= deadline) {
+      return new Following(context, now);
+    }
+    ask(now, effects);
+    return this;
+  }
+
+  @Override
+  public void discountPause(long pause, long now) {
+    deadline = context.timeouts.afterPause(deadline, pause, now);
+  }
+
+  @Override
+  public void restartTimers(long deadline, long repeatAt) {
+    this.deadline = deadline;
+    this.repeatAt = repeatAt;
+  }
+}

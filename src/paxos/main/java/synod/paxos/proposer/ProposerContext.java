@@ -1,0 +1,175 @@
+package synod.paxos.proposer;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.ValueInspector;
+
+/**
+ * What a {@link Proposer} keeps across its phases: its identity, its counters, and what it knows
+ * about ballots and the log.
+ */
+final class ProposerContext {
+  final String node;
+  final PaxosSettings settings;
+  final Supplier<Function<List<byte[]>, byte[]>> assemble;
+  final ValueInspector values;
+  final ProposerTimeouts timeouts;
+  private final long incarnation;
+
+  /**
+   * Invariant: at least every round that this node has ever used. A round is durable before it is
+   * used.
+   */
+  private long round;
+
+  /** The highest ballot of any known leader. Invariant: never decreases. */
+  private Ballot leader = Ballot.NONE;
+
+  /** The highest ballot reported by any role, so that a campaign can start above it. */
+  private Ballot highestSeen = Ballot.NONE;
+
+  /**
+   * The local learner has applied every slot below this one; 0 until it has reported. Invariant:
+   * never decreases.
+   */
+  private long firstUnchosen;
+
+  /**
+   * Invariant: the configuration that decides slot {@code firstUnchosen}; the local learner reports
+   * both together. A ballot uses a single configuration throughout, so a leader whose epoch is over
+   * proposes nothing more and needs a new ballot to continue.
+   */
+  private Configuration configuration;
+
+  /**
+   * Every slot up to this one is chosen, although this node may lack the values. Invariant: never
+   * decreases.
+   */
+  private long chosenUpTo;
+
+  /**
+   * The value of {@code firstUnchosen} when the latest {@link PreCampaign} postponed a campaign; 0
+   * if it did not.
+   */
+  private long postponedAt;
+
+  private long nonce;
+  private long lastWrite;
+
+  ProposerContext(
+      String node,
+      long incarnation,
+      long round,
+      Configuration configuration,
+      PaxosSettings settings,
+      Supplier<Function<List<byte[]>, byte[]>> assemble,
+      ValueInspector values,
+      ProposerTimeouts timeouts) {
+    this.node = node;
+    this.incarnation = incarnation;
+    this.round = round;
+    this.configuration = configuration;
+    this.settings = settings;
+    this.assemble = assemble;
+    this.values = values;
+    this.timeouts = timeouts;
+  }
+
+  /**
+   * Returns a ballot above every ballot that this proposer has used or seen ("Paxos Made Simple"
+   * §2.5).
+   */
+  Ballot nextBallot() {
+    round = Math.max(Math.max(round, highestSeen.round()), leader.round()) + 1;
+    return new Ballot(configuration.epoch(), round, node, incarnation);
+  }
+
+  /** Records a ballot from a message, and returns whether it is the highest so far. */
+  boolean observe(Ballot ballot) {
+    boolean isHighest = ballot.isAbove(highestSeen);
+    if (isHighest) {
+      highestSeen = ballot;
+    }
+    return isHighest;
+  }
+
+  Ballot leader() {
+    return leader;
+  }
+
+  void setLeader(Ballot ballot) {
+    leader = ballot;
+  }
+
+  Configuration configuration() {
+    return configuration;
+  }
+
+  void enter(Configuration next) {
+    configuration = next;
+  }
+
+  /** Whether the current configuration allows this node to lead. */
+  boolean mayLead() {
+    return configuration.proposers().contains(node);
+  }
+
+  long firstUnchosen() {
+    return firstUnchosen;
+  }
+
+  /** Records that the local learner has applied every slot below this one. */
+  void appliedBelow(long slot) {
+    firstUnchosen = Math.max(firstUnchosen, slot);
+    timeouts.backoff.chosen(firstUnchosen - 1);
+  }
+
+  /** Records that every slot up to this one is chosen. */
+  void chosen(long upTo) {
+    chosenUpTo = Math.max(chosenUpTo, upTo);
+  }
+
+  Message.Progress progress() {
+    return new Message.Progress(firstUnchosen, chosenUpTo);
+  }
+
+  /** Whether the local replica would have a long log to recover if this node became the leader. */
+  boolean isFarBehind() {
+    return isFarBehind(firstUnchosen, chosenUpTo);
+  }
+
+  static boolean isFarBehind(long firstUnchosen, long chosenUpTo) {
+    return chosenUpTo - firstUnchosen >= PaxosSettings.CAUGHT_UP_SLOTS;
+  }
+
+  /** Records that a campaign was postponed so that the local replica can catch up. */
+  void postponeCampaign() {
+    postponedAt = firstUnchosen;
+  }
+
+  /** Returns and clears the slot recorded by {@link #postponeCampaign}; 0 if there is none. */
+  long takePostponedAt() {
+    long slot = postponedAt;
+    postponedAt = 0;
+    return slot;
+  }
+
+  void startNoncesAfter(long start) {
+    nonce = start;
+  }
+
+  long nextNonce() {
+    return ++nonce;
+  }
+
+  /** Returns the next {@link Effect.Persist#id()}. */
+  long nextWrite() {
+    return ++lastWrite;
+  }
+}

@@ -1,0 +1,35 @@
+package synod.paxos.proposer;
+
+import java.util.List;
+import synod.paxos.Effect;
+import synod.paxos.ProtocolEvent;
+
+/**
+ * One phase of a {@link Proposer}, with the data that exists only during that phase. A method that
+ * can end the phase returns the next state, or {@code this} if the phase continues.
+ */
+sealed interface ProposerState permits Following, PreCampaign, Campaign, Leadership {
+  Proposer.Phase phase();
+
+  /** When {@link #tick} is next due. */
+  long wakeUpAt();
+
+  /** Handles the timeouts that have expired. */
+  ProposerState tick(long now, List<Effect> effects);
+
+  /**
+   * Extends the timeouts after the proposer was paused: see {@link ProposerTimeouts#afterPause}.
+   */
+  void discountPause(long pause, long now);
+
+  /** Restarts the election timer and the retransmission timer, if this phase has them. */
+  void restartTimers(long deadline, long repeatAt);
+
+  /** Adds retransmitted messages to the effects, with an event that counts them. */
+  static void addRepeated(List<? extends Effect> repeats, List<Effect> effects) {
+    if (!repeats.isEmpty()) {
+      effects.addAll(repeats);
+      effects.add(new Effect.Publish(new ProtocolEvent.MessagesRepeated(repeats.size())));
+    }
+  }
+}
