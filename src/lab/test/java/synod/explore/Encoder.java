@@ -29,6 +29,7 @@ public final class Encoder {
           "Acceptor.hasLearner",
           "Acceptor.settings",
           "Acceptor.log",
+          "LogOverlay.log",
           "ProposerContext.node",
           "ProposerContext.incarnation",
           "ProposerContext.values",

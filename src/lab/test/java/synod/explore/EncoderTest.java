@@ -24,7 +24,8 @@ class EncoderTest {
     for (String type :
         List.of(
             "acceptor.Acceptor",
-            "acceptor.Acceptor$PendingWrite",
+            "acceptor.LogOverlay",
+            "acceptor.LogOverlay$PendingWrite",
             "proposer.ProposerContext",
             "proposer.Following",
             "proposer.Campaign",

@@ -1,9 +1,7 @@
 package synod.paxos.acceptor;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +35,7 @@ public final class Acceptor {
   private final boolean hasLearner;
   private final PaxosSettings settings;
   private final AcceptorLog log;
+  private final LogOverlay entries;
 
   /** Invariant: never goes back; null until the node has said which one it has come to. */
   private Configuration configuration;
@@ -63,16 +62,6 @@ public final class Acceptor {
    */
   private final Map<String, Long> durable = new TreeMap<>();
 
-  /** Invariant: at least the slot of every entry accepted. */
-  private long lastSlot;
-
-  /**
-   * Accepted entries not yet known to be durable. Invariant: each overrides the log's entry at its
-   * slot.
-   */
-  private final TreeMap<Long, Entry> pending = new TreeMap<>();
-
-  private final Deque<PendingWrite> pendingWrites = new ArrayDeque<>();
   private long lastWrite;
 
   /**
@@ -89,8 +78,6 @@ public final class Acceptor {
 
   private boolean lowSpace;
 
-  private record PendingWrite(long id, Entry entry) {}
-
   /**
    * @param hasLearner whether this node runs a learner, which is then told of every entry accepted
    * @param log the acceptor's stable storage; every write of earlier incarnations has completed
@@ -103,7 +90,7 @@ public final class Acceptor {
     this.log = log;
     this.promised = log.promised();
     this.trimmedBelow = log.trimmedBelow();
-    this.lastSlot = Math.max(log.lastSlot(), trimmedBelow - 1);
+    this.entries = new LogOverlay(log, Math.max(log.lastSlot(), trimmedBelow - 1));
     // A restarted acceptor can't know when it last heard the leader: it must not help to depose a
     // healthy one.
     this.leaderHeardAt = now;
@@ -145,7 +132,7 @@ public final class Acceptor {
 
   /** The highest slot accepted, durably or not yet; 0 if there is none. */
   public long lastSlot() {
-    return lastSlot;
+    return entries.lastSlot();
   }
 
   /** While space is low, new accepts go unanswered; everything else goes on. */
@@ -156,10 +143,7 @@ public final class Acceptor {
   /** All writes up to this {@link Effect.Persist#id()} are durable. */
   public void persisted(long id) {
     pendingBytes.persisted(id);
-    while (!pendingWrites.isEmpty() && pendingWrites.peek().id() <= id) {
-      Entry durable = pendingWrites.remove().entry();
-      pending.remove(durable.slot(), durable);
-    }
+    entries.persisted(id);
   }
 
   /**
@@ -169,7 +153,7 @@ public final class Acceptor {
   public boolean readsLog(Message message) {
     return message instanceof Message.Prepare
         || message instanceof Message.FetchAccepted
-        || message instanceof Message.Accept accept && mustReadLog(accept.slot());
+        || message instanceof Message.Accept accept && entries.mustReadLog(accept.slot());
   }
 
   /**
@@ -294,27 +278,9 @@ public final class Acceptor {
    * that are still being written: it is sent only after they are durable.
    */
   private Message.Promise promise(Message.Prepare prepare) {
-    List<Entry> durable = log.entries(prepare.from(), settings.partBytes());
-    long lastRead = durable.isEmpty() ? 0 : durable.get(durable.size() - 1).slot();
-    boolean whole = durable.isEmpty() || lastRead >= log.lastSlot();
-    TreeMap<Long, Entry> part = new TreeMap<>();
-    durable.forEach(entry -> part.put(entry.slot(), entry));
-    part.putAll(
-        whole
-            ? pending.tailMap(prepare.from(), true)
-            : pending.subMap(prepare.from(), true, lastRead, true));
-    List<Entry> reported = new ArrayList<>();
-    long next = whole ? 0 : lastRead + 1;
-    long bytes = 0;
-    for (Entry entry : part.tailMap(trimmedBelow, true).values()) {
-      if (bytes >= settings.partBytes()) {
-        next = entry.slot(); // while the disk is stalled, much may be pending
-        break;
-      }
-      reported.add(entry);
-      bytes += entry.value().length;
-    }
-    return new Message.Promise(prepare.ballot(), prepare.from(), reported, next, trimmedBelow);
+    LogOverlay.Part part = entries.read(prepare.from(), trimmedBelow, settings.partBytes());
+    return new Message.Promise(
+        prepare.ballot(), prepare.from(), part.entries(), part.next(), trimmedBelow);
   }
 
   private void accept(String from, Message.Accept accept, List<Effect> effects) {
@@ -332,7 +298,7 @@ public final class Acceptor {
       return;
     }
     Entry entry = new Entry(accept.slot(), ballot, accept.value());
-    Optional<Entry> held = held(accept.slot());
+    Optional<Entry> held = entries.at(accept.slot());
     if (held.isPresent() && held.get().ballot().equals(ballot)) {
       Invariant.check(
           Arrays.equals(held.get().value(), entry.value()),
@@ -356,20 +322,9 @@ public final class Acceptor {
       records.add(new DurableRecord.Promised(ballot));
     }
     records.add(new DurableRecord.Accepted(entry));
-    lastSlot = Math.max(lastSlot, entry.slot());
-    pending.put(entry.slot(), entry);
     long id = persist(records, votes(from, entry), effects);
     pendingBytes.add(id, bytes);
-    pendingWrites.add(new PendingWrite(id, entry));
-  }
-
-  private Optional<Entry> held(long slot) {
-    return mustReadLog(slot) ? log.entry(slot) : Optional.ofNullable(pending.get(slot));
-  }
-
-  /** Whether the entry at a slot, if there is one, must be read from the log. */
-  private boolean mustReadLog(long slot) {
-    return slot <= lastSlot && !pending.containsKey(slot);
+    entries.add(id, entry);
   }
 
   private List<Effect.Released> votes(String proposer, Entry entry) {

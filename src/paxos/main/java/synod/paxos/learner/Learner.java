@@ -1,11 +1,8 @@
 package synod.paxos.learner;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -29,22 +26,17 @@ import synod.paxos.ValueInspector;
  * time is passed in, as nanoseconds of any monotonic clock.
  */
 public final class Learner {
-  /**
-   * Limit on the bytes of buffered values that can't be applied yet. Beyond it the highest slots
-   * are dropped, and fetched later.
-   */
-  static final long MAX_HELD_BYTES = 12L << 20;
-
   /** The most values in one {@link Effect.Apply}. */
   static final int MAX_RUN = 256;
 
   private final String node;
-  private final boolean hasAcceptor;
   private final boolean hasProposer;
   private final PaxosSettings settings;
   private final ChosenLog log;
   private final Snapshots snapshots;
   private final ValueInspector values;
+  private final ValueBuffer buffer = new ValueBuffer();
+  private final CatchUp catchUp;
 
   /** The one that decides on the slot behind {@code applied}, unless {@code isEpochOver}. */
   private Configuration configuration;
@@ -59,25 +51,8 @@ public final class Learner {
    */
   private boolean isEpochOver;
 
-  /**
-   * Entries above {@code applied} that acceptors have accepted, with the highest ballot for each
-   * slot. They need not be chosen.
-   */
-  private final TreeMap<Long, Entry> accepted = new TreeMap<>();
-
-  /** Chosen values above {@code applied}. */
-  private final TreeMap<Long, byte[]> chosen = new TreeMap<>();
-
-  /** Slots known to be chosen at a ballot, or above it. */
-  private final TreeMap<Ballot, Range> notices = new TreeMap<>();
-
-  private long heldBytes;
-
   /** Invariant: state up to this slot is durable: it survives any crash except loss of the disk. */
   private long durable;
-
-  /** The snapshot that is being fetched; null if none is. */
-  private SnapshotTransfer transfer;
 
   private Ballot leader = Ballot.NONE;
 
@@ -85,33 +60,10 @@ public final class Learner {
    * The highest slot that a leader or another learner reported as chosen. It may lie in no notice's
    * range: slots below a leader's first one are chosen at ballots that it doesn't know.
    */
-  private long toldUpTo;
-
-  /** The roles to fetch missing values from, tried in turn from {@code source} on. */
-  private final List<Source> sources = new ArrayList<>();
-
-  private int source;
-
-  /**
-   * Whether this node's acceptor pushes its entries, so that a missing one is worth a short wait.
-   */
-  private boolean acceptorPushes;
-
-  /** When the fetch in flight times out; 0 if there is none. */
-  private long fetchDeadline;
-
-  /** Consecutive answers that brought nothing new. */
-  private int uselessAnswers;
-
-  /** Since when the next slot is missing; 0 if it isn't. */
-  private long missingSince;
+  private long reportedUpTo;
 
   private long announceAt;
   private long announcements;
-
-  private record Range(long from, long upTo) {}
-
-  private record Source(String node, Role role) {}
 
   /**
    * @param hasAcceptor whether this node runs an acceptor
@@ -132,7 +84,6 @@ public final class Learner {
       Snapshots snapshots,
       long now) {
     this.node = node;
-    this.hasAcceptor = hasAcceptor;
     this.hasProposer = hasProposer;
     this.configuration = configuration;
     this.values = values;
@@ -142,32 +93,7 @@ public final class Learner {
     this.snapshots = snapshots;
     this.durable = snapshots.newest().map(Snapshot::slot).orElse(0L);
     this.announceAt = now;
-    findSources();
-  }
-
-  private void findSources() {
-    sources.clear();
-    if (hasAcceptor) {
-      sources.add(new Source(node, Role.ACCEPTOR));
-    }
-    configuration.learners().stream()
-        .filter(this::isOther)
-        .forEach(peer -> sources.add(new Source(peer, Role.LEARNER)));
-    configuration.quorums().acceptors().stream()
-        .filter(this::isOther)
-        .forEach(peer -> sources.add(new Source(peer, Role.ACCEPTOR)));
-  }
-
-  private Source presentSource() {
-    return sources.get(Math.floorMod(source, sources.size()));
-  }
-
-  /** The place of a source among all of them; one that is missing is added until the epoch ends. */
-  private int placeOf(Source wanted) {
-    if (!sources.contains(wanted)) {
-      sources.add(wanted);
-    }
-    return sources.indexOf(wanted);
+    this.catchUp = new CatchUp(node, hasAcceptor, configuration, settings, snapshots);
   }
 
   /**
@@ -184,15 +110,9 @@ public final class Learner {
         applied);
     configuration = next;
     isEpochOver = false;
-    // While it is behind, it stays with its source: the machines of this epoch may be gone.
-    Optional<Source> last =
-        chosenUpTo() > applied && !sources.isEmpty()
-            ? Optional.of(presentSource())
-            : Optional.empty();
-    findSources();
-    last.ifPresent(kept -> source = placeOf(kept));
+    catchUp.enter(next, chosenUpTo() > applied);
     List<Effect> effects = new ArrayList<>();
-    tellProposer(effects);
+    reportToProposer(effects);
     advance(now, effects);
     return effects;
   }
@@ -207,8 +127,7 @@ public final class Learner {
 
   /** The highest slot known to be chosen. */
   public long chosenUpTo() {
-    long upTo = Math.max(applied, toldUpTo);
-    return chosen.isEmpty() ? upTo : Math.max(upTo, chosen.lastKey());
+    return Math.max(Math.max(applied, reportedUpTo), buffer.highestChosen());
   }
 
   /** The highest ballot that a leader was heard at. */
@@ -218,25 +137,17 @@ public final class Learner {
 
   /** When {@link #tick} is next due, if nothing else happens before. */
   public long wakeUpAt() {
-    long next = announceAt;
-    if (transfer != null) {
-      next = Math.min(next, transfer.repeatAt());
-    } else if (fetchDeadline != 0) {
-      next = Math.min(next, fetchDeadline);
-    } else if (missingSince != 0) {
-      next = Math.min(next, missingSince + pushTimeout());
-    }
-    return next;
+    return Math.min(announceAt, catchUp.wakeUpAt());
   }
 
   /** Handles a message from a role of the named node. */
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.AcceptedEntries entries) {
-      entries.entries().forEach(entry -> hold(entry, from));
+      entries.entries().forEach(entry -> holdAccepted(entry, from));
       advanceWithAnswer(now, effects);
     } else if (message instanceof Message.ChosenHere here) {
-      hold(here.slot(), here.value());
+      holdChosen(here.slot(), here.value());
       advance(now, effects);
     } else if (message instanceof Message.Chosen notice) {
       notice(notice, effects);
@@ -244,37 +155,29 @@ public final class Learner {
     } else if (message instanceof Message.ChosenValues values) {
       long slot = values.from();
       for (byte[] value : values.values()) {
-        hold(slot++, value);
+        holdChosen(slot++, value);
       }
       advanceWithAnswer(now, effects);
     } else if (message instanceof Message.FetchChosen fetch) {
       effects.add(toLearner(from, chosen(fetch.from())));
     } else if (message instanceof Message.SnapshotOffer offer) {
-      offered(from, offer.snapshot(), now, effects);
+      if (offer.snapshot().slot() > applied) {
+        catchUp.offered(from, offer.snapshot(), now, effects);
+      }
     } else if (message instanceof Message.FetchSnapshot fetch) {
       effects.add(toLearner(from, part(fetch)));
     } else if (message instanceof Message.SnapshotPart part) {
-      if (isCurrentTransfer(from, part.snapshot())) {
-        effects.addAll(transfer.part(part, now));
-      }
+      catchUp.part(from, part, now, effects);
     } else if (message instanceof Message.SnapshotGone gone) {
-      if (isCurrentTransfer(from, gone.snapshot())) {
-        drop("the peer no longer has it", effects);
+      if (catchUp.gone(from, gone.snapshot(), effects)) {
         fetchMissing(now, effects);
       }
     } else if (message instanceof Message.ProgressQuery && isOther(from)) {
       effects.add(new Effect.Send(from, Role.PROPOSER, progress()));
     } else if (message instanceof Message.ProgressQuery) {
-      tellProposer(effects);
-    } else if (message instanceof Message.Progress others) {
-      toldUpTo = Math.max(toldUpTo, others.highestChosen());
-      Source sender = new Source(from, Role.LEARNER);
-      if (isOther(from) && others.firstUnchosenSlot() > applied + 1 && !sources.contains(sender)) {
-        source = placeOf(sender); // a member of a later epoch
-      }
-      if (isOther(from) && others.highestChosen() < chosenUpTo()) {
-        effects.add(toLearner(from, progress()));
-      }
+      reportToProposer(effects);
+    } else if (message instanceof Message.Progress progress) {
+      reported(from, progress, effects);
       advance(now, effects);
     } else {
       throw new IllegalArgumentException("not for a learner: " + message);
@@ -291,18 +194,7 @@ public final class Learner {
       announceAt = now + settings.retransmitInterval().toNanos();
       announce(effects);
     }
-    if (fetchDeadline != 0 && now >= fetchDeadline) {
-      fetchDeadline = 0;
-      uselessAnswers = 0;
-      source++;
-    }
-    if (transfer != null && now >= transfer.repeatAt()) {
-      effects.addAll(transfer.repeat(now));
-      if (transfer.isGivenUp()) {
-        drop("no answer", effects);
-        source++;
-      }
-    }
+    catchUp.tick(now, effects);
     fetchMissing(now, effects);
     return effects;
   }
@@ -311,15 +203,15 @@ public final class Learner {
     if (!leader.equals(Ballot.NONE)) {
       effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
     }
-    tellProposer(effects);
+    reportToProposer(effects);
     // Acceptors forget the durable slot only when they restart.
     if (announcements++ % PaxosSettings.MAX_BACKOFF == 0) {
-      tellDurable(effects);
-      tellOthers(effects);
+      reportDurable(effects);
+      reportToPeers(effects);
     }
   }
 
-  private void tellProposer(List<Effect> effects) {
+  private void reportToProposer(List<Effect> effects) {
     if (hasProposer && !isEpochOver) {
       Message progress = new Message.Progress(applied + 1, chosenUpTo(), configuration);
       effects.add(new Effect.Send(node, Role.PROPOSER, progress));
@@ -330,7 +222,7 @@ public final class Learner {
    * A learner that has missed a leader's notices hears in this way of more to fetch, although
    * nobody may lead, or those who lead may not know this node. One that is further answers.
    */
-  private void tellOthers(List<Effect> effects) {
+  private void reportToPeers(List<Effect> effects) {
     configuration.learners().stream()
         .filter(this::isOther)
         .forEach(learner -> effects.add(toLearner(learner, progress())));
@@ -340,7 +232,7 @@ public final class Learner {
     return new Message.Progress(applied + 1, chosenUpTo());
   }
 
-  private void tellDurable(List<Effect> effects) {
+  private void reportDurable(List<Effect> effects) {
     if (durable > 0 && !isEpochOver) {
       Message report = new Message.Durable(durable, configuration.epoch());
       for (String acceptor : configuration.quorums().acceptors()) {
@@ -354,72 +246,35 @@ public final class Learner {
       leader = notice.ballot();
       effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
     }
-    toldUpTo = Math.max(toldUpTo, notice.upTo());
+    reportedUpTo = Math.max(reportedUpTo, notice.upTo());
     if (notice.upTo() > applied && notice.upTo() >= notice.from()) {
-      notices.merge(
-          notice.ballot(),
-          new Range(notice.from(), notice.upTo()),
-          (old, now) -> new Range(old.from(), Math.max(old.upTo(), now.upTo())));
+      buffer.addNotice(notice);
     }
   }
 
-  private void hold(Entry entry, String from) {
-    if (entry.slot() <= applied) {
-      return;
+  private void reported(String from, Message.Progress progress, List<Effect> effects) {
+    reportedUpTo = Math.max(reportedUpTo, progress.highestChosen());
+    if (isOther(from) && progress.firstUnchosenSlot() > applied + 1) {
+      catchUp.peerIsAhead(from);
     }
-    if (from.equals(node)) {
-      acceptorPushes = true;
-    }
-    Entry old = accepted.get(entry.slot());
-    if (old == null || entry.ballot().isAbove(old.ballot())) {
-      accepted.put(entry.slot(), entry);
-      heldBytes += entry.value().length - (old == null ? 0 : old.value().length);
-      dropExcess();
+    if (isOther(from) && progress.highestChosen() < chosenUpTo()) {
+      effects.add(toLearner(from, progress()));
     }
   }
 
-  private void hold(long slot, byte[] value) {
-    if (slot <= applied) {
-      return;
-    }
-    byte[] known = chosen.putIfAbsent(slot, value);
-    Invariant.check(
-        known == null || Arrays.equals(known, value), "two values chosen at slot %d", slot);
-    if (known == null) {
-      heldBytes += value.length;
-      dropExcess();
-    }
-  }
-
-  private void dropExcess() {
-    while (heldBytes > MAX_HELD_BYTES && accepted.size() + chosen.size() > 1) {
-      long highestAccepted = accepted.isEmpty() ? 0 : accepted.lastKey();
-      long highestChosen = chosen.isEmpty() ? 0 : chosen.lastKey();
-      heldBytes -=
-          highestAccepted >= highestChosen
-              ? accepted.pollLastEntry().getValue().value().length
-              : chosen.pollLastEntry().getValue().length;
-    }
-  }
-
-  /** The value chosen at a slot, or null if this learner can't tell. */
-  private byte[] valueAt(long slot) {
-    byte[] known = chosen.get(slot);
-    if (known != null) {
-      return known;
-    }
-    Entry entry = accepted.get(slot);
-    if (entry == null) {
-      return null;
-    }
-    // An entry of that ballot or a higher one can only hold the chosen value (§2.2, P2c). A lower
-    // one may not.
-    for (Map.Entry<Ballot, Range> notice : notices.headMap(entry.ballot(), true).entrySet()) {
-      if (notice.getValue().from() <= slot && slot <= notice.getValue().upTo()) {
-        return entry.value();
+  private void holdAccepted(Entry entry, String from) {
+    if (entry.slot() > applied) {
+      if (from.equals(node)) {
+        catchUp.localAcceptorPushed();
       }
+      buffer.addAccepted(entry);
     }
-    return null;
+  }
+
+  private void holdChosen(long slot, byte[] value) {
+    if (slot > applied) {
+      buffer.addChosen(slot, value);
+    }
   }
 
   private void advance(long now, List<Effect> effects) {
@@ -430,7 +285,7 @@ public final class Learner {
   private void applyKnown(List<Effect> effects) {
     List<byte[]> run = new ArrayList<>();
     long first = applied + 1;
-    byte[] value = valueAt(first);
+    byte[] value = buffer.chosenAt(first);
     while (value != null && !isEpochOver) {
       run.add(value);
       isEpochOver = values.endsEpoch(value, configuration.epoch());
@@ -439,7 +294,7 @@ public final class Learner {
         run = new ArrayList<>();
         first = applied + 1;
       }
-      value = valueAt(first + run.size());
+      value = buffer.chosenAt(first + run.size());
     }
     if (!run.isEmpty()) {
       apply(first, run, effects);
@@ -451,21 +306,8 @@ public final class Learner {
     applied += run.size();
     effects.add(new Effect.Apply(first, run));
     effects.add(new Effect.Publish(new ProtocolEvent.SlotsApplied(first, applied)));
-    forget();
-    if (transfer != null && transfer.snapshot().slot() <= applied) {
-      drop("the log caught up first", effects);
-    }
-    missingSince = 0;
-  }
-
-  private void forget() {
-    while (!accepted.isEmpty() && accepted.firstKey() <= applied) {
-      heldBytes -= accepted.pollFirstEntry().getValue().value().length;
-    }
-    while (!chosen.isEmpty() && chosen.firstKey() <= applied) {
-      heldBytes -= chosen.pollFirstEntry().getValue().length;
-    }
-    notices.values().removeIf(range -> range.upTo() <= applied);
+    buffer.discardUpTo(applied);
+    catchUp.applied(applied, effects);
   }
 
   // Snapshots
@@ -480,7 +322,7 @@ public final class Learner {
     List<Effect> effects = new ArrayList<>();
     effects.add(
         new Effect.Publish(new ProtocolEvent.SnapshotTaken(snapshot.slot(), snapshot.bytes())));
-    tellDurable(effects);
+    reportDurable(effects);
     return effects;
   }
 
@@ -488,23 +330,17 @@ public final class Learner {
    * Whether this is the snapshot that is being fetched, not one that an earlier incarnation was.
    */
   public boolean isFetching(Snapshot snapshot) {
-    return transfer != null && transfer.snapshot().equals(snapshot);
+    return catchUp.isFetching(snapshot);
   }
 
   /** The snapshot being fetched is durable up to this byte. */
   public List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
-    return isFetching(snapshot) ? transfer.kept(upTo, now) : List.of();
+    return catchUp.snapshotKept(snapshot, upTo, now);
   }
 
   /** The fetched snapshot could not be stored or installed, and nothing of it is left. */
   public List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {
-    List<Effect> effects = new ArrayList<>();
-    if (isFetching(snapshot)) {
-      drop(reason, effects);
-      source++;
-      fetchDeadline = now + settings.retransmitInterval().toNanos();
-    }
-    return effects;
+    return catchUp.snapshotFailed(snapshot, reason, now);
   }
 
   private Message chosen(long from) {
@@ -524,32 +360,6 @@ public final class Learner {
         .orElseGet(() -> new Message.SnapshotGone(fetch.snapshot()));
   }
 
-  private void offered(String peer, Snapshot snapshot, long now, List<Effect> effects) {
-    if (transfer != null || snapshot.slot() <= applied) {
-      return;
-    }
-    long kept = snapshots.kept(snapshot);
-    transfer = new SnapshotTransfer(peer, snapshot, kept, settings);
-    fetchDeadline = 0;
-    uselessAnswers = 0;
-    effects.add(
-        new Effect.Publish(
-            new ProtocolEvent.SnapshotFetched(snapshot.slot(), snapshot.bytes(), kept, peer)));
-    effects.addAll(transfer.advance(now));
-  }
-
-  private boolean isCurrentTransfer(String peer, Snapshot snapshot) {
-    return transfer != null && transfer.peer().equals(peer) && transfer.snapshot().equals(snapshot);
-  }
-
-  private void drop(String reason, List<Effect> effects) {
-    effects.add(
-        new Effect.Publish(
-            new ProtocolEvent.SnapshotDropped(
-                transfer.snapshot().slot(), transfer.peer(), reason)));
-    transfer = null;
-  }
-
   // Catching up
 
   /**
@@ -559,43 +369,16 @@ public final class Learner {
   private void advanceWithAnswer(long now, List<Effect> effects) {
     long before = applied;
     applyKnown(effects);
-    if (applied > before) {
-      uselessAnswers = 0;
-      fetchDeadline = 0;
-    } else if (fetchDeadline != 0 && ++uselessAnswers < sources.size()) {
-      source++;
-      fetchDeadline = 0;
-    } // else no source could help: the next round starts when this fetch times out
+    catchUp.answered(applied > before);
     fetchMissing(now, effects);
   }
 
   private void fetchMissing(long now, List<Effect> effects) {
     if (chosenUpTo() <= applied || isEpochOver) {
-      missingSince = 0;
-      return;
+      catchUp.nothingMissing();
+    } else {
+      catchUp.fetch(applied + 1, now, effects);
     }
-    if (missingSince == 0) {
-      missingSince = now;
-    }
-    boolean awaitsPush = acceptorPushes && now - missingSince < pushTimeout();
-    if (transfer != null || fetchDeadline != 0 || awaitsPush || sources.isEmpty()) {
-      return;
-    }
-    acceptorPushes = false;
-    fetchDeadline = now + settings.retransmitInterval().toNanos();
-    long from = applied + 1;
-    Source next = presentSource();
-    Message question =
-        next.role() == Role.LEARNER
-            ? new Message.FetchChosen(from)
-            : new Message.FetchAccepted(from);
-    effects.add(new Effect.Send(next.node(), next.role(), question));
-    effects.add(new Effect.Publish(new ProtocolEvent.CatchingUp(from, next.node())));
-  }
-
-  /** How long to wait for this node's acceptor to push a value that is known to be chosen. */
-  private long pushTimeout() {
-    return settings.retransmitInterval().toNanos() / 2;
   }
 
   private static Effect.Send toLearner(String to, Message message) {

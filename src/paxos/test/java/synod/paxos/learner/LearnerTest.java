@@ -242,7 +242,7 @@ class LearnerTest {
 
   @Test
   void valuesBeyondTheBoundAreDroppedFromTheEndAndFetchedLater() {
-    byte[] large = new byte[(int) Learner.MAX_HELD_BYTES / 8];
+    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
     for (long slot = 12; slot >= 2; slot--) {
       receive("a", new Message.ChosenHere(slot, large));
     }
@@ -256,7 +256,7 @@ class LearnerTest {
 
   @Test
   void appliedValuesFreeBufferSpace() {
-    byte[] large = new byte[(int) Learner.MAX_HELD_BYTES / 8];
+    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
     chosen(HIGH, 1, 1_000);
     for (long slot = 1; slot <= 20; slot++) {
       receive("a", new Message.ChosenHere(slot, large));
@@ -272,7 +272,7 @@ class LearnerTest {
 
   @Test
   void anEntryThatReplacesAnotherTakesItsBufferSpace() {
-    byte[] large = new byte[(int) Learner.MAX_HELD_BYTES / 8 * 3];
+    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8 * 3];
     for (Ballot ballot : List.of(LOW, MIDDLE, HIGH)) {
       receive("a", new Message.AcceptedEntries(List.of(new Entry(2, ballot, large))));
     }

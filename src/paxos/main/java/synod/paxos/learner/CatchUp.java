@@ -1,0 +1,266 @@
+package synod.paxos.learner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+
+/**
+ * Fetches the chosen values that a learner lacks. It asks one source at a time: the local acceptor,
+ * then the other learners, then the other acceptors. If a peer offers a snapshot instead of values,
+ * a {@link SnapshotTransfer} fetches it.
+ */
+final class CatchUp {
+  private final String node;
+  private final boolean hasAcceptor;
+  private final PaxosSettings settings;
+  private final Snapshots snapshots;
+
+  /** The roles to fetch from. They are tried in turn, starting at index {@code source}. */
+  private final List<Source> sources = new ArrayList<>();
+
+  private int source;
+
+  /**
+   * Whether the local acceptor is pushing its entries, so that a missing entry is worth a short
+   * wait.
+   */
+  private boolean acceptorPushes;
+
+  /** When the fetch in flight times out; 0 if there is none. */
+  private long fetchDeadline;
+
+  /** The number of consecutive answers that brought nothing new. */
+  private int uselessAnswers;
+
+  /** When the next slot was first found missing; 0 if it is not missing. */
+  private long missingSince;
+
+  /** Null unless a snapshot is being fetched. */
+  private SnapshotTransfer transfer;
+
+  private record Source(String node, Role role) {}
+
+  CatchUp(
+      String node,
+      boolean hasAcceptor,
+      Configuration configuration,
+      PaxosSettings settings,
+      Snapshots snapshots) {
+    this.node = node;
+    this.hasAcceptor = hasAcceptor;
+    this.settings = settings;
+    this.snapshots = snapshots;
+    findSources(configuration);
+  }
+
+  // Sources
+
+  /**
+   * Switches to the members of the next epoch. A learner that is still behind keeps its current
+   * source, because the members of that epoch may be gone by now.
+   */
+  void enter(Configuration next, boolean isBehind) {
+    Optional<Source> kept =
+        isBehind && !sources.isEmpty() ? Optional.of(currentSource()) : Optional.empty();
+    findSources(next);
+    kept.ifPresent(this::select);
+  }
+
+  /**
+   * Switches to a learner that is ahead if it is unknown, which means that it belongs to a later
+   * epoch.
+   */
+  void peerIsAhead(String peer) {
+    Source sender = new Source(peer, Role.LEARNER);
+    if (!sources.contains(sender)) {
+      select(sender);
+    }
+  }
+
+  private void findSources(Configuration configuration) {
+    sources.clear();
+    if (hasAcceptor) {
+      sources.add(new Source(node, Role.ACCEPTOR));
+    }
+    addPeers(configuration.learners(), Role.LEARNER);
+    addPeers(configuration.quorums().acceptors(), Role.ACCEPTOR);
+  }
+
+  private void addPeers(Set<String> nodes, Role role) {
+    nodes.stream()
+        .filter(peer -> !peer.equals(node))
+        .forEach(peer -> sources.add(new Source(peer, role)));
+  }
+
+  private Source currentSource() {
+    return sources.get(Math.floorMod(source, sources.size()));
+  }
+
+  /** Makes a source the current one. An unknown source is added until the epoch ends. */
+  private void select(Source wanted) {
+    if (!sources.contains(wanted)) {
+      sources.add(wanted);
+    }
+    source = sources.indexOf(wanted);
+  }
+
+  // Values
+
+  /**
+   * Asks the current source for the values from a missing slot on, unless they are already
+   * expected.
+   */
+  void fetch(long from, long now, List<Effect> effects) {
+    if (missingSince == 0) {
+      missingSince = now;
+    }
+    boolean awaitsPush = acceptorPushes && now - missingSince < pushTimeout();
+    if (transfer != null || fetchDeadline != 0 || awaitsPush || sources.isEmpty()) {
+      return;
+    }
+    acceptorPushes = false;
+    fetchDeadline = now + settings.retransmitInterval().toNanos();
+    Source next = currentSource();
+    Message request =
+        next.role() == Role.LEARNER
+            ? new Message.FetchChosen(from)
+            : new Message.FetchAccepted(from);
+    effects.add(new Effect.Send(next.node(), next.role(), request));
+    effects.add(new Effect.Publish(new ProtocolEvent.CatchingUp(from, next.node())));
+  }
+
+  void nothingMissing() {
+    missingSince = 0;
+  }
+
+  void localAcceptorPushed() {
+    acceptorPushes = true;
+  }
+
+  /**
+   * Handles a possible answer to the fetch in flight. If it did not help, the next source is
+   * selected.
+   */
+  void answered(boolean helped) {
+    if (helped) {
+      uselessAnswers = 0;
+      fetchDeadline = 0;
+    } else if (fetchDeadline != 0 && ++uselessAnswers < sources.size()) {
+      source++;
+      fetchDeadline = 0;
+    } // Otherwise no source could help, and the next round starts when this fetch times out.
+  }
+
+  /** Records that the learner has applied every slot up to this one. */
+  void applied(long slot, List<Effect> effects) {
+    if (transfer != null && transfer.snapshot().slot() <= slot) {
+      drop("the log caught up first", effects);
+    }
+    missingSince = 0;
+  }
+
+  /** When {@link #tick} or {@link #fetch} is next due; {@link Long#MAX_VALUE} if neither is. */
+  long wakeUpAt() {
+    if (transfer != null) {
+      return transfer.repeatAt();
+    }
+    if (fetchDeadline != 0) {
+      return fetchDeadline;
+    }
+    return missingSince != 0 ? missingSince + pushTimeout() : Long.MAX_VALUE;
+  }
+
+  /** Moves on to the next source if the current source has timed out. */
+  void tick(long now, List<Effect> effects) {
+    if (fetchDeadline != 0 && now >= fetchDeadline) {
+      fetchDeadline = 0;
+      uselessAnswers = 0;
+      source++;
+    }
+    if (transfer != null && now >= transfer.repeatAt()) {
+      effects.addAll(transfer.repeat(now));
+      if (transfer.isGivenUp()) {
+        drop("no answer", effects);
+        source++;
+      }
+    }
+  }
+
+  /** How long to wait for the local acceptor to push a value that is known to be chosen. */
+  private long pushTimeout() {
+    return settings.retransmitInterval().toNanos() / 2;
+  }
+
+  // Snapshots
+
+  /** Starts to fetch a snapshot, unless a transfer is already running. */
+  void offered(String peer, Snapshot snapshot, long now, List<Effect> effects) {
+    if (transfer != null) {
+      return;
+    }
+    long kept = snapshots.kept(snapshot);
+    transfer = new SnapshotTransfer(peer, snapshot, kept, settings);
+    fetchDeadline = 0;
+    uselessAnswers = 0;
+    effects.add(
+        new Effect.Publish(
+            new ProtocolEvent.SnapshotFetched(snapshot.slot(), snapshot.bytes(), kept, peer)));
+    effects.addAll(transfer.advance(now));
+  }
+
+  void part(String peer, Message.SnapshotPart part, long now, List<Effect> effects) {
+    if (isFetchingFrom(peer, part.snapshot())) {
+      effects.addAll(transfer.part(part, now));
+    }
+  }
+
+  /**
+   * Handles a peer's report that it has deleted a snapshot, and returns whether this ended the
+   * transfer.
+   */
+  boolean gone(String peer, Snapshot snapshot, List<Effect> effects) {
+    boolean isCurrent = isFetchingFrom(peer, snapshot);
+    if (isCurrent) {
+      drop("the peer no longer has it", effects);
+    }
+    return isCurrent;
+  }
+
+  List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
+    return isFetching(snapshot) ? transfer.kept(upTo, now) : List.of();
+  }
+
+  List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {
+    List<Effect> effects = new ArrayList<>();
+    if (isFetching(snapshot)) {
+      drop(reason, effects);
+      source++;
+      fetchDeadline = now + settings.retransmitInterval().toNanos();
+    }
+    return effects;
+  }
+
+  boolean isFetching(Snapshot snapshot) {
+    return transfer != null && transfer.snapshot().equals(snapshot);
+  }
+
+  private boolean isFetchingFrom(String peer, Snapshot snapshot) {
+    return isFetching(snapshot) && transfer.peer().equals(peer);
+  }
+
+  private void drop(String reason, List<Effect> effects) {
+    effects.add(
+        new Effect.Publish(
+            new ProtocolEvent.SnapshotDropped(
+                transfer.snapshot().slot(), transfer.peer(), reason)));
+    transfer = null;
+  }
+}

@@ -1,0 +1,104 @@
+package synod.paxos.learner;
+
+import java.util.Arrays;
+import java.util.TreeMap;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+
+/**
+ * The values that a learner has received but not yet applied, and what it knows about which of them
+ * are chosen ("Paxos Made Simple" §2.3).
+ */
+final class ValueBuffer {
+  /**
+   * Limit on the bytes of buffered values. Beyond it, the highest slots are dropped and fetched
+   * again later.
+   */
+  static final long MAX_BYTES = 12L << 20;
+
+  /** The accepted entry with the highest ballot for each slot. These entries need not be chosen. */
+  private final TreeMap<Long, Entry> accepted = new TreeMap<>();
+
+  /** The values known to be chosen, by slot. */
+  private final TreeMap<Long, byte[]> chosen = new TreeMap<>();
+
+  /** For each ballot, the slots that its leader has announced as chosen. */
+  private final TreeMap<Ballot, Range> notices = new TreeMap<>();
+
+  private long bytes;
+
+  private record Range(long from, long upTo) {}
+
+  void addAccepted(Entry entry) {
+    Entry old = accepted.get(entry.slot());
+    if (old == null || entry.ballot().isAbove(old.ballot())) {
+      accepted.put(entry.slot(), entry);
+      bytes += entry.value().length - (old == null ? 0 : old.value().length);
+      dropExcess();
+    }
+  }
+
+  void addChosen(long slot, byte[] value) {
+    byte[] known = chosen.putIfAbsent(slot, value);
+    Invariant.check(
+        known == null || Arrays.equals(known, value), "two values chosen at slot %d", slot);
+    if (known == null) {
+      bytes += value.length;
+      dropExcess();
+    }
+  }
+
+  void addNotice(Message.Chosen notice) {
+    notices.merge(
+        notice.ballot(),
+        new Range(notice.from(), notice.upTo()),
+        (old, now) -> new Range(old.from(), Math.max(old.upTo(), now.upTo())));
+  }
+
+  /** The highest slot passed to {@link #addChosen} that is still buffered; 0 if there is none. */
+  long highestChosen() {
+    return chosen.isEmpty() ? 0 : chosen.lastKey();
+  }
+
+  /** The value chosen at a slot, or null if it is unknown. */
+  byte[] chosenAt(long slot) {
+    byte[] known = chosen.get(slot);
+    if (known != null) {
+      return known;
+    }
+    Entry entry = accepted.get(slot);
+    if (entry == null) {
+      return null;
+    }
+    // If a slot is chosen at some ballot, every entry of that ballot or a higher one holds the
+    // chosen value (§2.2, P2b). An entry of a lower ballot may hold a different value.
+    for (Range range : notices.headMap(entry.ballot(), true).values()) {
+      if (range.from() <= slot && slot <= range.upTo()) {
+        return entry.value();
+      }
+    }
+    return null;
+  }
+
+  void discardUpTo(long slot) {
+    while (!accepted.isEmpty() && accepted.firstKey() <= slot) {
+      bytes -= accepted.pollFirstEntry().getValue().value().length;
+    }
+    while (!chosen.isEmpty() && chosen.firstKey() <= slot) {
+      bytes -= chosen.pollFirstEntry().getValue().length;
+    }
+    notices.values().removeIf(range -> range.upTo() <= slot);
+  }
+
+  private void dropExcess() {
+    while (bytes > MAX_BYTES && accepted.size() + chosen.size() > 1) {
+      long highestAccepted = accepted.isEmpty() ? 0 : accepted.lastKey();
+      bytes -=
+          highestAccepted >= highestChosen()
+              ? accepted.pollLastEntry().getValue().value().length
+              : chosen.pollLastEntry().getValue().length;
+    }
+  }
+}
