@@ -4,18 +4,18 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * A proposal number ("Paxos Made Simple" §2.2): totally ordered, and never used by two proposers or
- * twice by one.
+ * A proposal number ("Paxos Made Simple" §2.2). Ballots are totally ordered, and no ballot is used
+ * by two proposers or twice by the same proposer.
  *
- * <p>It belongs to one epoch, whose {@link Configuration} alone is asked for promises and votes.
- * Epochs come first in the order, so that whatever an earlier configuration left in an acceptor is
- * below every ballot of a later one.
+ * <p>A ballot belongs to one epoch, and only that epoch's {@link Configuration} is asked for
+ * promises and votes. Ballots are ordered by epoch first, so whatever an earlier configuration left
+ * in an acceptor is below every ballot of a later configuration.
  *
- * <p>{@code round} is made durable before its first use; {@code incarnation} is a fresh random
- * value for each start of the proposer's process, so that even a proposer that lost its disk can't
- * repeat a ballot.
+ * <p>{@code round} is made durable before its first use. {@code incarnation} is a new random value
+ * for each start of the proposer's process, so even a proposer that has lost its disk cannot repeat
+ * a ballot.
  *
- * @param epoch the number of the configuration that it asks
+ * @param epoch the number of the configuration that votes on this ballot
  * @param round the campaign's number, at least 1 for a real ballot
  * @param proposer the name of the node whose proposer owns this ballot
  * @param incarnation distinguishes restarts of the same proposer
@@ -53,7 +53,10 @@ public record Ballot(long epoch, long round, String proposer, long incarnation)
     return compareTo(other) > 0;
   }
 
-  /** The form used in logs and events: {@code round.proposer}, behind {@code epoch:} from 1 on. */
+  /**
+   * The form used in logs and events: {@code round.proposer}, prefixed by {@code epoch:} after
+   * epoch 0.
+   */
   @Override
   public String toString() {
     return (epoch > 0 ? epoch + ":" : "") + round + "." + (proposer.isEmpty() ? "-" : proposer);

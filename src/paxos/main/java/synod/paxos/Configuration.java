@@ -8,19 +8,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The members of one epoch: who decides on the slots from one on, until a chosen value ends the
- * epoch. Names are sorted, so that messages are sent in the same order in every run.
+ * The members of one epoch. They decide every slot from {@code from} until a chosen value ends the
+ * epoch (compare the end of "Paxos Made Simple" §3). Names are sorted, so that messages are sent in
+ * the same order in every run.
  *
- * <p>Invariant: epoch and configuration at a slot are a function of the chosen log below it. So all
- * nodes agree on them, and each slot is decided by the ballots of one epoch alone.
+ * <p>Invariant: the epoch and configuration of a slot are a function of the chosen log below it.
+ * All nodes therefore agree on them, and each slot is decided by the ballots of a single epoch.
  *
- * @param epoch 0 for the members that the cluster was formed with
+ * @param epoch 0 for the cluster's initial members
  * @param from the first slot of the epoch
- * @param disks the ids of the acceptors' disks. Another disk under the same name has no vote, as it
- *     lacks what the first one promised. Empty as long as the members are those that the cluster
- *     was formed with: there {@link synod.paxos.acceptor.Formation} sees to that
+ * @param disks the ID of each acceptor's disk. A different disk under the same node name may not
+ *     vote, because it lacks the promises of the original disk. Empty while the cluster has its
+ *     initial members, for which {@link synod.paxos.acceptor.Formation} enforces the same rule
  * @param proposers the nodes that may lead
- * @param learners the nodes that leaders tell what is chosen
+ * @param learners the nodes that the leader notifies of chosen slots
  */
 public record Configuration(
     long epoch,
@@ -48,7 +49,7 @@ public record Configuration(
         new TreeSet<>(learners));
   }
 
-  /** Whether a node's acceptor votes in this epoch with the disk that the node has. */
+  /** Whether a node's acceptor may vote in this epoch with the given disk. */
   public boolean admits(String node, String disk) {
     return quorums.acceptors().contains(node) && disk.equals(disks.getOrDefault(node, disk));
   }

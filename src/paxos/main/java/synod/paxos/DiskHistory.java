@@ -9,16 +9,19 @@ import java.util.List;
  * @param marks the last mark of each process that has used the disk, in order
  */
 public record DiskHistory(List<Mark> marks) {
-  /** Processes that are remembered. Marks of earlier ones count as held by every disk. */
+  /**
+   * The number of processes remembered. Every disk is assumed to hold the marks of earlier
+   * processes.
+   */
   public static final int PROCESSES = 50;
 
   /** A disk that was never marked. */
   public static final DiskHistory NONE = new DiskHistory(List.of());
 
   /**
-   * @param number higher with each mark of the same disk, from 1
-   * @param process random for each process: it tells apart the marks of two copies of one disk that
-   *     were both used
+   * @param number starts at 1 and increases with each mark on the same disk
+   * @param process a random number for each process, which distinguishes the marks on two copies of
+   *     a disk that were both used
    */
   public record Mark(long number, long process) {}
 
@@ -31,7 +34,7 @@ public record DiskHistory(List<Mark> marks) {
     return marks.isEmpty() ? new Mark(0, 0) : marks.get(marks.size() - 1);
   }
 
-  /** This history after the next mark, made by this process. */
+  /** Returns this history with a new mark by the given process. */
   public DiskHistory markedBy(long process) {
     List<Mark> next = new ArrayList<>(marks);
     if (latest().process() == process) {
@@ -41,7 +44,7 @@ public record DiskHistory(List<Mark> marks) {
     return new DiskHistory(next.subList(Math.max(0, next.size() - PROCESSES), next.size()));
   }
 
-  /** Whether a disk with this history has ever held the other's latest mark. */
+  /** Whether a disk with this history has ever held the latest mark of the other history. */
   public boolean continues(DiskHistory other) {
     Mark mark = other.latest();
     for (int i = 0; i < marks.size(); i++) {

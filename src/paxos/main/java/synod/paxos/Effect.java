@@ -2,7 +2,10 @@ package synod.paxos;
 
 import java.util.List;
 
-/** An action that a core asks its shell to carry out. The order given matters. */
+/**
+ * An action that a role asks its caller to carry out. Effects must be carried out in the order
+ * returned.
+ */
 public sealed interface Effect {
   /** An effect that can wait until a write is durable: see {@link Persist}. */
   sealed interface Released extends Effect {}
@@ -14,11 +17,12 @@ public sealed interface Effect {
   record Send(String node, Role role, Message message) implements Released {}
 
   /**
-   * Write records to stable storage in one atomic batch and, once they and all earlier ones <em>are
-   * durable</em>, carry out the effects that they release. There is no other way to send a reply
-   * that depends on a record. With no records the release waits for the earlier writes alone.
+   * Write records to stable storage in one atomic batch, and carry out the {@code release} effects
+   * once this write and all earlier writes <em>are durable</em>. This is the only way to send a
+   * reply that depends on a record ("Paxos Made Simple" §2.5). If there are no records, the release
+   * waits only for the earlier writes.
    *
-   * @param id increases by one with each write of a core; to be reported back to the core on
+   * @param id increases by one with each write of a role; the caller reports it back to the role on
    *     completion
    */
   record Persist(long id, List<DurableRecord> records, List<Released> release) implements Effect {
@@ -31,20 +35,20 @@ public sealed interface Effect {
   /**
    * Apply chosen values to the state machine.
    *
-   * @param firstSlot the slot of the first value; the others follow without a gap
+   * @param firstSlot the slot of the first value; the remaining values follow without a gap
    */
   record Apply(long firstSlot, List<byte[]> values) implements Effect {}
 
   /**
-   * Append bytes to the stored part of the snapshot being fetched, and tell the core when they are
-   * durable: {@link synod.paxos.learner.Learner#snapshotKept} or {@link
+   * Append bytes to the stored part of the snapshot being fetched, then call {@link
+   * synod.paxos.learner.Learner#snapshotKept} once they are durable, or {@link
    * synod.paxos.learner.Learner#snapshotFailed}.
    */
   record KeepSnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Effect {}
 
   /**
    * The whole snapshot is stored: verify it and replace the state machine's state with it. That
-   * ends this incarnation of the core, unless it {@linkplain
+   * ends this incarnation of the learner, unless the installation {@linkplain
    * synod.paxos.learner.Learner#snapshotFailed fails}.
    */
   record InstallSnapshot(Snapshot snapshot) implements Effect {}

@@ -6,10 +6,10 @@ import java.util.Objects;
 /**
  * An accepted proposal for one slot: a value and the ballot it was proposed at.
  *
- * @param value opaque bytes; empty for a no-op. Shared, never written to.
+ * @param value opaque bytes; empty for a no-op. The array is shared and must not be modified.
  */
 public record Entry(long slot, Ballot ballot, byte[] value) {
-  /** The value that fills a gap. */
+  /** The value that fills a gap in the log ("Paxos Made Simple" §3). */
   public static final byte[] NO_OP = new byte[0];
 
   public Entry {

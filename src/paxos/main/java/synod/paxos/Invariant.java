@@ -3,8 +3,8 @@ package synod.paxos;
 import java.util.Locale;
 
 /**
- * Assertions that stay on in production: a violation stops the role before it sends anything that
- * rests on it.
+ * Assertions that stay enabled in production. A violation stops the role before it sends anything
+ * based on the invalid state.
  */
 public final class Invariant {
   private Invariant() {}

@@ -1,6 +1,6 @@
 package synod.paxos;
 
-/** A violated safety invariant. The role that finds it stops for good: it is never restarted. */
+/** A violated safety invariant. The role that detects it stops and is never restarted. */
 public final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

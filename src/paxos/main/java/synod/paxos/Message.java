@@ -3,80 +3,84 @@ package synod.paxos;
 import java.util.List;
 
 /**
- * The messages that roles exchange. Any of them may be lost, delayed, duplicated or reordered; none
- * may be forged. Values and submissions are opaque bytes and shared: nobody writes to them.
+ * The messages that roles exchange. A message may be lost, delayed, duplicated or reordered, but
+ * not forged ("Paxos Made Simple" §2.1). Values and submissions are opaque byte arrays that are
+ * shared and must not be modified.
  */
 public sealed interface Message {
 
   // Phase 1 ("Paxos Made Simple" §2.2, for all slots at once: §3)
 
   /**
-   * Phase 1a: asks for a promise and for the entries accepted from a slot on. Sent again with a
-   * higher {@code from}, also by a leader that recovers a long log, for the next part of them.
+   * Phase 1a: asks for a promise and for the entries accepted at or after slot {@code from}. To get
+   * the next part of a long log, a candidate or leader sends it again with a higher {@code from}.
    */
   record Prepare(Ballot ballot, long from) implements Message {}
 
   /**
-   * Phase 1b: one part of a promise, which holds the acceptor's entries in {@code [from, next)}.
+   * Phase 1b: one part of a promise, with the acceptor's entries in {@code [from, next)}.
    *
-   * @param next where the next part begins; 0 if this is the last, so that nothing is accepted from
-   *     {@code from} on but these entries
-   * @param trimmedBelow every slot below is chosen and its entry may be deleted: a missing entry
-   *     there doesn't mean that none was accepted. At least as recent as the entries; 1 if nothing
-   *     was ever trimmed
+   * @param next the slot at which the next part begins; 0 if this is the last part, in which case
+   *     the acceptor has no other entries at or after {@code from}
+   * @param trimmedBelow every slot below this one is chosen and its entry may have been deleted, so
+   *     a missing entry there does not mean that none was accepted. At least as recent as the
+   *     entries; 1 if nothing was ever trimmed
    */
   record Promise(Ballot ballot, long from, List<Entry> entries, long next, long trimmedBelow)
       implements Message {}
 
   // Phase 2
 
-  /** Phase 2a. */
+  /** Phase 2a: asks an acceptor to accept a value for a slot. */
   record Accept(Ballot ballot, long slot, byte[] value) implements Message {}
 
-  /** Phase 2b: the entry is durable. */
+  /** Phase 2b: the acceptor's vote. The accepted entry is durable. */
   record Accepted(Ballot ballot, long slot) implements Message {}
 
   /**
-   * No vote: the slot of this accept lies below the acceptor's trim point, so it is chosen, at
-   * whatever ballot. Nothing was stored.
+   * The reply to an accept whose slot is below the acceptor's trim point, and thus already chosen
+   * at some ballot. It is not a vote, and nothing was stored.
    */
   record Trimmed(Ballot ballot, long slot, long trimmedBelow) implements Message {}
 
-  /** The acceptor has promised a higher ballot than the message's. */
+  /** The acceptor has promised a higher ballot than that of the request. */
   record Rejected(Ballot ballot, Ballot promised) implements Message {}
 
   // Leadership
 
   /**
-   * The leader is alive. An acceptor answers it; a proposer that hears it doesn't campaign. Also
-   * confirms leadership for a round of reads.
+   * Shows that the leader is alive. An acceptor answers it, and a proposer that receives it does
+   * not campaign. The answers also confirm leadership for a round of reads.
    *
-   * @param nonce increases within a ballot; answers carry it back
+   * @param nonce increases within a ballot; answers echo it
    */
   record Heartbeat(Ballot ballot, long nonce) implements Message {}
 
   /**
-   * An acceptor heard the heartbeat with this nonce and had promised no ballot above {@code
-   * promised} by then.
+   * The acceptor received the heartbeat with this nonce, and had promised no ballot above {@code
+   * promised} at that time.
    */
   record HeartbeatAck(Ballot ballot, long nonce, Ballot promised) implements Message {}
 
-  /** Before it raises its round, a proposer asks the acceptors whether they miss the leader too. */
+  /**
+   * Asks an acceptor whether it has lost contact with the leader too. A proposer sends it before
+   * raising its round.
+   */
   record PreCampaign(long nonce) implements Message {}
 
   /**
-   * @param missesLeader whether it has heard neither a leader nor the candidate that it promised
-   *     for the shortest election timeout
-   * @param promised the acceptor's promise, so that a campaign starts above it
+   * @param missesLeader whether the acceptor has heard from neither a leader nor the candidate that
+   *     holds its promise within the shortest election timeout
+   * @param promised the acceptor's promise, so that a campaign can start above it
    */
   record PreCampaignReply(long nonce, boolean missesLeader, Ballot promised) implements Message {}
 
   /**
-   * The leader at this ballot is leaving and asks the receiver to campaign at once. Answered with
-   * {@link Progress} if its node is far behind.
+   * The leader of this ballot asks the receiver to campaign immediately. A receiver whose replica
+   * is far behind declines by answering with {@link Progress}.
    *
-   * @param epoch to campaign in: the ballot's, or the next one. A node that hasn't come to it waits
-   *     to be asked again
+   * @param epoch the epoch to campaign in: the ballot's epoch or the next. A node that has not
+   *     reached it waits to be asked again
    */
   record Handover(Ballot ballot, long epoch) implements Message {
     public Handover(Ballot ballot) {
@@ -88,17 +92,17 @@ public sealed interface Message {
 
   /**
    * Every slot in {@code [from, upTo]} was proposed by the leader of this ballot and is chosen at
-   * it. Every slot below {@code from} is chosen too, at whatever ballot, so that an empty range
-   * tells of the slots up to {@code upTo}.
+   * this ballot. Every slot below {@code from} is also chosen, at some ballot, so even an empty
+   * range shows that the slots up to {@code upTo} are chosen.
    */
   record Chosen(Ballot ballot, long from, long upTo) implements Message {}
 
-  /** Asks an acceptor for the entries that it holds, from a slot on. */
+  /** Asks an acceptor for its entries at or after a slot. */
   record FetchAccepted(long from) implements Message {}
 
   /**
-   * Entries that an acceptor holds on disk: pushed to its own node's learner when accepted, to
-   * others on request. They need not be chosen.
+   * Entries on an acceptor's disk, which need not be chosen. The acceptor pushes each new entry to
+   * the local learner, and sends entries to other learners on request.
    */
   record AcceptedEntries(List<Entry> entries) implements Message {
     public AcceptedEntries {
@@ -106,17 +110,18 @@ public sealed interface Message {
     }
   }
 
-  /** Within a node: its proposer saw this value chosen. */
+  /** From a proposer to the local learner: this value is chosen. */
   record ChosenHere(long slot, byte[] value) implements Message {}
 
-  /** Asks a peer's learner for values known to be chosen, from a slot on. */
+  /** Asks a peer's learner for the chosen values at or after a slot. */
   record FetchChosen(long from) implements Message {}
 
-  /** Values of consecutive slots, all chosen; none if the peer knows of none there. */
+  /** The chosen values of consecutive slots; empty if the peer does not know the first of them. */
   record ChosenValues(long from, List<byte[]> values) implements Message {}
 
   /**
-   * Instead of values: they are in this snapshot, and the peer's log doesn't reach back to them.
+   * The reply to {@link FetchChosen} when the requested values are no longer in the peer's log but
+   * are covered by this snapshot.
    */
   record SnapshotOffer(Snapshot snapshot) implements Message {}
 
@@ -124,19 +129,19 @@ public sealed interface Message {
   record FetchSnapshot(Snapshot snapshot, long offset, int length) implements Message {}
 
   /**
-   * @param bytes those from {@code offset} on: as many as were asked for, unless the sender's bound
-   *     or the snapshot's end comes first
+   * @param bytes the bytes from {@code offset} on; fewer than requested if the sender's limit or
+   *     the end of the snapshot is reached
    */
   record SnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Message {}
 
-  /** The snapshot isn't held any more. */
+  /** The sender no longer has this snapshot. */
   record SnapshotGone(Snapshot snapshot) implements Message {}
 
   /**
-   * A learner tells an acceptor that its state up to this slot, all of it chosen, is durable. Never
-   * sent before it is.
+   * From a learner to an acceptor: all slots up to this one are chosen, and the learner's state up
+   * to it is durable.
    *
-   * @param epoch the one that the learner's node has come to; never below that of the slot
+   * @param epoch the epoch that the learner's node has reached; never below the epoch of the slot
    */
   record Durable(long slot, long epoch) implements Message {}
 
@@ -144,16 +149,15 @@ public sealed interface Message {
   record ProgressQuery() implements Message {}
 
   /**
-   * A learner's progress, also sent to its own node's proposer unasked. A proposer declines a
-   * {@link Handover} with it while its node is far behind, and forwards other nodes' progress to
-   * its own learner. Learners tell each other from time to time, as there may be no leader, and
-   * those who know what is chosen may have left the configuration.
+   * A learner's progress. A learner sends it in reply to {@link ProgressQuery}, and to the local
+   * proposer unasked. Learners also exchange it periodically, because there may be no leader and
+   * the nodes that know what is chosen may have left the configuration. A proposer uses it to
+   * decline a {@link Handover}, and forwards the progress of other nodes to the local learner.
    *
-   * @param firstUnchosenSlot the learner knows every slot below this one to be chosen, and has
-   *     applied them
-   * @param chosenUpTo it knows that slots up to this one are chosen; may be lower than {@code
-   *     firstUnchosenSlot}
-   * @param configuration within a node: the one that decides on {@code firstUnchosenSlot}; null
+   * @param firstUnchosenSlot the learner has applied every slot below this one
+   * @param chosenUpTo the learner knows that the slots up to this one are chosen; may be lower than
+   *     {@code firstUnchosenSlot}
+   * @param configuration the configuration that decides {@code firstUnchosenSlot}; null in messages
    *     between nodes
    */
   record Progress(long firstUnchosenSlot, long chosenUpTo, Configuration configuration)
@@ -168,23 +172,23 @@ public sealed interface Message {
     }
   }
 
-  /** Within a node: its learner tells its gateway who leads. */
+  /** From a learner to the local gateway: the current leader. */
   record LeaderKnown(Ballot leader) implements Message {}
 
-  // Requests of gateways to the leader
+  // Requests from gateways to the leader
 
   /**
    * Commands that a gateway submits to the log.
    *
    * @param incarnation distinguishes restarts of the same gateway
-   * @param id increases within an incarnation; a retry carries the same one
+   * @param id increases within an incarnation; a retry has the same ID
    */
   record Submit(long incarnation, long id, byte[] commands) implements Message {}
 
   /**
-   * The leader didn't propose these commands, since no replica could apply them, and never will.
+   * The leader will never propose these commands, because no replica could apply them.
    *
-   * @param problem what is wrong with them
+   * @param problem what is wrong with the commands
    */
   record Unusable(long incarnation, long id, String problem) implements Message {}
 
@@ -197,6 +201,8 @@ public sealed interface Message {
    */
   record ReadIndex(long incarnation, long id, long slot) implements Message {}
 
-  /** The receiver doesn't lead; {@link Ballot#NONE} if it knows of no leader. */
+  /**
+   * The proposer is not the leader. {@code leader} is {@link Ballot#NONE} if it knows of no leader.
+   */
   record NotLeader(long incarnation, long id, Ballot leader) implements Message {}
 }

@@ -3,18 +3,20 @@ package synod.paxos;
 import java.time.Duration;
 
 /**
- * The protocol's times and bounds, the same for all roles of a node.
+ * The protocol's timeouts and limits, shared by all roles of a node.
  *
- * @param heartbeatInterval between two heartbeats of a leader
- * @param electionTimeoutMin a leader that is silent for this long is suspected to be down; one that
- *     hears no phase-2 quorum for this long steps down
- * @param electionTimeoutMax each wait before a campaign is drawn between the minimum and this
- * @param retransmitInterval before the first repeat of an unanswered message; doubles up to {@link
- *     #MAX_BACKOFF} times that
- * @param pipelineDepth how many slots with new values may be in flight at once
- * @param maxBatchBytes a batch for one slot is closed when it reaches this size
- * @param partBytes bound on the values in one part of a promise or of fetched values; one value may
- *     exceed it
+ * @param heartbeatInterval the time between two heartbeats of a leader
+ * @param electionTimeoutMin a leader that is silent for this long is suspected to be down, and a
+ *     leader that hears from no phase-2 quorum for this long steps down
+ * @param electionTimeoutMax each wait before a campaign is drawn at random between the minimum and
+ *     this value
+ * @param retransmitInterval the time until an unanswered message is first sent again; it then
+ *     doubles, up to a factor of {@link #MAX_BACKOFF}
+ * @param pipelineDepth how many slots with new values may be in flight at once (α in "Paxos Made
+ *     Simple" §3)
+ * @param maxBatchBytes the size at which the batch for a slot is closed
+ * @param partBytes limit on the bytes of values in one part of a promise or one reply to a fetch; a
+ *     single value may exceed it
  */
 public record PaxosSettings(
     Duration heartbeatInterval,
@@ -26,19 +28,19 @@ public record PaxosSettings(
     int partBytes) {
 
   /**
-   * A replica has caught up if it knows of at most this many chosen slots that it hasn't applied: a
-   * new leader recovers that many as fast as one.
+   * A replica has caught up if it knows of at most this many chosen slots that it has not applied.
+   * A new leader recovers that many slots as fast as a single slot.
    */
   public static final int CAUGHT_UP_SLOTS = 32;
 
-  /** The longest interval between two repeats, in retransmit intervals. */
+  /** The longest time between two retransmissions, as a multiple of the retransmit interval. */
   public static final int MAX_BACKOFF = 10;
 
   /**
-   * A leader tells a learner within this time that a slot is chosen, even if no accept goes to its
-   * node and nobody there waits. Long enough that the next write of a busy client comes first, so
-   * that no notice wakes a node by itself; short enough that stale reads and watches at other nodes
-   * are hardly later.
+   * The longest delay before a leader notifies a learner of a chosen slot, even if no accept goes
+   * to that node and no client waits there. It is long enough that a busy client's next write comes
+   * first, so that the notice does not wake the node by itself. It is short enough to add little
+   * delay to stale reads and watches on other nodes.
    */
   public static final Duration NOTICE_DELAY = Duration.ofMillis(10);
 

@@ -4,17 +4,18 @@ import java.util.Set;
 
 /** An event in the protocol, for logs and metrics. */
 public sealed interface ProtocolEvent {
-  /** A proposer asks whether the others miss the leader too. */
+  /** A proposer asks whether the acceptors have lost contact with the leader too. */
   record PreCampaignStarted(String proposer) implements ProtocolEvent {}
 
-  /** Phase 1 began: the round is durable and the prepares leave. */
+  /** Phase 1 began: the round is durable and the prepares are sent. */
   record CampaignStarted(Ballot ballot, long from) implements ProtocolEvent {}
 
   /**
-   * Phase 1 is complete. A leader with a long log to recover has been leading for some time by
-   * then.
+   * Phase 1 is complete. A leader that had a long log to recover has already been leading for some
+   * time.
    *
-   * @param recoverUpTo the highest slot reported in the promises: those up to it are re-proposed
+   * @param recoverUpTo the highest slot reported in the promises; all slots up to it are proposed
+   *     again
    */
   record LeaderElected(Ballot ballot, long from, long recoverUpTo, Set<String> promisedBy)
       implements ProtocolEvent {}
@@ -22,7 +23,7 @@ public sealed interface ProtocolEvent {
   /** A leader or candidate gave up. */
   record SteppedDown(Ballot ballot, String reason) implements ProtocolEvent {}
 
-  /** A follower hears from a leader it didn't know. */
+  /** A follower heard from a new leader. */
   record LeaderObserved(Ballot ballot) implements ProtocolEvent {}
 
   /**
@@ -30,8 +31,8 @@ public sealed interface ProtocolEvent {
    *
    * @param acceptedBy the acceptors whose votes were counted
    * @param bytes the value's size, 0 for a no-op
-   * @param micros time from the first accept that left to the vote that made the quorum, by the
-   *     leader's clock
+   * @param micros the time from sending the first accept to the vote that completed the quorum, by
+   *     the leader's clock
    */
   record SlotChosen(long slot, Ballot ballot, Set<String> acceptedBy, int bytes, long micros)
       implements ProtocolEvent {}
@@ -39,10 +40,10 @@ public sealed interface ProtocolEvent {
   /** An acceptor raised its promise. */
   record PromiseRaised(Ballot ballot) implements ProtocolEvent {}
 
-  /** An acceptor took part in a ballot: the entry is durable. */
+  /** An acceptor accepted an entry and made it durable. */
   record EntryAccepted(long slot, Ballot ballot, int bytes) implements ProtocolEvent {}
 
-  /** An acceptor deleted every entry below a slot: durable. */
+  /** An acceptor durably deleted every entry below a slot. */
   record EntriesTrimmed(long below) implements ProtocolEvent {}
 
   /** An acceptor refused a lower ballot. */
@@ -57,11 +58,11 @@ public sealed interface ProtocolEvent {
   /**
    * A learner fetches a snapshot, because its peer's log no longer has the values that it lacks.
    *
-   * @param kept how many of its bytes are stored from an earlier attempt
+   * @param kept how many bytes of the snapshot are already stored from an earlier attempt
    */
   record SnapshotFetched(long slot, long bytes, long kept, String peer) implements ProtocolEvent {}
 
-  /** A learner gave up a snapshot that it was fetching. */
+  /** A learner abandoned a snapshot that it was fetching. */
   record SnapshotDropped(long slot, String peer, String reason) implements ProtocolEvent {}
 
   /** A learner replaced its state with that of a snapshot. */

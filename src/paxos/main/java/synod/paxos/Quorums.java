@@ -10,11 +10,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The configured acceptors and how many of them make a phase-1 and a phase-2 quorum.
+ * The configured acceptors, and how many of them form a phase-1 and a phase-2 quorum.
  *
- * <p>Quorums are counted over this fixed list, never over the acceptors that happen to be up. Every
- * phase-1 quorum meets every phase-2 quorum (flexible quorums): {@code phase1 + phase2 > n};
- * anything else can't be constructed.
+ * <p>"Paxos Made Simple" uses majorities (§2.2), but safety requires only that every phase-1 quorum
+ * intersects every phase-2 quorum (flexible quorums). The constructor enforces this as {@code
+ * phase1 + phase2 > n}. Quorums are counted over the configured acceptors, never over the acceptors
+ * that happen to be up.
  */
 public class Quorums {
   private final SortedSet<String> acceptors;
@@ -90,7 +91,7 @@ public class Quorums {
   }
 
   /**
-   * Whether these acceptors meet every phase-1 quorum, so that no proposer can finish phase 1
+   * Whether these acceptors intersect every phase-1 quorum, so that no proposer can finish phase 1
    * without one of them.
    */
   public boolean blocksPhase1(Set<String> votes) {
@@ -98,10 +99,11 @@ public class Quorums {
   }
 
   /**
-   * The highest value that the acceptors of some set that {@link #blocksPhase1} have all reached.
+   * The highest value reached by all acceptors of some set that {@linkplain #blocksPhase1 blocks
+   * phase 1}.
    *
-   * @param values by acceptor; an acceptor that is missing has reached 0, and other names don't
-   *     count
+   * @param values the value of each acceptor; a missing acceptor counts as 0, and other names are
+   *     ignored
    */
   public long reachedByBlocking(Map<String, Long> values) {
     return acceptors.stream()

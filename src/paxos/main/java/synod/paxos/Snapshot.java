@@ -6,7 +6,7 @@ import java.util.Objects;
  * Identifies a durable copy of a learner's state, a single sequence of bytes.
  *
  * @param slot the last slot applied in it
- * @param name identifies its content: snapshots of the same name have the same bytes
+ * @param name identifies its content: snapshots with the same name have the same bytes
  * @param bytes its size
  */
 public record Snapshot(long slot, String name, long bytes) {

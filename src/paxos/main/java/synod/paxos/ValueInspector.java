@@ -1,29 +1,29 @@
 package synod.paxos;
 
 /**
- * Tells the cores which values end an epoch, and whether their order matters; otherwise values are
- * opaque bytes to them.
+ * Answers the only two questions that the roles have about values: which values end an epoch, and
+ * whether their order matters. Otherwise values are opaque bytes.
  */
 @FunctionalInterface
 public interface ValueInspector {
   /**
-   * Whether a value ends the epoch in which it is chosen, so that nothing may be proposed behind it
-   * in that epoch. It does so whatever else becomes of it: if the members of the next epoch could
-   * turn out to be the same epoch after all, later leaders couldn't tell whether what lies behind
-   * the value is chosen.
+   * Whether a value ends the epoch in which it is chosen, so that nothing may be proposed after it
+   * in that epoch. The answer must not depend on the result of applying the value. If the epoch
+   * could turn out to continue after all, later leaders could not determine whether the slots after
+   * the value are chosen.
    */
   boolean endsEpoch(byte[] value, long epoch);
 
   /**
-   * Whether a value of an earlier leader must never be chosen behind a new value of a later one
-   * ("primary order"). Paxos by itself allows that: a third leader may recover what the first had
-   * in flight and the second didn't hear of.
+   * Whether a value from an earlier leader must never be chosen at a slot after a new value from a
+   * later leader ("primary order"). Plain Paxos allows this: a third leader may recover a value
+   * that the first leader had in flight and the second leader never saw.
    */
   default boolean needPrimaryOrder() {
     return false;
   }
 
-  /** The same values in {@linkplain #needPrimaryOrder primary order}. */
+  /** Returns the same inspector, but requiring {@linkplain #needPrimaryOrder primary order}. */
   static ValueInspector inPrimaryOrder(ValueInspector values) {
     return new ValueInspector() {
       @Override

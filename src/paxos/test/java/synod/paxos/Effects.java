@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Selects effects of a core by kind, for assertions. */
+/** Selects a role's effects by kind, for assertions. */
 public final class Effects {
-  /** Settings in round numbers: timeouts from 100 to 200 ms, repeats after 10 ms. */
+  /** Settings in round numbers: timeouts from 100 to 200 ms, retransmission after 10 ms. */
   public static final PaxosSettings SETTINGS = settings(2, 100, 1_000);
 
   /** The text {@code end 3} ends epoch 3. */

@@ -17,9 +17,9 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
 
 /**
- * Three nodes that are paused together, as on a virtual machine or a host that stands still. Time
- * goes by in steps of a millisecond, which is what a message takes. After a pause every role looks
- * at the clock before it reads what has arrived.
+ * Three nodes that are paused together, as when a virtual machine or its host freezes. Time
+ * advances in steps of one millisecond, which is also the latency of a message. After a pause,
+ * every role checks the clock before it reads its messages.
  */
 class PausedMachineTest {
   private static final PaxosSettings SETTINGS =

@@ -25,7 +25,7 @@ class QuorumsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-  void sizesAreRefusedExactlyIfSomeQuorumsNeedNotMeet(int n) {
+  void sizesAreRefusedExactlyIfSomeQuorumsNeedNotIntersect(int n) {
     for (int q1 = -1; q1 <= n + 1; q1++) {
       for (int q2 = -1; q2 <= n + 1; q2++) {
         boolean inRange = q1 >= 1 && q1 <= n && q2 >= 1 && q2 <= n;
@@ -45,7 +45,7 @@ class QuorumsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-  void phase1IsBlockedExactlyByASetThatMeetsEveryPhase1Quorum(int n) {
+  void phase1IsBlockedExactlyByASetThatIntersectsEveryPhase1Quorum(int n) {
     for (int q1 = 1; q1 <= n; q1++) {
       Quorums quorums = new Quorums(names(n), q1, n);
       for (Set<String> votes : subsets(n)) {

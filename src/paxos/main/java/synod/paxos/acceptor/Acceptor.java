@@ -18,17 +18,18 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /**
- * The acceptor ("Paxos Made Simple" §2.2), for all slots at once.
+ * The acceptor ("Paxos Made Simple" §2.2), for all slots at once (§3).
  *
- * <p>Guarantees: it promises and accepts nothing below its promise; no promise and no vote is sent
- * before it is durable; a promise reports every entry accepted from the requested slot on, except
- * those trimmed. It trims only entries that are chosen and whose effect is durable in the learners'
- * state on enough acceptor nodes that every phase-1 quorum includes one of them. Belongs to one
- * thread at a time; time is passed in, as nanoseconds of any monotonic clock.
+ * <p>Guarantees: it never promises or accepts a ballot below its promise (P1a); it sends no promise
+ * or vote before that is durable (§2.5); a promise reports every untrimmed entry from the requested
+ * slot on. It trims an entry only when the entry is chosen and durably applied on enough acceptor
+ * nodes that every phase-1 quorum includes one of them.
  *
- * <p>It answers ballots of one epoch: the one that its node has come to, if that admits this disk.
- * Not those of later ones: whoever counts on its promise for an epoch counts on its node to hold
- * the log before that epoch, even if nobody else is left who does.
+ * <p>It answers only ballots of its node's current epoch, and only if that epoch admits its disk.
+ * It does not answer ballots of later epochs, because a proposer that relies on its promise also
+ * relies on its node to hold the log before that epoch, possibly as the last remaining copy.
+ *
+ * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
  */
 public final class Acceptor {
   private final String node;
@@ -37,49 +38,52 @@ public final class Acceptor {
   private final AcceptorLog log;
   private final LogOverlay entries;
 
-  /** Invariant: never goes back; null until the node has said which one it has come to. */
+  /** Null until the first call of {@link #enter}. Invariant: the epoch never decreases. */
   private Configuration configuration;
 
   /** Whether the configuration admits this disk. */
   private boolean admitted;
 
-  /** The highest prepare of a later epoch, to be answered there; null if there is none. */
+  /** The highest prepare of a later epoch, to be answered in that epoch; null if there is none. */
   private Message.Prepare early;
 
-  /** Invariant: never goes back; at least the ballot of every entry accepted. */
+  /** Invariant: never decreases, and is at least the ballot of every accepted entry. */
   private Ballot promised;
 
   /**
-   * Invariant: never goes back; never below what is durable of it. Every slot below is chosen,
-   * which stays true if a crash loses a trim in flight.
+   * Invariant: never decreases, and is at least the durable trim point. Every slot below it is
+   * chosen, which remains true if a crash loses a trim in flight.
    */
   private long trimmedBelow;
 
   /**
    * The highest durable slot that each configured acceptor node's learner has reported to this
-   * incarnation. A learner that has lost its disk since then still counts: its node's acceptor has
-   * lost its data as well and votes no more.
+   * incarnation. A learner that has since lost its disk still counts, because the acceptor on its
+   * node has lost its data too and no longer votes.
    */
   private final Map<String, Long> durable = new TreeMap<>();
 
   private long lastWrite;
 
   /**
-   * Invariant: counts every vote and promise, first or repeated, that isn't durable yet. A message
-   * that there is no room for is ignored, as if it had been lost.
+   * Invariant: counts every vote and promise, new or repeated, that is not yet durable. A message
+   * that does not fit is ignored, as if it had been lost.
    */
   private final PendingBytes pendingBytes = new PendingBytes();
 
-  /** When this acceptor last heard a leader, or a candidate that makes progress with phase 1. */
+  /**
+   * When this acceptor last heard from a leader, or from a candidate that is making progress in
+   * phase 1.
+   */
   private long leaderHeardAt;
 
-  /** The proposers that ask whether it misses the leader, with their latest question. */
+  /** The latest unanswered pre-campaign request of each proposer. */
   private final Map<String, Message.PreCampaign> questions = new TreeMap<>();
 
   private boolean lowSpace;
 
   /**
-   * @param hasLearner whether this node runs a learner, which is then told of every entry accepted
+   * @param hasLearner whether this node runs a learner, which is then sent every accepted entry
    * @param log the acceptor's stable storage; every write of earlier incarnations has completed
    */
   public Acceptor(
@@ -97,14 +101,15 @@ public final class Acceptor {
   }
 
   /**
-   * The node has come to an epoch: all that was chosen before it is applied here, and durable.
-   * Until the first call the acceptor answers no ballot.
+   * Enters an epoch, once this node has durably applied everything chosen before it. The acceptor
+   * answers no ballot until the first call.
    *
-   * <p>If the node's state was lost, it may be behind the acceptor's promise. Then the acceptor is
-   * silent until the node is as far again.
+   * <p>A node that has lost its replica's state may be in an earlier epoch than the acceptor's
+   * promise. The acceptor then stays silent until the node has caught up.
    *
    * @param isAdmitted whether the configuration {@linkplain Configuration#admits admits} this disk
-   * @return a prepare that came too early, to be received now as if its proposer had just sent it
+   * @return a prepare that arrived too early, which the caller passes to {@link #receive} as if it
+   *     had just arrived
    */
   public Optional<Message.Prepare> enter(Configuration next, boolean isAdmitted) {
     Invariant.check(
@@ -125,7 +130,7 @@ public final class Acceptor {
     return promised;
   }
 
-  /** Every slot below is chosen, and its entry is or will be deleted. */
+  /** Every slot below this one is chosen, and its entry has been or will be deleted. */
   public long trimmedBelow() {
     return trimmedBelow;
   }
@@ -135,12 +140,15 @@ public final class Acceptor {
     return entries.lastSlot();
   }
 
-  /** While space is low, new accepts go unanswered; everything else goes on. */
+  /**
+   * While disk space is low, accepts of new entries go unanswered. Other messages are handled as
+   * usual.
+   */
   public void setLowSpace(boolean low) {
     lowSpace = low;
   }
 
-  /** All writes up to this {@link Effect.Persist#id()} are durable. */
+  /** Reports that all writes up to this {@link Effect.Persist#id()} are durable. */
   public void persisted(long id) {
     pendingBytes.persisted(id);
     entries.persisted(id);
@@ -157,8 +165,10 @@ public final class Acceptor {
   }
 
   /**
-   * Handles a message from a role of the named node. Call {@link #flush} when no more are at hand.
-   * Throws if it is meant for another role.
+   * Handles a message from a role on the named node. Call {@link #flush} when no more messages are
+   * waiting.
+   *
+   * @throws IllegalArgumentException if the message is meant for another role
    */
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
@@ -191,12 +201,15 @@ public final class Acceptor {
     return admitted && ballot.epoch() == configuration.epoch();
   }
 
-  /** Whether a ballot belongs to an epoch that this node hasn't come to. */
+  /** Whether a ballot belongs to an epoch that this node has not reached. */
   private boolean isAhead(Ballot ballot) {
     return configuration == null || ballot.epoch() > configuration.epoch();
   }
 
-  /** Its proposer's node has applied every slot below the first one that it asks about. */
+  /**
+   * Keeps a prepare of a later epoch. It also shows the local learner that every slot below {@code
+   * prepare.from()} is chosen, since the sender's node has applied them.
+   */
   private void keep(Message.Prepare prepare, List<Effect> effects) {
     if (early == null || !prepare.ballot().isBelow(early.ballot())) {
       early = prepare;
@@ -207,14 +220,14 @@ public final class Acceptor {
     }
   }
 
-  /** Whether {@link #flush} would do something. */
+  /** Whether {@link #flush} has anything to do. */
   public boolean wantsFlush() {
     return !questions.isEmpty();
   }
 
   /**
-   * Tells those who asked whether it misses the leader. Not before all messages at hand are read:
-   * after a pause of this node, the leader's heartbeats may be among them.
+   * Answers the pre-campaign requests. This waits until all queued messages have been read, because
+   * after a pause of this node they may include the leader's heartbeats.
    */
   public List<Effect> flush(long now) {
     boolean misses = now - leaderHeardAt >= settings.electionTimeoutMin().toNanos();
@@ -229,8 +242,9 @@ public final class Acceptor {
   }
 
   /**
-   * Reports of a later epoch don't count yet: else this acceptor could trim the value that ends its
-   * own, and candidates would take the slots behind that for this epoch's.
+   * Trims the log as far as the learners' reports allow. Reports from a later epoch do not count
+   * yet. Otherwise this acceptor could trim the value that ends its own epoch, and candidates would
+   * attribute the following slots to this epoch.
    */
   private void durable(String learner, Message.Durable report, List<Effect> effects) {
     if (configuration == null
@@ -258,9 +272,8 @@ public final class Acceptor {
     if (!pendingBytes.hasRoom(settings.partBytes())) {
       return;
     }
-    // A phase 1 of many parts may take longer than the others' election timeouts. A proposer that
-    // campaigned against a candidate that makes progress would be deposed in the same way, and so
-    // on.
+    // A phase 1 with many parts may outlast the election timeouts of other proposers. If they
+    // campaigned against a candidate that is making progress, each would be deposed in turn.
     leaderHeardAt = now;
     List<DurableRecord> records = new ArrayList<>(1);
     List<Effect.Released> release = new ArrayList<>(2);

@@ -8,8 +8,8 @@ import synod.paxos.Entry;
 
 /**
  * Read access to an acceptor's stable storage. Every answer reflects all writes that have
- * completed. {@link #entry} and {@link #entries} may block on the disk. Calls come from the
- * acceptor alone, one at a time.
+ * completed. {@link #entry} and {@link #entries} may block on the disk. Only the acceptor calls
+ * these methods, one call at a time.
  */
 public interface AcceptorLog {
   /** The highest ballot promised, {@link Ballot#NONE} if there is none. */
@@ -22,7 +22,7 @@ public interface AcceptorLog {
   long trimmedBelow();
 
   /**
-   * The highest slot that holds an accepted entry, or held one that this incarnation has trimmed; 0
+   * The highest slot that holds an accepted entry, or whose entry this incarnation has trimmed; 0
    * if there is none.
    */
   long lastSlot();

@@ -16,34 +16,37 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Quorums;
 
 /**
- * Detection of an acceptor's disk that was set back to an earlier copy of itself, for example by a
- * restored volume. Such a disk lacks promises and votes that others count on.
+ * Detects that an acceptor's disk was rolled back to an earlier copy, for example by restoring a
+ * volume. Such a disk lacks promises and votes that other nodes rely on, whereas "Paxos Made
+ * Simple" assumes stable storage (§2.5).
  *
- * <p>An acceptor marks its disk, each time with a higher number: before it votes in a new process,
- * and from time to time while it votes. It tells the others of a mark once that is durable; each
- * keeps the marks of every acceptor on its own disk, and tells all that it knows. Invariant: nobody
- * knows a mark that the acceptor's disk hasn't held. So a disk that lacks a mark known to others
- * was set back, and its acceptor must not vote.
+ * <p>An acceptor writes a mark with an increasing number to its disk before it first votes in a new
+ * process, and periodically afterwards. Once a mark is durable, it is sent to the other acceptors.
+ * Each acceptor stores the marks of all acceptors and passes them on. Invariant: no node knows a
+ * mark that the acceptor's disk has never held. A disk that lacks a mark known elsewhere was
+ * therefore rolled back, and its acceptor must not vote.
  *
- * <p>After a start an acceptor first asks the others. When so many have answered that they could
- * form a quorum with it, it waits a little longer for the rest: with fewer it couldn't decide
- * anything anyway. Only if none of them knows a later mark, it makes its own: else an older copy
- * that is tried for a moment would leave marks behind that speak against the latest disk. It votes
- * once a quorum holds that mark. Undetected are a copy that is younger than the last mark that was
- * told, and one for as long as only nodes know better that are away.
+ * <p>A starting acceptor first queries its peers. Once enough have answered to form a quorum with
+ * it, it waits briefly for the rest; with fewer peers, nothing could be decided anyway. It writes a
+ * new mark only if no peer knows a later mark. Otherwise, briefly starting an old copy would leave
+ * marks that make the current disk look rolled back. It votes once a quorum holds the new mark.
  *
- * <p>Belongs to one thread. Records that its methods return are to be made durable, and then
- * confirmed by {@link #recorded}.
+ * <p>A rollback goes undetected if the copy is newer than the last mark that was sent, or for as
+ * long as all nodes that know a later mark are unreachable.
+ *
+ * <p>Not thread-safe. The caller makes the returned records durable and then calls {@link
+ * #recorded}.
  */
 public final class DiskMarks {
   /**
-   * How long a starting acceptor waits for the answers that it could do without. Enough for a node
-   * that is up, as those that have answered had to connect too.
+   * How long a starting acceptor waits for the remaining answers once it has enough. This suffices
+   * for a node that is up, since the nodes that have answered had to connect too.
    */
-  static final Duration PATIENCE = Duration.ofMillis(500);
+  static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
   /**
-   * The latest answer of another acceptor to this process. It knew of no later state of this disk.
+   * The latest answer of another acceptor to this process. That acceptor knew of no later state of
+   * this disk.
    *
    * @param votes whether that acceptor can be part of a quorum
    * @param holdsMark whether it holds this disk's latest mark
@@ -58,19 +61,22 @@ public final class DiskMarks {
   /** The known histories by acceptor. Invariant: all of them are on this node's disk. */
   private final SortedMap<String, DiskHistory> histories;
 
-  /** As {@link #histories}, with what is still being written of other acceptors. */
+  /**
+   * Like {@link #histories}, but including the marks of other acceptors that are still being
+   * written.
+   */
   private final Map<String, DiskHistory> heard;
 
   private final Map<String, Reply> replies = new HashMap<>();
 
-  /** When enough others had answered; null until then. */
+  /** When enough peers had answered; null until then. */
   private Long enoughSince;
 
   private boolean setBack;
 
   /**
    * @param process a random number for this process
-   * @param histories those on this node's disk
+   * @param histories the histories stored on this node's disk
    * @param now nanoseconds of a monotonic clock, as everywhere in this class
    */
   public DiskMarks(
@@ -85,12 +91,12 @@ public final class DiskMarks {
     checkEnough(now);
   }
 
-  /** The known histories by acceptor, to be told to others. */
+  /** The known histories by acceptor, to be sent to the peers. */
   public SortedMap<String, DiskHistory> histories() {
     return Collections.unmodifiableSortedMap(new TreeMap<>(histories));
   }
 
-  /** Whether this node's disk is an earlier copy of itself, as far as others have told. */
+  /** Whether the peers' reports show that this node's disk was rolled back. */
   public boolean isSetBack() {
     return setBack;
   }
@@ -101,16 +107,16 @@ public final class DiskMarks {
   }
 
   /**
-   * Handles what another node knows, from a message of any age.
+   * Merges the histories that another node knows. The message may be arbitrarily old.
    *
-   * @return what is new in it
+   * @return records for the new information
    */
   public List<DurableRecord> heard(Map<String, DiskHistory> known) {
     List<DurableRecord> news = new ArrayList<>();
     for (String other : others) {
       DiskHistory history = known.getOrDefault(other, DiskHistory.NONE);
       DiskHistory before = heard.getOrDefault(other, DiskHistory.NONE);
-      // One that doesn't continue what is known is of an older copy, and must not replace it.
+      // A history that does not continue the known one comes from an older copy, and is ignored.
       if (!history.latest().equals(before.latest()) && history.continues(before)) {
         heard.put(other, history);
         news.add(new DurableRecord.Marked(other, history));
@@ -118,18 +124,19 @@ public final class DiskMarks {
     }
     if (!setBack && !of(node).continues(known.getOrDefault(node, DiskHistory.NONE))) {
       setBack = true;
-      // Without its marks it is found out again after a restart, by all who have ever heard of one.
+      // Erase the marks, so that after a restart any peer that knows a mark exposes the rollback.
       news.add(new DurableRecord.Marked(node, DiskHistory.NONE));
     }
     return news;
   }
 
   /**
-   * Handles another node's answer to a question of this process.
+   * Handles another node's answer to a query from this process.
    *
-   * @param votes whether its acceptor can be part of a quorum
-   * @param known null if its program keeps no marks: it holds up nobody, for it can't know better
-   * @return what is new in it
+   * @param votes whether that node's acceptor can be part of a quorum
+   * @param known null if that node's version keeps no marks; it cannot know a later mark, so it
+   *     counts as holding the latest
+   * @return records for the new information
    */
   public List<DurableRecord> answered(
       String from, boolean votes, Map<String, DiskHistory> known, long now) {
@@ -150,7 +157,7 @@ public final class DiskMarks {
     }
   }
 
-  /** These records are durable. */
+  /** Reports that these records are durable. */
   public void recorded(List<DurableRecord> records) {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Marked marked) {
@@ -162,19 +169,19 @@ public final class DiskMarks {
     }
   }
 
-  /** Whether every other acceptor holds this one's latest mark. */
+  /** Whether every other acceptor holds this disk's latest mark. */
   public boolean isKnownToAll() {
     return count(Reply::holdsMark) == others.size();
   }
 
-  /** Whether enough others have been asked for this process to mark the disk. */
+  /** Whether enough peers have answered for this process to mark the disk. */
   public boolean mayMark(long now) {
     return !setBack
         && (replies.size() == others.size()
-            || (enoughSince != null && now - enoughSince >= PATIENCE.toNanos()));
+            || (enoughSince != null && now - enoughSince >= GRACE_PERIOD.toNanos()));
   }
 
-  /** Whether enough others know that this process goes on with the latest state of its disk. */
+  /** Whether enough peers have confirmed that this process runs on the latest state of its disk. */
   public boolean mayVote() {
     return !setBack
         && of(node).latest().process() == process

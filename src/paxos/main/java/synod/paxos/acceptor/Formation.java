@@ -11,28 +11,33 @@ import java.util.function.Supplier;
 import synod.paxos.Configuration;
 
 /**
- * Cluster formation: how the configured acceptors become a cluster, once, and which may vote in it.
+ * Forms a cluster from the configured acceptors, exactly once, and determines which of them may
+ * vote.
  *
- * <p>An acceptor without data can't know whether it is new or has lost its promises. So a cluster
- * forms only when <em>all</em> configured acceptors say that they have never run: the founder (the
- * first by name) draws a cluster id and makes it durable, the others join it durably, and only when
- * all have joined, the founder becomes a member and says so; the rest follow. Hence: as long as an
- * acceptor can still join, no acceptor has voted; and an acceptor without data that hears of a
- * member must have been one itself and has lost its data. It has no vote until a later {@link
- * Configuration} names the disk that it has now.
+ * <p>An acceptor without data cannot know whether it is new or has lost its promises. A cluster
+ * therefore forms only when <em>all</em> configured acceptors report that they have never run. The
+ * founder (the first acceptor by name) generates a cluster ID and makes it durable, and the other
+ * acceptors join durably. When all have joined, the founder becomes a member and announces it, and
+ * the rest follow.
  *
- * <p>A node that was restored from a backup is new too, but has a state. A cluster forms only of
- * acceptors with the same one, and a node with another state never joins it: all replicas must
- * apply the log to the same state.
+ * <p>Consequently, no acceptor has voted while any acceptor can still join. An acceptor without
+ * data that hears of a member must have been a member itself and has lost its data. It may not vote
+ * until a later {@link Configuration} names its current disk.
  *
- * <p>Belongs to one thread. Each step is made durable before it is reported to others.
+ * <p>A node that was restored from a backup is also new, but has a state. All replicas must apply
+ * the log to the same state, so only acceptors with the same state form a cluster, and a node with
+ * a different state never joins it.
+ *
+ * <p>Not thread-safe. Each step is made durable before it is reported to other nodes.
  */
 public final class Formation {
   /** Whether a node has joined its cluster, and whether its acceptor may vote. */
   public enum Standing {
     /** In no cluster: the node has never run, or has lost its data. */
     UNFORMED,
-    /** The founder, between drawing the cluster id and learning that all acceptors have joined. */
+    /**
+     * The founder, between generating the cluster ID and learning that all acceptors have joined.
+     */
     FORMING,
     /** An acceptor that has joined and waits for the founder to confirm the cluster. */
     JOINED,
@@ -93,9 +98,9 @@ public final class Formation {
   }
 
   /**
-   * The next step, if there is one: to be made durable, then confirmed by {@link #advanced}.
+   * The next step, if any. The caller makes it durable and then calls {@link #advanced}.
    *
-   * @param newClusterId draws a fresh random id
+   * @param newClusterId generates a new random ID
    */
   public Optional<Report> next(Supplier<String> newClusterId) {
     return switch (self.standing()) {
@@ -138,7 +143,7 @@ public final class Formation {
         : Optional.empty();
   }
 
-  /** The step is durable. */
+  /** Reports that a step is durable. */
   public void advanced(Report step) {
     self = step;
   }

@@ -7,7 +7,8 @@ import java.util.Deque;
 final class PendingBytes {
   /**
    * Limit on bytes waiting to be written while the disk is stalled. A leader that needs this node's
-   * vote has far less in flight; one that doesn't goes on without it, and would fill the memory.
+   * vote has far less in flight. A leader that does not need it keeps proposing, and would
+   * otherwise exhaust the memory.
    */
   static final long MAX = 16L << 20;
 
@@ -17,7 +18,7 @@ final class PendingBytes {
   private final Deque<Write> writes = new ArrayDeque<>();
 
   /**
-   * Invariant: the sum of {@link #writes}, and at most {@link #MAX} unless that is a single one.
+   * Invariant: the sum of {@link #writes}, and at most {@link #MAX} unless there is only one write.
    */
   private long bytes;
 
@@ -33,7 +34,7 @@ final class PendingBytes {
     bytes += OVERHEAD + length;
   }
 
-  /** All writes up to this one are durable. */
+  /** Records that all writes up to this one are durable. */
   void persisted(long id) {
     while (!writes.isEmpty() && writes.peek().id() <= id) {
       bytes -= writes.remove().bytes();

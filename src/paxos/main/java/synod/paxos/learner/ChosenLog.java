@@ -7,9 +7,9 @@ public interface ChosenLog {
   /**
    * The values of consecutive slots, all chosen.
    *
-   * @param maxBytes stop after the value that brings the total to this many bytes; at least one is
-   *     returned if there is any
-   * @return none if the slot is not known to be chosen
+   * @param maxBytes stop after the value that brings the total to this many bytes; at least one
+   *     value is returned if there is any
+   * @return an empty list if the slot is not known to be chosen
    */
   List<byte[]> values(long from, int maxBytes);
 }

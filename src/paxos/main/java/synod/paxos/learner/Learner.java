@@ -16,17 +16,18 @@ import synod.paxos.Snapshot;
 import synod.paxos.ValueInspector;
 
 /**
- * The learner ("Paxos Made Simple" §2.3): finds out which values are chosen and hands them to the
- * state machine, strictly in slot order, each once.
+ * The learner ("Paxos Made Simple" §2.3). It finds out which values are chosen and passes each to
+ * the state machine exactly once, in slot order (§3).
  *
- * <p>It is told which slots are chosen, not with which value. A value is taken from an acceptor's
- * entry only if that entry's ballot is at least the one that the slot is known to be chosen at;
- * whatever is missing is fetched from its node's acceptor, from other learners (which answer only
- * for slots that they know to be chosen) and from other acceptors in turn. Belongs to one thread;
- * time is passed in, as nanoseconds of any monotonic clock.
+ * <p>The leader announces which slots are chosen, but not their values. The learner takes a value
+ * from an acceptor's entry only if the entry's ballot is at least the ballot at which the slot is
+ * known to be chosen ({@code ValueBuffer}). It fetches missing values from acceptors and from other
+ * learners, which send only chosen values ({@code CatchUp}).
+ *
+ * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
  */
 public final class Learner {
-  /** The most values in one {@link Effect.Apply}. */
+  /** The maximum number of values in one {@link Effect.Apply}. */
   static final int MAX_RUN = 256;
 
   private final String node;
@@ -38,16 +39,16 @@ public final class Learner {
   private final ValueBuffer buffer = new ValueBuffer();
   private final CatchUp catchUp;
 
-  /** The one that decides on the slot behind {@code applied}, unless {@code isEpochOver}. */
+  /** The configuration that decides slot {@code applied + 1}, unless {@code isEpochOver}. */
   private Configuration configuration;
 
   /** Invariant: every slot up to this one was handed to the state machine, once, in order. */
   private long applied;
 
   /**
-   * Whether the value at {@code applied} ended the epoch, and this node hasn't come to the next
-   * one. Invariant: nothing is applied then, so that nobody here takes the slots of one epoch for
-   * those of another, however long the state machine takes.
+   * Whether the value at {@code applied} ended the epoch and this node has not yet entered the next
+   * epoch. Invariant: nothing is applied meanwhile, however long the state machine takes, so no
+   * slot is attributed to the wrong epoch.
    */
   private boolean isEpochOver;
 
@@ -57,8 +58,8 @@ public final class Learner {
   private Ballot leader = Ballot.NONE;
 
   /**
-   * The highest slot that a leader or another learner reported as chosen. It may lie in no notice's
-   * range: slots below a leader's first one are chosen at ballots that it doesn't know.
+   * The highest slot that a leader or another learner reported as chosen. No notice need cover it,
+   * because a leader does not know the ballots of the slots below its first slot.
    */
   private long reportedUpTo;
 
@@ -67,10 +68,10 @@ public final class Learner {
 
   /**
    * @param hasAcceptor whether this node runs an acceptor
-   * @param configuration the one that decides on the slot behind {@code applied}
+   * @param configuration the configuration that decides slot {@code applied + 1}
    * @param applied the last slot that the state machine has applied
-   * @param log what the state machine has applied
-   * @param snapshots this node's
+   * @param log the values that the state machine has applied
+   * @param snapshots this node's snapshots
    */
   public Learner(
       String node,
@@ -97,13 +98,13 @@ public final class Learner {
   }
 
   /**
-   * The node has come to the next epoch: the state machine has applied the value that ended the
-   * last one, and that is durable.
+   * Enters the next epoch, once the state machine has durably applied the value that ended the
+   * previous epoch.
    */
   public List<Effect> enter(Configuration next, long now) {
     Invariant.check(
         isEpochOver && next.epoch() == configuration.epoch() + 1 && next.from() == applied + 1,
-        "epoch %d from slot %d, behind epoch %d and slot %d",
+        "epoch %d from slot %d, after epoch %d and slot %d",
         next.epoch(),
         next.from(),
         configuration.epoch(),
@@ -130,17 +131,17 @@ public final class Learner {
     return Math.max(Math.max(applied, reportedUpTo), buffer.highestChosen());
   }
 
-  /** The highest ballot that a leader was heard at. */
+  /** The highest ballot of any known leader. */
   public Ballot leader() {
     return leader;
   }
 
-  /** When {@link #tick} is next due, if nothing else happens before. */
+  /** When {@link #tick} is next due, unless something else happens first. */
   public long wakeUpAt() {
     return Math.min(announceAt, catchUp.wakeUpAt());
   }
 
-  /** Handles a message from a role of the named node. */
+  /** Handles a message from a role on the named node. */
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.AcceptedEntries entries) {
@@ -185,9 +186,7 @@ public final class Learner {
     return effects;
   }
 
-  /**
-   * Does what is due: announces the leader and this node's progress, and fetches missing values.
-   */
+  /** Announces the leader and this node's progress when that is due, and fetches missing values. */
   public List<Effect> tick(long now) {
     List<Effect> effects = new ArrayList<>();
     if (now >= announceAt) {
@@ -219,8 +218,9 @@ public final class Learner {
   }
 
   /**
-   * A learner that has missed a leader's notices hears in this way of more to fetch, although
-   * nobody may lead, or those who lead may not know this node. One that is further answers.
+   * Lets a learner that has missed the leader's notices find out that there is more to fetch, even
+   * if there is no leader or the leader does not know this node. A peer that is further ahead
+   * replies.
    */
   private void reportToPeers(List<Effect> effects) {
     configuration.learners().stream()
@@ -313,8 +313,8 @@ public final class Learner {
   // Snapshots
 
   /**
-   * A snapshot that this node took is durable: acceptors may trim their entries up to its slot once
-   * enough learners have reported as much.
+   * Reports that a snapshot taken by this node is durable. Acceptors may trim their entries up to
+   * its slot once enough learners have reported the same.
    */
   public List<Effect> checkpointed(Snapshot snapshot) {
     Invariant.check(snapshot.slot() <= applied, "a %s, ahead of %d", snapshot, applied);
@@ -326,19 +326,17 @@ public final class Learner {
     return effects;
   }
 
-  /**
-   * Whether this is the snapshot that is being fetched, not one that an earlier incarnation was.
-   */
+  /** Whether this incarnation of the learner is fetching this snapshot. */
   public boolean isFetching(Snapshot snapshot) {
     return catchUp.isFetching(snapshot);
   }
 
-  /** The snapshot being fetched is durable up to this byte. */
+  /** Reports that the snapshot being fetched is durable up to this byte. */
   public List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
     return catchUp.snapshotKept(snapshot, upTo, now);
   }
 
-  /** The fetched snapshot could not be stored or installed, and nothing of it is left. */
+  /** Reports that the fetched snapshot could not be stored or installed, and has been discarded. */
   public List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {
     return catchUp.snapshotFailed(snapshot, reason, now);
   }

@@ -12,14 +12,14 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 
 /**
- * Fetches one snapshot from a peer's learner: a bounded window of parts is in flight or waits for
- * an earlier one, and requests don't run ahead of the disk. Lost parts are requested again.
+ * Fetches one snapshot from a peer's learner. Only a bounded window of parts is requested beyond
+ * what is durable, so requests cannot outrun the disk. Lost parts are requested again.
  */
 final class SnapshotTransfer {
   /** Limit on the parts requested beyond those that are durable. */
   static final int WINDOW = 16;
 
-  /** Consecutive requests without an answer before the peer is given up. */
+  /** The number of consecutive unanswered requests after which the transfer is abandoned. */
   static final int MAX_UNANSWERED = 10;
 
   private final String peer;
@@ -32,7 +32,7 @@ final class SnapshotTransfer {
   private long received;
   private long asked;
 
-  /** Parts that came before an earlier one. Invariant: they lie within the window. */
+  /** Parts that arrived out of order. Invariant: they lie within the window. */
   private final TreeMap<Long, byte[]> early = new TreeMap<>();
 
   private long repeatAt;
@@ -52,9 +52,7 @@ final class SnapshotTransfer {
     this.asked = kept;
   }
 
-  /**
-   * The size of a part: with the rest of its message it stays within {@code settings.partBytes()}.
-   */
+  /** The size of a part, chosen so that the whole message fits in {@code settings.partBytes()}. */
   static int partBytes(PaxosSettings settings) {
     return settings.partBytes() - settings.partBytes() / 16;
   }
@@ -115,19 +113,19 @@ final class SnapshotTransfer {
       effects.add(new Effect.KeepSnapshotPart(snapshot, next.getKey(), next.getValue()));
       received += next.getValue().length;
     }
-    // Parts of other lengths than were asked for may have overlapped.
+    // Parts may overlap if their lengths differ from the requested lengths.
     early.headMap(received, false).clear();
     return effects;
   }
 
-  /** Everything up to this byte is durable. */
+  /** Records that the snapshot is durable up to this byte. */
   List<Effect> kept(long upTo, long now) {
     kept = Math.max(kept, Math.min(upTo, received));
     unanswered = 0;
     return advance(now);
   }
 
-  /** Requests missing parts again, unless the transfer is given up. */
+  /** Requests missing parts again, unless the transfer has been abandoned. */
   List<Effect> repeat(long now) {
     if (asked > received) {
       unanswered++;

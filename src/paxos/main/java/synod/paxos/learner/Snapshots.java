@@ -4,21 +4,21 @@ import java.util.Optional;
 import synod.paxos.Snapshot;
 
 /**
- * Access to the snapshots on a learner's node: its own ones, and the one that it is fetching. Calls
- * may block on the disk; they come only from the learner.
+ * Access to the snapshots that a learner's node has taken, and to the snapshot that it is fetching.
+ * Only the learner calls these methods. They may block on the disk.
  */
 public interface Snapshots {
-  /** The newest one of its own that is finished and durable, if there is one. */
+  /** The newest complete and durable snapshot that this node has taken, if any. */
   Optional<Snapshot> newest();
 
   /**
-   * Bytes of a snapshot of its own. One that is being read is kept until nobody has read it for a
-   * while, also if there is a newer one.
+   * Reads bytes of a snapshot that this node has taken. A snapshot is retained until it has not
+   * been read for a while, even if a newer snapshot exists.
    *
-   * @return empty if it isn't there any more
+   * @return empty if the snapshot no longer exists
    */
   Optional<byte[]> read(Snapshot snapshot, long offset, int length);
 
-  /** How much of a snapshot that was being fetched is durable, from its beginning; 0 if nothing. */
+  /** How many leading bytes of a partly fetched snapshot are durable; 0 if none are. */
   long kept(Snapshot snapshot);
 }

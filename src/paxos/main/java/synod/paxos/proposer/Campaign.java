@@ -39,7 +39,7 @@ final class Campaign implements ProposerState {
     long from = context.firstUnchosen();
     Invariant.check(
         from >= configuration.from(),
-        "slot %d isn't of epoch %d, which begins at %d",
+        "slot %d is not in epoch %d, which begins at %d",
         from,
         configuration.epoch(),
         configuration.from());

@@ -12,16 +12,17 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 
 /**
- * Tells the learners which slots are chosen at a leader's ballot.
+ * Notifies the learners of the slots that are chosen at a leader's ballot. The leader acts as the
+ * distinguished learner of "Paxos Made Simple" §2.3.
  *
- * <p>Each message wakes a node. So only those learners are told at once that somebody waits for:
- * the leader's own, and those beside a gateway that waits for a result or a read. The others are
- * told together with the next accept to their node, or after {@link PaxosSettings#NOTICE_DELAY}.
+ * <p>Every message wakes a node, so a learner is notified immediately only if it is on the leader's
+ * node or if its gateway waits for a result or a read. Other learners are notified with the next
+ * accept to their node, or after {@link PaxosSettings#NOTICE_DELAY}.
  *
- * <p>Invariant: while the leader lives, no learner is left without notice of the chosen prefix for
- * longer than that, and every heartbeat repeats it, since messages may be lost. What a leader told
- * nobody before it died, its successor tells: it knows the slot to be chosen, or finds it in the
- * promises and proposes it again.
+ * <p>Invariant: while the leader is alive, no notice of the chosen prefix is delayed for longer
+ * than that. Every heartbeat repeats the notice, since messages may be lost. If a leader dies
+ * before announcing a slot, its successor announces it: the successor either knows that the slot is
+ * chosen, or finds it in the promises and proposes it again.
  */
 final class ChosenNotices {
   private final Ballot ballot;
@@ -29,14 +30,20 @@ final class ChosenNotices {
   private final Set<String> learners;
   private final Phase2 phase2;
 
-  /** The learners that don't know all of the chosen prefix, and when each is told at the latest. */
+  /**
+   * The learners that have not been notified of the whole chosen prefix, each with the deadline for
+   * its notice.
+   */
   private final Map<String, Long> pending = new TreeMap<>();
 
-  /** The nodes that wait for a chosen slot, until all slots before it are chosen too. */
+  /**
+   * The nodes that wait for each chosen slot. An entry stays until all earlier slots are chosen
+   * too.
+   */
   private final TreeMap<Long, Set<String>> awaited = new TreeMap<>();
 
   /**
-   * @param node the leader's
+   * @param node the leader's node
    */
   ChosenNotices(Ballot ballot, String node, Set<String> learners, Phase2 phase2) {
     this.ballot = ballot;
@@ -45,17 +52,17 @@ final class ChosenNotices {
     this.phase2 = phase2;
   }
 
-  /** When {@link #overdue} has something to tell; {@link Long#MAX_VALUE} if all is told. */
+  /** When the next notice becomes {@link #overdue}; {@link Long#MAX_VALUE} if none is pending. */
   long dueAt() {
     return pending.values().stream().mapToLong(due -> due).min().orElse(Long.MAX_VALUE);
   }
 
   /**
-   * A slot was chosen.
+   * Records that a slot was chosen.
    *
-   * @param gateways the nodes whose gateways submitted its commands; none if that isn't known,
-   *     since an earlier leader proposed them: then any may wait
-   * @return notices for those who wait, if the chosen prefix has grown
+   * @param gateways the nodes whose gateways submitted the slot's commands; empty if an earlier
+   *     leader proposed them, in which case any node may be waiting
+   * @return notices for the waiting nodes, if the chosen prefix has grown
    */
   List<Effect> chosen(long slot, Set<String> gateways, long now) {
     List<Effect> notices = new ArrayList<>();
@@ -71,7 +78,9 @@ final class ChosenNotices {
     return notices;
   }
 
-  /** Tells the learner of a node that is sent something else anyway, unless it knows all. */
+  /**
+   * Sends a learner's pending notice, if any. Called when another message goes to its node anyway.
+   */
   void sendPending(String learner, List<Effect> effects) {
     if (pending.remove(learner) != null) {
       effects.add(notice(learner));
@@ -89,7 +98,7 @@ final class ChosenNotices {
     return notices;
   }
 
-  /** Notices for all learners, whether or not they were told before. */
+  /** Notices for all learners, whether or not they were notified before. */
   List<Effect> all() {
     pending.clear();
     return learners.stream().<Effect>map(this::notice).toList();

@@ -17,13 +17,13 @@ import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 
 /**
- * One campaign's promises ("Paxos Made Simple" §2.2, phase 1), for all slots from the first
- * unchosen one.
+ * Collects the promises for one ballot ("Paxos Made Simple" §2.2, phase 1), for all slots from the
+ * first unchosen slot on (§3).
  *
- * <p>A promise covers all slots at once, but the accepted entries that it reports may be a long
- * log. So they are reported, and re-proposed, piece by piece: one part of each acceptor's promise
- * is in memory at a time, and a value that several report is held once. Only promises for this
- * ballot count, and only one per acceptor and piece.
+ * <p>A promise covers all slots at once, but the accepted entries that it reports may form a long
+ * log. They are therefore reported, and proposed again, piece by piece. Only one part of each
+ * acceptor's promise is in memory at a time, and a value that several acceptors report is stored
+ * once. Only promises for this ballot count, and only one per acceptor and piece.
  */
 final class Phase1 {
   private final Ballot ballot;
@@ -31,34 +31,38 @@ final class Phase1 {
   private final ValueInspector values;
 
   /**
-   * The first slot of the current piece. Invariant: never goes back; nothing was proposed at this
-   * ballot from here on, so that what acceptors report is of lower ballots.
+   * The first slot of the current piece. Invariant: never decreases, and nothing has been proposed
+   * at this ballot from this slot on, so all reported entries have lower ballots.
    */
   private long first;
 
   /**
-   * The first slot that acceptors are asked to report; behind {@code first} only while a piece
-   * grows, until it is clear whether it ends the epoch.
+   * The first slot that acceptors are asked to report. It is above {@code first} only while a piece
+   * is being extended to find out whether it ends the epoch.
    */
   private long from;
 
   /**
-   * Configured acceptors that promised this ballot, and reported everything that they accepted from
-   * {@code from} on up to below this slot; {@link Long#MAX_VALUE} if there is no more.
+   * The configured acceptors that have promised this ballot. Each has reported all its entries from
+   * {@code from} up to, but excluding, the slot stored here; {@link Long#MAX_VALUE} if it has no
+   * more.
    */
   private final Map<String, Long> reported = new TreeMap<>();
 
-  /** The highest trim point among them: every slot below is chosen, and may not be reported. */
+  /**
+   * The highest trim point in the promises. Every slot below it is chosen and might not be
+   * reported.
+   */
   private long trimmedBelow;
 
-  /** Slot by slot, the reported entry with the highest ballot. */
+  /** For each slot, the reported entry with the highest ballot (§2.2, P2c). */
   private TreeMap<Long, Entry> highest = new TreeMap<>();
 
   /**
    * A phase-1 quorum's report on consecutive slots.
    *
-   * @param from the first of them; every slot between the last piece and this one is chosen
-   * @param upTo the last of them; below {@code from} if there is none
+   * @param from the first slot; every slot between the previous piece and this one is chosen
+   * @param upTo the last slot; below {@code from} if the piece is empty
    * @param entries the values that must be re-proposed, by slot; slots missing here get no-ops
    * @param isLast whether no later slot can have been chosen
    */
@@ -118,10 +122,10 @@ final class Phase1 {
   }
 
   /**
-   * Whether a value that ends the epoch counts depends on what lies behind it. So a piece with one
-   * grows until that is known. It stays small: behind a value that counts lies nothing but what
-   * earlier leaders left in flight, and behind one that doesn't, the values of the leader that went
-   * past it begin within as many slots.
+   * Extends a piece that contains an epoch-ending value, because whether that value takes effect
+   * depends on the entries after it. The piece stays small. If the value takes effect, only the
+   * slots that earlier leaders left in flight follow it. If it does not, the values of the leader
+   * that went past it begin within the same number of slots.
    */
   private boolean growIfInDoubt() {
     long end = reportedByAQuorum();
@@ -134,30 +138,30 @@ final class Phase1 {
     return true;
   }
 
-  /** The reported entries of the current piece, without those known to be chosen. */
+  /** The reported entries of the current piece, except for slots known to be chosen. */
   private NavigableMap<Long, Entry> reportedBelow(long end) {
     long start = Math.max(first, trimmedBelow);
     return new TreeMap<>(highest.subMap(start, Math.max(start, end)));
   }
 
   /**
-   * Drops what must not be proposed again, and returns the slot of the value that ends the epoch; 0
-   * if none does.
+   * Removes the entries that must not be proposed again, and returns the slot of the value that
+   * ends the epoch, or 0 if there is none.
    *
-   * <p>Such a value counts only if nothing behind it was reported with a higher ballot: else a
-   * later leader went past the slot, which it did because its promises had shown that the value
-   * wasn't chosen. If it counts, nothing behind it can be chosen in this epoch.
+   * <p>An epoch-ending value takes effect only if no later slot was reported with a higher ballot.
+   * Otherwise a later leader went past the slot, because its promises showed that the value was not
+   * chosen. If the value takes effect, no later slot can be chosen in this epoch.
    */
   private long endOfEpoch(NavigableMap<Long, Entry> entries) {
     long last = 0;
-    Ballot behind = Ballot.NONE;
+    Ballot highestAfter = Ballot.NONE;
     for (Entry entry : List.copyOf(entries.descendingMap().values())) {
       if (!values.endsEpoch(entry.value(), ballot.epoch())) {
-        behind = behind.isBelow(entry.ballot()) ? entry.ballot() : behind;
-      } else if (entry.ballot().isBelow(behind)) {
+        highestAfter = highestAfter.isBelow(entry.ballot()) ? entry.ballot() : highestAfter;
+      } else if (entry.ballot().isBelow(highestAfter)) {
         entries.remove(entry.slot());
       } else {
-        behind = entry.ballot();
+        highestAfter = entry.ballot();
         last = entry.slot();
         entries.tailMap(last, false).clear();
       }
@@ -165,7 +169,7 @@ final class Phase1 {
     return last;
   }
 
-  /** Takes the current piece, which must be complete; the next one begins after it. */
+  /** Takes the current piece, which must be complete; the next piece begins after it. */
   Piece take() {
     long end = reportedByAQuorum();
     boolean isLast = end == Long.MAX_VALUE;

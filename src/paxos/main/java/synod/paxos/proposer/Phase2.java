@@ -21,14 +21,17 @@ import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 
 /**
- * A leader's slots ("Paxos Made Simple" §2.2, phase 2, and §3): re-proposes the entries that the
- * promises reported, fills gaps with no-ops, then proposes batches of submissions; a bounded number
- * of slots is in flight.
+ * Proposes a leader's values and counts the votes ("Paxos Made Simple" §2.2, phase 2, and §3). It
+ * first proposes again the entries that the promises reported and fills gaps with no-ops, then
+ * proposes batches of submissions. The number of slots in flight is bounded.
  *
- * <p>Each slot gets one value at this ballot, for good.
+ * <p>Invariant: at most one value is ever proposed for a slot at this ballot.
  */
 final class Phase2 {
-  /** Limit on the bytes of queued submissions. Further ones are dropped; their gateways retry. */
+  /**
+   * Limit on the bytes of queued submissions. Further submissions are dropped, and their gateways
+   * retry.
+   */
   static final long MAX_QUEUED_BYTES = 16L << 20;
 
   /**
@@ -49,33 +52,33 @@ final class Phase2 {
   private final Function<List<byte[]>, byte[]> assemble;
   private final ValueInspector values;
 
-  /** Reported entries that aren't re-proposed yet: one piece of the promises at most. */
+  /** Reported entries that have not been proposed again yet; at most one piece of the promises. */
   private final NavigableMap<Long, Entry> recovered;
 
   /** The last slot of the latest piece that the promises reported. */
   private long recoverUpTo;
 
-  /** Whether nothing that the promises report lies above {@code recoverUpTo}. */
+  /** Whether the promises report nothing above {@code recoverUpTo}. */
   private boolean isAllReported;
 
   private final Deque<Submission> queue = new ArrayDeque<>();
   private long queuedBytes;
 
-  /** Submissions that are queued or in flight, so that a repeat doesn't take a second slot. */
+  /** Submissions that are queued or in flight, so that a retry doesn't take a second slot. */
   private final Set<Key> present = new HashSet<>();
 
-  /** Invariant: every slot in [from, nextSlot) that is not in here is chosen at this ballot. */
+  /** Invariant: every slot in [from, nextSlot) that is not in this map is chosen at this ballot. */
   private final TreeMap<Long, InFlight> inFlight = new TreeMap<>();
 
-  /** Of the values in flight. */
+  /** The total size of the values in flight. */
   private long bytesInFlight;
 
   /** Invariant: no value was proposed at this ballot at this slot or above. */
   private long nextSlot;
 
   /**
-   * The slot of the value that ends the epoch; 0 if none is proposed. Invariant: nothing is
-   * proposed behind it, so that the next configuration alone decides there.
+   * The slot of the value that ends the epoch; 0 if none has been proposed. Invariant: nothing is
+   * proposed after it, so only the next configuration decides the later slots.
    */
   private long lastOfEpoch;
 
@@ -109,7 +112,7 @@ final class Phase2 {
       long slot, byte[] value, Set<String> votes, Set<String> gateways, long startedAt) {}
 
   /**
-   * @param first of what the promises reported
+   * @param first the first piece that the promises reported
    */
   Phase2(
       Ballot ballot,
@@ -130,12 +133,12 @@ final class Phase2 {
     this.nextSlot = from;
   }
 
-  /** Whether all of the last piece is proposed, and there is another one. */
+  /** Whether the whole current piece has been proposed and another piece follows. */
   boolean wantsNextPiece() {
     return !isAllReported && nextSlot > recoverUpTo;
   }
 
-  /** Adds the piece that begins right after the last one. */
+  /** Adds the piece that directly follows the current piece. */
   void recover(Phase1.Piece next) {
     Invariant.check(next.from() == recoverUpTo + 1, "slot %d after %d", next.from(), recoverUpTo);
     recovered.putAll(next.entries());
@@ -164,14 +167,14 @@ final class Phase2 {
     return (inFlight.isEmpty() ? nextSlot : inFlight.firstKey()) - 1;
   }
 
-  /** Whether every slot that the promises reported is chosen: before that, nothing may be read. */
+  /** Whether every slot that the promises reported is chosen. No read may be served before that. */
   boolean isRecovered() {
     return isAllReported && chosenUpTo() >= recoverUpTo;
   }
 
   /**
-   * Whether every slot of the epoch is chosen. From then on the next configuration may have a
-   * leader, and the acceptors of this one can't tell: so nothing may be read here any more.
+   * Whether every slot of the epoch is chosen. The next configuration may then have a leader that
+   * this epoch's acceptors do not know of, so this leader must not serve any more reads.
    */
   boolean isEpochOver() {
     return lastOfEpoch > 0 && chosenUpTo() == lastOfEpoch;
@@ -220,7 +223,7 @@ final class Phase2 {
         propose(entry == null ? Entry.NO_OP : entry.value(), List.of(), now, effects);
       } else if (!isAllReported || queue.isEmpty()) {
         break;
-      } else if (values.needPrimaryOrder() && mayHaveEarlierValueBehind(nextSlot)) {
+      } else if (values.needPrimaryOrder() && mayHaveEarlierValueAfter(nextSlot)) {
         propose(Entry.NO_OP, List.of(), now, effects);
       } else {
         proposeBatch(now, effects);
@@ -230,11 +233,12 @@ final class Phase2 {
   }
 
   /**
-   * A leader proposes a new value at most the pipeline's depth behind a chosen slot, and the
-   * promises have reported all slots that earlier leaders can get chosen. This holds if no earlier
-   * leader had a deeper pipeline.
+   * Whether an earlier leader's value could still be chosen after this slot. A leader proposes a
+   * new value at most the pipeline depth beyond a chosen slot, and the promises have reported all
+   * slots that earlier leaders can get chosen. This assumes that no earlier leader had a deeper
+   * pipeline.
    */
-  private boolean mayHaveEarlierValueBehind(long slot) {
+  private boolean mayHaveEarlierValueAfter(long slot) {
     return slot < recoverUpTo + settings.pipelineDepth();
   }
 
@@ -255,7 +259,8 @@ final class Phase2 {
   }
 
   private void propose(byte[] value, List<Key> keys, long now, List<Effect.Send> effects) {
-    Invariant.check(lastOfEpoch == 0, "slot %d behind %d", nextSlot, lastOfEpoch);
+    Invariant.check(
+        lastOfEpoch == 0, "slot %d is after slot %d, which ends the epoch", nextSlot, lastOfEpoch);
     long slot = nextSlot++;
     if (values.endsEpoch(value, ballot.epoch())) {
       lastOfEpoch = slot;

@@ -12,12 +12,13 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * Confirms leadership for batches of reads.
+ * Confirms leadership for batches of reads, so that linearizable reads need no slot in the log
+ * (read index).
  *
- * <p>A round starts after its reads arrived, carries a nonce of its own and counts only answers to
- * that nonce. It is confirmed by acceptors whose promise was not above the leader's ballot and
- * without which no phase 1 can complete: so no higher ballot had chosen anything when the last of
- * its reads arrived. One round is in flight at a time; reads that arrive meanwhile share the next.
+ * <p>A round starts after its reads have arrived, has its own nonce, and counts only answers with
+ * that nonce. It is confirmed when the acceptors that have promised no higher ballot intersect
+ * every phase-1 quorum. No higher ballot can then have chosen anything before the round's last read
+ * arrived. One round is in flight at a time; reads that arrive meanwhile share the next round.
  */
 final class ReadRounds {
   private final Ballot ballot;
@@ -57,8 +58,8 @@ final class ReadRounds {
   }
 
   /**
-   * @param chosenUpTo every slot up to this one is chosen, and every slot that the promises
-   *     reported lies below it
+   * @param chosenUpTo every slot up to this one is chosen, and no slot that the promises reported
+   *     is above it
    */
   List<Effect> start(long newNonce, long chosenUpTo, long repeatRoundAt) {
     confirming.addAll(waiting);

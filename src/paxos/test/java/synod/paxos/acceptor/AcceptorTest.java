@@ -75,7 +75,7 @@ class AcceptorTest {
   }
 
   @Test
-  void aRepeatOfAnEarlierPrepareIsJudgedByThePresentPromise() {
+  void aRepeatedPrepareIsCheckedAgainstTheCurrentPromise() {
     complete(prepare(LOW, 1));
     complete(prepare(HIGH, 1));
 
@@ -122,7 +122,7 @@ class AcceptorTest {
     for (long slot = 1; slot <= 20; slot++) {
       List<Effect> effects = accept(LOW, slot, "12345");
       if (slot <= 10) {
-        complete(effects); // the others are still being written
+        complete(effects); // The other entries are still being written.
       }
       expected.add(new Entry(slot, LOW, value("12345")));
     }
@@ -234,7 +234,7 @@ class AcceptorTest {
   }
 
   @Test
-  void withoutALocalLearnerNobodyIsToldOfTheEntry() {
+  void withoutALocalLearnerTheEntryIsNotPushed() {
     acceptor = new Acceptor("self", false, Effects.SETTINGS, disk, now);
     acceptor.enter(FIRST, true);
 
@@ -285,7 +285,10 @@ class AcceptorTest {
     return receive(new Message.Accept(ballot, slot, new byte[MEBIBYTE]));
   }
 
-  /** Sends accepts, in ascending slots, until it ignores them; returns the writes in flight. */
+  /**
+   * Sends accepts, in ascending slots, until the acceptor ignores them; returns the writes in
+   * flight.
+   */
   private List<List<Effect>> fillUp(Ballot ballot) {
     List<List<Effect>> waiting = new ArrayList<>();
     for (List<Effect> more = acceptLarge(ballot, 1);
@@ -404,7 +407,7 @@ class AcceptorTest {
   }
 
   @Test
-  void noLeaderIsMissedWhoseHeartbeatWaitsBehindTheQuestion() {
+  void aLeaderWhoseHeartbeatIsQueuedAfterThePreCampaignIsNotMissed() {
     now += millis(100);
     receive(new Message.PreCampaign(1));
     assertThat(acceptor.wantsFlush()).isTrue();
@@ -416,7 +419,7 @@ class AcceptorTest {
   }
 
   @Test
-  void thePreCampaignChangesNothingAndTellsThePromise() {
+  void thePreCampaignChangesNothingAndReportsThePromise() {
     complete(prepare(LOW, 1));
 
     receive(new Message.PreCampaign(5));
@@ -531,7 +534,7 @@ class AcceptorTest {
     assertThat(acceptor.readsLog(new Message.Durable(1, 0))).isFalse();
   }
 
-  // The shell's part
+  // Helpers
 
   private List<Effect> durable(String learner, long slot) {
     return acceptor.receive(learner, new Message.Durable(slot, 0), now);
@@ -564,7 +567,7 @@ class AcceptorTest {
     return acceptor.receive("a", message, now);
   }
 
-  /** The write that these effects ask for becomes durable. */
+  /** Completes the write that these effects request. */
   private List<Effect.Released> complete(List<Effect> effects) {
     Effect.Persist write = persist(effects);
     disk.write(write.records());

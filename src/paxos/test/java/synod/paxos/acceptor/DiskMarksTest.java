@@ -18,10 +18,10 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Quorums;
 
 class DiskMarksTest {
-  private static final long PATIENCE = DiskMarks.PATIENCE.toNanos();
+  private static final long GRACE_PERIOD = DiskMarks.GRACE_PERIOD.toNanos();
 
   @Test
-  void anAcceptorVotesOnceAllOthersWereAskedAndAQuorumHoldsItsMark() {
+  void anAcceptorVotesOnceAllPeersWereAskedAndAQuorumHoldsItsMark() {
     World world = new World(3);
     world.start("a");
     assertThat(world.mayVote("a")).as("nobody was asked").isFalse();
@@ -38,16 +38,16 @@ class DiskMarksTest {
   }
 
   @Test
-  void itWaitsOnlyALittleForThoseThatItCanDoWithout() {
+  void anAcceptorWaitsOnlyBrieflyForPeersThatItDoesNotNeed() {
     World world = new World(5);
     world.start("a");
     world.ask("a", "b");
-    world.now += PATIENCE;
+    world.now += GRACE_PERIOD;
     world.ask("a", "b");
     assertThat(world.mayVote("a")).as("two of five decide nothing").isFalse();
 
     world.ask("a", "c");
-    world.now += PATIENCE;
+    world.now += GRACE_PERIOD;
     world.ask("a", "b");
     world.ask("a", "b");
     assertThat(world.mayVote("a")).as("two of five hold its mark").isFalse();
@@ -76,19 +76,19 @@ class DiskMarksTest {
   }
 
   @Test
-  void oneThatHasForgottenCantConfirmAnother() {
+  void anAcceptorThatLostItsDataCannotConfirmAnother() {
     World world = new World(3);
     world.start("a");
     DiskMarks marks = world.running.get("a").marks;
     marks.answered("b", false, Map.of(), 0);
-    assertThat(marks.mayMark(2 * PATIENCE)).as("without c it decides nothing").isFalse();
+    assertThat(marks.mayMark(2 * GRACE_PERIOD)).as("without c it decides nothing").isFalse();
 
     marks.answered("c", true, Map.of(), 0);
     assertThat(marks.mayMark(0)).isTrue();
   }
 
   @Test
-  void aProgramThatKeepsNoMarksHoldsNobodyUp() {
+  void aPeerThatKeepsNoMarksDelaysNoAcceptor() {
     World world = new World(3);
     world.start("a");
     for (int round = 0; round < 2; round++) {
@@ -131,7 +131,7 @@ class DiskMarksTest {
   }
 
   @Test
-  void whatOneKnowsOfTheOthersItTellsOn() {
+  void anAcceptorForwardsTheMarksOfItsPeers() {
     World world = new World(3);
     world.startAndMeetAll("a");
     MemoryAcceptorLog copy = world.disks.get("a").copy();
@@ -145,7 +145,7 @@ class DiskMarksTest {
     assertThat(world.isSetBack("a")).as("c was away, and has it from b").isTrue();
   }
 
-  /** By its numbers alone it would soon pass for the latest. */
+  /** Judged by its mark numbers alone, the old copy would soon look like the latest disk. */
   @Test
   void anOlderCopyIsNoticedHoweverOftenItWasUsed() {
     World world = new World(3);
@@ -165,7 +165,7 @@ class DiskMarksTest {
   }
 
   @Test
-  void onceNoticedItIsNoticedAgainWithoutThoseWhoKnewBetter() {
+  void aRollbackIsDetectedAgainWithoutThePeersThatFirstExposedIt() {
     World world = new World(3);
     world.startAndMeetAll("a");
     MemoryAcceptorLog copy = world.disks.get("a").copy();
@@ -180,7 +180,7 @@ class DiskMarksTest {
   }
 
   @Test
-  void marksFromBeforeTheStartsThatADiskRemembersAreTakenForItsOwn() {
+  void marksOlderThanADisksHistoryAreAssumedToBeItsOwn() {
     World world = new World(3);
     world.startAndMeetAll("a");
     for (int starts = 0; starts < 2 * DiskHistory.PROCESSES; starts++) {
@@ -193,7 +193,7 @@ class DiskMarksTest {
   }
 
   @Test
-  void theLatestDiskIsGoodThoughAnOlderCopyWasTriedMeanwhile() {
+  void theLatestDiskStaysValidAfterAnOlderCopyWasStarted() {
     World world = new World(3);
     world.startAndMeetAll("a");
     MemoryAcceptorLog copy = world.disks.get("a").copy();
@@ -212,7 +212,7 @@ class DiskMarksTest {
   }
 
   @Test
-  void ifBothCopiesVotedNeitherIsGood() {
+  void ifBothCopiesVotedNeitherIsValid() {
     World world = new World(3);
     world.startAndMeetAll("a");
     MemoryAcceptorLog copy = world.disks.get("a").copy();
@@ -229,13 +229,13 @@ class DiskMarksTest {
   }
 
   /**
-   * Starts, marks, slow writes, crashes before and after each of them, and messages that are lost,
-   * doubled, late and overtaken, in any order. No disk is taken for a copy that is none, not even
-   * after a copy was tried. A copy is noticed before its acceptor votes if fewer others than it has
-   * to hear don't know better.
+   * Interleaves starts, marks, slow writes and crashes with messages that are lost, duplicated,
+   * delayed and reordered. A current disk is never mistaken for a copy, even after a copy was
+   * started. A copy is detected before its acceptor votes, provided that too few peers lack a later
+   * mark to let it start.
    */
   @Property(tries = 2_000)
-  void justTheDisksThatWereSetBackAreNoticedInAnyInterleaving(
+  void exactlyTheRolledBackDisksAreDetectedInAnyInterleaving(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int acceptors) {
     Random random = new Random(seed);
     World world = new World(acceptors);
@@ -270,13 +270,13 @@ class DiskMarksTest {
     }
   }
 
-  /** Acceptors that ask each other as nodes do. */
+  /** Acceptors that query each other as real nodes do. */
   private static final class World {
     private final List<String> names;
     private final Quorums quorums;
     private final Map<String, MemoryAcceptorLog> disks = new TreeMap<>();
     private final Map<String, Process> running = new TreeMap<>();
-    private final List<Told> inFlight = new ArrayList<>();
+    private final List<Report> inFlight = new ArrayList<>();
     private long processes;
     private long now;
 
@@ -293,9 +293,9 @@ class DiskMarksTest {
     }
 
     /**
-     * @param asker the process that this answers; 0 for a question
+     * @param asker the process whose query this message answers; 0 if the message is a query
      */
-    private record Told(String from, String to, long asker, Map<String, DiskHistory> disks) {}
+    private record Report(String from, String to, long asker, Map<String, DiskHistory> disks) {}
 
     World(int acceptors) {
       names = List.of("a", "b", "c", "d", "e").subList(0, acceptors);
@@ -318,11 +318,11 @@ class DiskMarksTest {
       endWrites(name);
     }
 
-    /** Starts one that reaches nobody but this other. */
+    /** Starts an acceptor that can reach only the given peer. */
     void startAndMeet(String name, String other) {
       start(name);
       ask(name, other);
-      now += PATIENCE;
+      now += GRACE_PERIOD;
       ask(name, other);
       ask(name, other);
     }
@@ -362,7 +362,7 @@ class DiskMarksTest {
       running.get(name).marks.recorded(records);
     }
 
-    /** Some of the writes under way end, but nobody hears of it. */
+    /** Completes some of the writes in flight without reporting them. */
     void crash(String name, Random random) {
       Deque<List<DurableRecord>> writing = running.get(name).writing;
       while (!writing.isEmpty() && random.nextBoolean()) {
@@ -379,30 +379,32 @@ class DiskMarksTest {
       return running.get(name).marks.isSetBack();
     }
 
-    /** One asks the other, and is answered. */
+    /** One acceptor queries another and receives the answer. */
     void ask(String one, String other) {
       endWrites(one);
-      deliver(told(one, other, 0));
+      deliver(report(one, other, 0));
       endWrites(other);
-      deliver(told(other, one, running.get(one).id));
+      deliver(report(other, one, running.get(one).id));
       endWrites(one);
     }
 
-    private Told told(String from, String to, long asker) {
-      return new Told(from, to, asker, running.get(from).marks.histories());
+    private Report report(String from, String to, long asker) {
+      return new Report(from, to, asker, running.get(from).marks.histories());
     }
 
-    private void deliver(Told told) {
-      Process to = running.get(told.to());
-      if (told.asker() == 0) {
-        to.writing.add(to.marks.heard(told.disks()));
-      } else if (told.asker() == to.id) {
-        to.writing.add(to.marks.answered(told.from(), true, told.disks(), now));
+    private void deliver(Report report) {
+      Process to = running.get(report.to());
+      if (report.asker() == 0) {
+        to.writing.add(to.marks.heard(report.disks()));
+      } else if (report.asker() == to.id) {
+        to.writing.add(to.marks.answered(report.from(), true, report.disks(), now));
       }
-      proceed(told.to());
+      proceed(report.to());
     }
 
-    /** Whether every set of others that would do for its start has one that knows a later mark. */
+    /**
+     * Whether every set of peers that suffices for a start includes a peer that knows a later mark.
+     */
     boolean isBetterKnown(String name, MemoryAcceptorLog copy) {
       long last = latest(copy, name);
       long unaware =
@@ -422,7 +424,7 @@ class DiskMarksTest {
     }
 
     void step(Random random) {
-      now += random.nextLong(PATIENCE / 2);
+      now += random.nextLong(GRACE_PERIOD / 2);
       String node = any(random);
       String other = any(random);
       Process process = running.get(node);
@@ -441,16 +443,16 @@ class DiskMarksTest {
             endWrite(node);
           }
         }
-        case 8, 9, 10 -> inFlight.add(told(node, other, 0));
-        case 11, 12, 13 -> inFlight.add(told(node, other, running.get(other).id));
+        case 8, 9, 10 -> inFlight.add(report(node, other, 0));
+        case 11, 12, 13 -> inFlight.add(report(node, other, running.get(other).id));
         default -> {
           if (!inFlight.isEmpty()) {
-            Told told = inFlight.get(random.nextInt(inFlight.size()));
+            Report report = inFlight.get(random.nextInt(inFlight.size()));
             if (random.nextInt(3) > 0) {
-              inFlight.remove(told);
+              inFlight.remove(report);
             }
-            if (!told.from().equals(told.to())) {
-              deliver(told);
+            if (!report.from().equals(report.to())) {
+              deliver(report);
             }
           }
         }

@@ -47,7 +47,7 @@ class FormationTest {
   }
 
   @Test
-  void aClusterDoesNotFormAsLongAsOneAcceptorIsUnheard() {
+  void aClusterDoesNotFormUntilEveryAcceptorHasAnswered() {
     Formation founder = new Formation("a", THREE, NEW);
     founder.heard("b", NEW);
     founder.heard("d", NEW);
@@ -190,9 +190,9 @@ class FormationTest {
   }
 
   /**
-   * Questions, answers, crashes and lost disks in any order. An answer reaches only the incarnation
-   * that asked for it, which the shell ensures. As long as one member has its data, no member that
-   * lost its disk becomes one again, and there is one cluster.
+   * Queries, answers, crashes and lost disks in any order. An answer reaches only the incarnation
+   * that asked for it, as the node guarantees. As long as one member has its data, no member that
+   * lost its disk becomes a member again, and there is only one cluster.
    */
   @Property(tries = 2_000)
   void anAcceptorThatLostItsDataNeverVotesAgainInAnyInterleaving(

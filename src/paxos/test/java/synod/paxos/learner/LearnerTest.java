@@ -175,7 +175,7 @@ class LearnerTest {
   }
 
   @Test
-  void sourcesThatAllAnswerInVainAreNotAskedInAHotLoop() {
+  void sourcesThatCannotHelpAreNotAskedInAHotLoop() {
     untilItAsks(chosen(HIGH, 1, 1));
     int questions = 0;
     for (int i = 0; i < 100; i++) {
@@ -286,7 +286,7 @@ class LearnerTest {
   // Announcements
 
   @Test
-  void theGatewayLearnsOfANewLeaderAtOnceAndAgainAndAgain() {
+  void theGatewayLearnsOfANewLeaderImmediatelyAndRepeatedly() {
     assertThat(messages(chosen(LOW, 1, 0), Message.LeaderKnown.class))
         .containsExactly(new Message.LeaderKnown(LOW));
     assertThat(messages(chosen(LOW, 1, 0), Message.LeaderKnown.class)).isEmpty();
@@ -305,7 +305,7 @@ class LearnerTest {
   }
 
   @Test
-  void theLocalProposerIsToldTheLearnersProgress() {
+  void theLearnerReportsItsProgressToTheLocalProposer() {
     receive("a", new Message.ChosenHere(1, value("v")));
 
     assertThat(sends(receive("a", new Message.ProgressQuery())))
@@ -399,7 +399,7 @@ class LearnerTest {
   }
 
   @Test
-  void aPeerThatDoesNotAnswerIsGivenUpForAnother() {
+  void aPeerThatDoesNotAnswerIsReplacedByAnother() {
     untilItAsks(chosen(LOW, 1, 9));
     offer(SNAPSHOT);
     List<Effect> effects = new ArrayList<>();
@@ -461,7 +461,7 @@ class LearnerTest {
   }
 
   @Test
-  void acceptorsAreToldTheDurableSlotAtOnceAndRepeatedly() {
+  void theDurableSlotIsReportedToAcceptorsImmediatelyAndRepeatedly() {
     apply("one", "two");
     learner = started(true);
     assertThat(messages(learner.tick(now), Message.Durable.class)).isEmpty();
@@ -512,7 +512,7 @@ class LearnerTest {
     return effects.stream().map(effect -> ((Effect.KeepSnapshotPart) effect).offset()).toList();
   }
 
-  /** Holds one snapshot, whose bytes are their own numbers. */
+  /** Holds one snapshot, in which each byte equals its offset. */
   private static final class FakeSnapshots implements Snapshots {
     Snapshot own;
     long kept;
@@ -541,7 +541,7 @@ class LearnerTest {
     }
   }
 
-  // The shell's part
+  // Helpers
 
   private Learner started(boolean acceptorBeside) {
     return new Learner(

@@ -32,13 +32,13 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.learner.Learner;
 import synod.paxos.learner.NoSnapshots;
 
-/** The cores at a change of the members. */
+/** The roles during a membership change. */
 class EpochsTest {
   private static final Configuration FIRST =
       Configuration.first(
           Quorums.majority(List.of("a", "b", "c")), List.of("a", "b", "c"), List.of("a", "b"));
 
-  /** From slot 6 on. */
+  /** The configuration from slot 6 on. */
   private static final Configuration SECOND = second(Map.of("a", "a1", "d", "d1", "e", "e1"));
 
   private final MemoryAcceptorLog disk = new MemoryAcceptorLog();
@@ -89,7 +89,7 @@ class EpochsTest {
   // Acceptors
 
   @Test
-  void anAcceptorAnswersNobodyBeforeItsNodeHasSaidWhereItIs() {
+  void anAcceptorIsSilentUntilItKnowsItsNodesEpoch() {
     assertThat(sends(asked(new Message.Prepare(ballot(0, 1, "b"), 1))))
         .extracting(Effect.Send::role)
         .containsOnly(Role.LEARNER);
@@ -98,7 +98,7 @@ class EpochsTest {
   }
 
   @Test
-  void anAcceptorAnswersTheBallotsOfItsNodesEpochAlone() {
+  void anAcceptorAnswersOnlyBallotsOfItsNodesEpoch() {
     acceptor.enter(SECOND, true);
 
     for (long other : List.of(0L, 2L)) {
@@ -139,7 +139,7 @@ class EpochsTest {
     assertThatThrownBy(() -> acceptor.enter(FIRST, true)).isInstanceOf(InvariantViolation.class);
   }
 
-  /** Its node may have lost its state, and learn it again from the beginning. */
+  /** The node may have lost its state and be learning the log again from the beginning. */
   @Test
   void anAcceptorIsSilentWhileItsNodeIsBehindItsPromise() {
     disk.write(List.of(new DurableRecord.Promised(ballot(1, 1, "d"))));
@@ -154,7 +154,7 @@ class EpochsTest {
   }
 
   @Test
-  void leadersOfEarlierEpochsKeepNobodyQuiet() {
+  void leadersOfEarlierEpochsDoNotPreventAnElection() {
     acceptor.enter(SECOND, true);
     now = millis(100);
     asked(new Message.Heartbeat(ballot(0, 9, "b"), 1));
@@ -178,7 +178,7 @@ class EpochsTest {
   // Candidates
 
   @Test
-  void aValueThatEndsTheEpochIsKeptAndWhatLiesBehindItIsDropped() {
+  void aValueThatEndsTheEpochIsKeptAndLaterSlotsAreDropped() {
     Phase1.Piece piece = reported(entry(2, 3, "end 0"), entry(3, 1, "left"), entry(4, 2, "over"));
 
     assertThat(piece.entries().keySet()).containsExactly(2L);
@@ -203,7 +203,7 @@ class EpochsTest {
   }
 
   @Test
-  void aValueThatEndsAnotherEpochIsOneLikeAnyOther() {
+  void aValueThatEndsAnotherEpochIsAnOrdinaryValue() {
     assertThat(reported(entry(2, 3, "end 1"), entry(3, 3, "v")).entries().keySet())
         .containsExactly(2L, 3L);
   }
@@ -234,7 +234,7 @@ class EpochsTest {
   // Leaders
 
   @Test
-  void behindAValueThatEndsTheEpochNothingIsProposedOrRead() {
+  void nothingIsProposedOrReadAfterAValueThatEndsTheEpoch() {
     lead();
     submit(1, "v");
     submit(2, "end 0");
@@ -253,7 +253,7 @@ class EpochsTest {
   }
 
   @Test
-  void whoLedAtTheEndOfAnEpochCampaignsAtOnceInTheNext() {
+  void theLastLeaderOfAnEpochCampaignsImmediatelyInTheNext() {
     endEpoch();
 
     List<Effect> effects = reached(SECOND);
@@ -266,7 +266,7 @@ class EpochsTest {
   }
 
   @Test
-  void aLeaderThatHasNoPartInTheNextEpochAsksForASuccessorThere() {
+  void aLeaderThatIsNotInTheNextEpochHandsOver() {
     endEpoch();
 
     List<Effect> effects = reached(second(Map.of("d", "d1")));
@@ -278,7 +278,7 @@ class EpochsTest {
   }
 
   @Test
-  void aSuccessorWaitsToBeAskedAgainUntilItsNodeHasComeToTheEpoch() {
+  void aSuccessorIgnoresAHandoverUntilItsNodeHasReachedTheEpoch() {
     proposer.receive("a", new Message.Progress(5, 4, FIRST), now);
     Message handover = new Message.Handover(ballot(0, 8, "b"), 1);
     assertThat(proposer.receive("b", handover, now)).isEmpty();
@@ -294,13 +294,13 @@ class EpochsTest {
   void aBallotDoesNotOutliveItsEpoch() {
     lead();
 
-    reached(SECOND); // which another leader of the first epoch has brought about
+    reached(SECOND); // Another leader of the first epoch caused the change.
 
     assertThat(proposer.phase()).isEqualTo(Proposer.Phase.FOLLOWING);
   }
 
   @Test
-  void whoHasNoPartInAnEpochDoesNotCampaign() {
+  void aNodeThatIsNotInAnEpochDoesNotCampaign() {
     reached(second(Map.of("d", "d1")));
     for (int i = 0; i < 20; i++) {
       now = proposer.wakeUpAt();
@@ -311,7 +311,7 @@ class EpochsTest {
   // Learners
 
   @Test
-  void nothingIsAppliedBehindTheEndOfAnEpochBeforeTheNodeHasComeToTheNext() {
+  void nothingIsAppliedAfterTheEndOfAnEpochUntilTheNodeEntersTheNext() {
     for (int slot = 1; slot <= 4; slot++) {
       learner.receive("a", new Message.ChosenHere(slot, value("v")), now);
     }
@@ -329,7 +329,7 @@ class EpochsTest {
   }
 
   @Test
-  void learnersTellEachOtherHowFarTheyAreAndAnswerWhoIsBehind() {
+  void learnersExchangeTheirProgressAndAnswerPeersThatLag() {
     learner.receive("a", new Message.ChosenHere(1, value("v")), now);
     assertThat(sends(learner.tick(now)))
         .contains(new Effect.Send("b", Role.LEARNER, new Message.Progress(2, 1)));
@@ -351,7 +351,7 @@ class EpochsTest {
         .contains(new Effect.Send("x", Role.LEARNER, new Message.FetchChosen(6)));
   }
 
-  // The shells' part
+  // Helpers
 
   private List<Effect> asked(Message message) {
     return asked("b", message);
@@ -393,7 +393,7 @@ class EpochsTest {
     return proposer.receive("a", new Message.Progress(next.from(), 0, next), now);
   }
 
-  /** From slot 4 on. */
+  /** Makes the proposer lead from slot 4 on. */
   private void lead() {
     proposer.receive("a", new Message.Progress(4, 3, FIRST), now);
     proposer.receive("b", new Message.Handover(Ballot.NONE), now);

@@ -27,7 +27,7 @@ class Phase1Test {
   private final Phase1 phase1 = new Phase1(MINE, 5, THREE, Effects.VALUES);
 
   @Test
-  void everybodyIsAskedFromTheFirstUnchosenSlotOn() {
+  void everyAcceptorIsAskedFromTheFirstUnchosenSlotOn() {
     assertThat(phase1.prepares())
         .extracting(Effect.Send::node, Effect.Send::message)
         .containsExactlyInAnyOrder(
@@ -37,7 +37,7 @@ class Phase1Test {
   }
 
   @Test
-  void onlyThoseWhoHaveNotReportedAreAskedAgain() {
+  void onlyAcceptorsThatHaveNotReportedAreAskedAgain() {
     whole("b");
 
     assertThat(phase1.prepares()).extracting(Effect.Send::node).containsExactly("a", "c");
@@ -70,7 +70,7 @@ class Phase1Test {
   }
 
   @Test
-  void nodesThatAreNoConfiguredAcceptorsDoNotCount() {
+  void nodesThatAreNotConfiguredAcceptorsDoNotCount() {
     whole("a");
     whole("x");
 
@@ -78,7 +78,7 @@ class Phase1Test {
   }
 
   @Test
-  void aPartialPromiseCountsForWhatItReportsAlone() {
+  void aPartialPromiseCountsOnlyForTheSlotsThatItReports() {
     whole("a");
     phase1.promise("b", part(5, 7, entry(5, 1, "x")));
 
@@ -113,7 +113,7 @@ class Phase1Test {
   }
 
   @Test
-  void aDuplicatedOrReorderedPartIsNotTakenForAnother() {
+  void aDuplicatedOrReorderedPartIsNotMistakenForAnother() {
     phase1.promise("b", part(5, 6, entry(5, 1, "x")));
     phase1.promise("b", part(5, 6, entry(5, 1, "x")));
     phase1.promise("a", part(6, 0));
@@ -125,7 +125,7 @@ class Phase1Test {
     assertThat(phase1.promisedBy()).isEmpty();
   }
 
-  /** However long the log is and however many acceptors there are. */
+  /** This holds for any length of the log and any number of acceptors. */
   @Test
   void atMostOnePartOfEachPromiseIsHeldInMemory() {
     Phase1 campaign = new Phase1(MINE, 1, THREE, Effects.VALUES);
@@ -169,7 +169,7 @@ class Phase1Test {
   }
 
   @Test
-  void aPieceThatWasTrimmedAltogetherIsEmptyAndTheNextBeginsBehindIt() {
+  void aFullyTrimmedPieceIsEmptyAndTheNextBeginsAfterIt() {
     phase1.promise("a", part(5, 6, entry(5, 1, "x")));
     phase1.promise("b", new Message.Promise(MINE, 5, List.of(), 0, 9));
 

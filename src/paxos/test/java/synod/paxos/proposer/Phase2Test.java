@@ -207,7 +207,7 @@ class Phase2Test {
   }
 
   @Test
-  void anAcceptorsVoteCountsOnceAndAStrangersNever() {
+  void anAcceptorsVoteCountsOnceAndAnUnknownNodesVoteNever() {
     submit(1, "v");
     phase2.propose(now);
 
@@ -230,10 +230,10 @@ class Phase2Test {
     assertThat(phase2.chosenUpTo()).isEqualTo(6);
   }
 
-  // Repeats
+  // Retransmission
 
   @Test
-  void unansweredAcceptsAreRepeatedToThoseWhoHaveNotVotedAtGrowingIntervals() {
+  void unansweredAcceptsAreResentAtGrowingIntervals() {
     submit(1, "v");
     phase2.propose(now);
     phase2.vote("b", 5);

@@ -52,7 +52,7 @@ class ProposerTest {
   }
 
   @Test
-  void eachElectionTimeoutIsDrawnAnewBetweenTheBounds() {
+  void eachElectionTimeoutIsDrawnAtRandomBetweenTheBounds() {
     proposer = started(0, bound -> bound - 1);
     missTheLeader();
     assertThat(now).isEqualTo(millis(200) - 1);
@@ -90,7 +90,7 @@ class ProposerTest {
   }
 
   @Test
-  void answersToAnEarlierQuestionDoNotCount() {
+  void answersToAnEarlierPreCampaignDoNotCount() {
     long earlier = messages(missTheLeader(), Message.PreCampaign.class).get(0).nonce();
     progress(5);
     heartbeat(OTHER);
@@ -117,7 +117,7 @@ class ProposerTest {
   }
 
   @Test
-  void theQuestionIsRepeatedToThoseWhoHaveNotAnswered() {
+  void aPreCampaignIsResentToAcceptorsThatHaveNotAnswered() {
     missTheLeader();
     missed("b", true);
     receive("c", new Message.Progress(5, 4));
@@ -130,7 +130,7 @@ class ProposerTest {
   }
 
   @Test
-  void aLeaderThatIsHeardEndsTheQuestion() {
+  void aHeartbeatEndsThePreCampaign() {
     missTheLeader();
     progress(5);
     missed("b", true);
@@ -141,7 +141,7 @@ class ProposerTest {
   }
 
   @Test
-  void aQuestionWithoutEnoughAnswersIsGivenUpAndAskedAgainLater() {
+  void aPreCampaignWithoutEnoughAnswersTimesOutAndIsRetried() {
     missTheLeader();
     for (int i = 0; i < 12; i++) {
       now += millis(10);
@@ -257,7 +257,7 @@ class ProposerTest {
   }
 
   @Test
-  void aLateCompletionOfAnEarlierCampaignsRoundDoesNotStandForThisOnes() {
+  void aLateWriteOfAnEarlierRoundDoesNotCountForTheCurrentCampaign() {
     Effect.Persist first = persist(campaign(5));
     heartbeat(OTHER);
     campaign(5);
@@ -528,7 +528,7 @@ class ProposerTest {
     assertThat(receivers(proposer.tick(now), Message.Prepare.class)).containsExactly("b", "c");
   }
 
-  /** The slots that it reports as chosen at its ballot are one range without gaps. */
+  /** The slots that a leader reports as chosen at its ballot are one range without gaps. */
   @Test
   void aLeaderStepsDownIfSlotsAreTrimmedThatItHasNotRecovered() {
     Ballot mine = prepared(1);
@@ -600,7 +600,7 @@ class ProposerTest {
   }
 
   @Test
-  void aQuorumOfPromisesElectsAndTheNewLeaderTellsEverybody() {
+  void aQuorumOfPromisesElectsALeaderThatAnnouncesItself() {
     Ballot mine = prepared(5);
     promise("a", mine);
     List<Effect> effects = promise("c", mine);
@@ -627,7 +627,7 @@ class ProposerTest {
   }
 
   @Test
-  void aChosenSlotIsToldAtOnceWithItsBallotToThoseWhoWaitForIt() {
+  void waitingNodesAreNotifiedImmediatelyOfAChosenSlotAndItsBallot() {
     Ballot mine = elected(5);
     receive("d", new Message.Submit(1, 1, value("v")));
     proposer.flush(now);
@@ -645,7 +645,7 @@ class ProposerTest {
   }
 
   @Test
-  void theOthersAreToldOfAChosenSlotWithTheNextAccept() {
+  void otherNodesAreNotifiedOfAChosenSlotWithTheNextAccept() {
     Ballot mine = elected(5);
     submit(1, "v");
     proposer.flush(now);
@@ -656,7 +656,7 @@ class ProposerTest {
   }
 
   @Test
-  void theOthersAreToldOfAChosenSlotInTimeThoughNoAcceptFollows() {
+  void otherNodesAreNotifiedOfAChosenSlotInTimeIfNoAcceptFollows() {
     Ballot mine = elected(5);
     submit(1, "v");
     proposer.flush(now);
@@ -668,9 +668,9 @@ class ProposerTest {
     assertThat(proposer.wakeUpAt()).isGreaterThan(now);
   }
 
-  /** The leader that had them chosen may have died before it told anybody. */
+  /** The previous leader may have died before announcing these slots. */
   @Test
-  void everybodyIsToldAtOnceOfSlotsThatANewLeaderHasRecovered() {
+  void allLearnersAreNotifiedImmediatelyOfRecoveredSlots() {
     Ballot mine = prepared(5);
     promise("a", mine);
     receive(
@@ -685,7 +685,7 @@ class ProposerTest {
   }
 
   @Test
-  void aLearnerWhoseGatewayReadsIsToldOfTheSlotsThatTheReadMustSee() {
+  void aLearnerWhoseGatewayReadsIsNotifiedOfTheSlotsThatTheReadMustSee() {
     Ballot mine = elected(5);
     submit(1, "v");
     proposer.flush(now);
@@ -701,7 +701,7 @@ class ProposerTest {
   }
 
   @Test
-  void whoWaitsForASlotIsToldOnceAllBeforeItAreChosen() {
+  void aWaitingNodeIsNotifiedOnceAllEarlierSlotsAreChosen() {
     Ballot mine = elected(5);
     submit(1, "v");
     proposer.flush(now);
@@ -866,7 +866,7 @@ class ProposerTest {
   }
 
   @Test
-  void aLateHeartbeatOfALowerLeaderDoesNotPutTheTimeoutOff() {
+  void aLateHeartbeatOfALowerLeaderDoesNotResetTheTimeout() {
     heartbeat(ballot(9, "c"));
     long deadline = proposer.wakeUpAt();
     now += millis(50);
@@ -893,7 +893,7 @@ class ProposerTest {
   }
 
   @Test
-  void answersToHeartbeatsThatAreNoRoundConfirmNoRead() {
+  void answersToOrdinaryHeartbeatsConfirmNoRead() {
     elected(5);
     now += millis(20);
     long heartbeat = messages(proposer.tick(now), Message.Heartbeat.class).get(0).nonce();
@@ -1089,7 +1089,7 @@ class ProposerTest {
   }
 
   @Test
-  void theOthersAreToldInTheSameOrderInEveryProcess() {
+  void peersAreNotifiedInTheSameOrderInEveryProcess() {
     Set<String> names = Set.of("h", "a", "f", "c", "g", "b", "e", "d");
     Configuration group = Configuration.first(quorums, names, names);
 
@@ -1100,7 +1100,7 @@ class ProposerTest {
   // Metrics
 
   @Test
-  void aLeaderTellsHowFarBehindAndHowSilentEachAcceptorIs() {
+  void aLeaderReportsTheLagAndSilenceOfEachAcceptor() {
     Ballot mine = elected(5);
     assertThat(proposer.contacts(now))
         .containsOnlyKeys("a", "b", "c")
@@ -1135,7 +1135,7 @@ class ProposerTest {
         .containsExactly(new ProtocolEvent.MessagesRepeated(6));
   }
 
-  // The shell's part
+  // Helpers
 
   private Proposer started(long round) {
     return started(round, bound -> 0);
@@ -1162,7 +1162,7 @@ class ProposerTest {
     return Configuration.first(quorums, PROPOSERS, LEARNERS);
   }
 
-  /** Time goes by, and the proposer is woken whenever it wants to be. */
+  /** Advances the time, and ticks the proposer whenever a tick is due. */
   private List<Effect> pass(long millis) {
     List<Effect> effects = new ArrayList<>();
     long end = now + millis(millis);
@@ -1191,7 +1191,7 @@ class ProposerTest {
     return receive(learner, new Message.Progress(firstUnchosen, firstUnchosen - 1, here));
   }
 
-  /** The nonce of the current question. */
+  /** The nonce of the current pre-campaign. */
   private long question;
 
   private List<Effect> missTheLeader() {
@@ -1217,7 +1217,7 @@ class ProposerTest {
     return missed("c", true);
   }
 
-  /** A campaign whose round is durable. */
+  /** Starts a campaign and makes its round durable. */
   private Ballot prepared(long firstUnchosen) {
     proposer.persisted(persist(campaign(firstUnchosen)).id());
     return proposer.ballot();

@@ -56,7 +56,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void votesOfTheRoundBeforeAreForgotten() {
+  void votesOfThePreviousRoundAreForgotten() {
     request(1);
     rounds.start(41, 7, 100);
     ack("a", 41, MINE);
@@ -78,7 +78,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void anAcceptorConfirmsOnceAndAStrangerNever() {
+  void anAcceptorConfirmsOnceAndAnUnknownNodeNever() {
     request(1);
     rounds.start(41, 7, 100);
 
@@ -88,7 +88,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void asManyMustConfirmAsMeetEveryPhase1Quorum() {
+  void theConfirmingAcceptorsMustIntersectEveryPhase1Quorum() {
     ReadRounds flexible = new ReadRounds(MINE, new Quorums(List.of("a", "b", "c", "d", "e"), 2, 4));
     flexible.request("g", new Message.ReadIndexRequest(1, 1));
     flexible.start(41, 7, 100);
@@ -114,7 +114,7 @@ class ReadRoundsTest {
   }
 
   @Test
-  void theQuestionIsRepeatedWithTheSameNonceToThoseWhoHaveNotAnswered() {
+  void theHeartbeatIsResentWithTheSameNonceToAcceptorsThatHaveNotAnswered() {
     request(1);
     rounds.start(41, 7, 100);
     ack("b", 41, MINE);
