@@ -1,9 +1,11 @@
 package synod.sim;
 
 import java.util.List;
+import java.util.TreeSet;
 import synod.bytes.CodecException;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
 import synod.sim.client.Payloads;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -38,6 +40,27 @@ public final class Lines {
       return "Submit %d %s".formatted(submit.id(), commands(submit.commands()));
     }
     return message.toString();
+  }
+
+  /** Sorts the node names in an event, whose order otherwise differs from one JVM to the next. */
+  public static String of(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.LeaderElected elected) {
+      return new ProtocolEvent.LeaderElected(
+              elected.ballot(),
+              elected.from(),
+              elected.recoverUpTo(),
+              new TreeSet<>(elected.promisedBy()))
+          .toString();
+    } else if (event instanceof ProtocolEvent.SlotChosen chosen) {
+      return new ProtocolEvent.SlotChosen(
+              chosen.slot(),
+              chosen.ballot(),
+              new TreeSet<>(chosen.acceptedBy()),
+              chosen.bytes(),
+              chosen.micros())
+          .toString();
+    }
+    return event.toString();
   }
 
   private static String entry(Entry entry) {

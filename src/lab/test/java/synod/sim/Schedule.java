@@ -308,7 +308,7 @@ public abstract class Schedule {
     }
     happened(event);
     if (trace.isReadable()) {
-      trace.say("%s  %s", node, event);
+      trace.say("%s  %s", node, Lines.of(event));
     }
   }
 

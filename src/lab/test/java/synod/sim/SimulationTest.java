@@ -98,14 +98,20 @@ class SimulationTest {
     assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
 
     assertThat(printed.lines())
-        .containsExactlyElementsOf(seeds.stream().map(s -> "" + hash(s)).toList());
+        .containsExactlyElementsOf(seeds.stream().map(SimulationTest::fingerprint).toList());
   }
 
   /** Prints the hashes of the schedules from one seed to another. */
   public static void main(String[] seeds) {
     for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
-      System.out.println(hash(seed));
+      System.out.println(fingerprint(seed));
     }
+  }
+
+  /** The hash of a run, and the hash of its printed trace. */
+  private static String fingerprint(long seed) {
+    Simulation.Report run = Simulation.run(seed, Mutant.NONE, true);
+    return run.hash() + " " + run.trace().hashCode();
   }
 
   private static long hash(long seed) {

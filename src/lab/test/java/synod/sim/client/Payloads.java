@@ -40,6 +40,10 @@ public final class Payloads {
     if (command instanceof Command.Delete delete) {
       return "delete " + text(delete.key());
     }
+    if (command instanceof Command.Configure configure) {
+      return "Configure[from=%d, members=%d B]"
+          .formatted(configure.from(), configure.members().length);
+    }
     return command instanceof Command.Transact
         ? operations(command).stream()
             .map(operation -> operation.key() + ": " + operation)
