@@ -712,6 +712,10 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <environmentVariables>
             <SYNOD_JAVA_OPTS>-XX:TieredStopAtLevel=1</SYNOD_JAVA_OPTS>
           </environmentVariables>
+          <systemPropertyVariables>
+            <!-- The working directory has no target directory in a fresh clone, and jqwik does not create one. -->
+            <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
+          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excluded}</excludedGroups>
         </configuration>
