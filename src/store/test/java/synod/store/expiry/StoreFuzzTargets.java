@@ -1,5 +1,6 @@
 package synod.store.expiry;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import synod.bytes.ByteReader;
@@ -18,6 +19,10 @@ import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the binary formats of requests, the log and stored records. */
 public final class StoreFuzzTargets {
+  private static final int BYTES_PER_BYTE = 128;
+  private static final int MAX_EXPANDED = 4096;
+  private static final int REPETITIONS = 100;
+
   /** The records in a backup. The first byte of an input selects the kind. */
   private static final List<FuzzTarget.Parser> RECORDS =
       List.of(
@@ -32,6 +37,12 @@ public final class StoreFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
           binary("requests", ClientCodec::decodeRequests),
+          new FuzzTarget(
+              "requests-repeated",
+              CodecException.class,
+              0,
+              FuzzTarget.SMALL + BYTES_PER_BYTE * MAX_EXPANDED,
+              input -> ClientCodec.decodeRequests(expanded(input))),
           binary("commands", batch -> CommandCodec.requireApplicable(batch, FormatVersion.LATEST)),
           binary("entries", EntryCodec::decode),
           binary("records", StoreFuzzTargets::record));
@@ -40,7 +51,27 @@ public final class StoreFuzzTargets {
 
   /** A target for a parser that is built on {@link ByteReader}. */
   public static FuzzTarget binary(String name, FuzzTarget.Parser parser) {
-    return new FuzzTarget(name, CodecException.class, 128, FuzzTarget.SMALL, parser);
+    return new FuzzTarget(name, CodecException.class, BYTES_PER_BYTE, FuzzTarget.SMALL, parser);
+  }
+
+  /**
+   * Repeats the parts of an input that are between two tildes, and cuts the result off at {@link
+   * #MAX_EXPANDED} bytes. One mutation then changes every level of a deeply nested request.
+   */
+  private static byte[] expanded(byte[] input) {
+    ByteBuffer result = ByteBuffer.allocate(MAX_EXPANDED);
+    int start = 0;
+    int times = 1;
+    for (int end = 0; end <= input.length && result.hasRemaining(); end++) {
+      if (end == input.length || input[end] == '~') {
+        for (int i = 0; i < times; i++) {
+          result.put(input, start, Math.min(end - start, result.remaining()));
+        }
+        start = end + 1;
+        times = times == 1 ? REPETITIONS : 1;
+      }
+    }
+    return Arrays.copyOf(result.array(), result.position());
   }
 
   private static void record(byte[] input) throws Exception {
