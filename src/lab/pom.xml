@@ -177,7 +177,7 @@
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <tarLongFileMode>posix</tarLongFileMode>
-              <!-- The same bytes whoever builds. -->
+              <!-- Fixed ownership keeps the archive reproducible. -->
               <overrideUid>0</overrideUid>
               <overrideUserName>root</overrideUserName>
               <overrideGid>0</overrideGid>

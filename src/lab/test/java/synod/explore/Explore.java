@@ -72,7 +72,7 @@ final class Explore implements Callable<Integer> {
       Worlds.ALL.forEach(world -> System.out.printf("%-26s %s%n", world.name(), world));
       return ExitCode.OK;
     }
-    boolean fine = mutants ? tellMutants() : tell(worlds());
+    boolean fine = mutants ? reportMutants() : tell(worlds());
     return fine ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
@@ -117,7 +117,7 @@ final class Explore implements Callable<Integer> {
     return fine;
   }
 
-  private boolean tellMutants() {
+  private boolean reportMutants() {
     boolean fine = true;
     for (Mutants mistake : Mutants.ALL) {
       System.out.printf("%d: %s%n", mistake.row(), mistake.name());

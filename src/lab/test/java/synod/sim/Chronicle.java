@@ -16,9 +16,9 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Which command made which revision, as the first replica that came to each slot says. Rules: a
- * command of a session takes effect once, however often it stands in the log; and what a client was
- * told is what happened.
+ * Records which command created each revision, according to the first replica that applied each
+ * slot. Checks that a session's command takes effect once, however often it appears in the log, and
+ * that every acknowledgement matches the log.
  */
 public final class Chronicle implements Watcher {
   private final Map<Long, Command> byRevision = new HashMap<>();
@@ -33,7 +33,7 @@ public final class Chronicle implements Watcher {
     learn(firstSlot, values, results);
   }
 
-  /** A replica, whoever's it is, applied the values of consecutive slots. */
+  /** Records that some replica applied the values of consecutive slots. */
   public void learn(long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
     if (firstSlot + values.size() - 1 <= knownUpTo) {
       return;
@@ -85,7 +85,7 @@ public final class Chronicle implements Watcher {
     if (revision > 0 && !Payloads.same(command, byRevision.get(revision))) {
       throw new SimulationFailure(
           "acknowledged writes stay",
-          "a client was told that %s made revision %d; the log has %s there",
+          "%s was acknowledged with revision %d; the log has %s there",
           Payloads.describe(command),
           revision,
           Payloads.describe(byRevision.get(revision)));

@@ -3,8 +3,8 @@ package synod.sim;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time in nanoseconds, and what is going to happen in it. Events at the same time happen in
- * the order in which they were planned.
+ * Virtual time in nanoseconds, with its scheduled events. Events with the same time run in the
+ * order in which they were scheduled.
  */
 public final class EventQueue {
   private final PriorityQueue<Event> events = new PriorityQueue<>(512);
@@ -24,7 +24,7 @@ public final class EventQueue {
     return now;
   }
 
-  /** How many events have happened. */
+  /** The number of events that have run. */
   public long happened() {
     return happened;
   }
@@ -37,7 +37,7 @@ public final class EventQueue {
     events.add(new Event(Math.max(now, time), planned++, action));
   }
 
-  /** Lets the next event happen; false if there is none. */
+  /** Runs the next event; returns false if there is none. */
   public boolean step() {
     Event next = events.poll();
     if (next == null) {

@@ -11,7 +11,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Messages as a person wants to read them in a trace: values by what is in them. */
+/** Formats messages for a readable trace, with values decoded. */
 public final class Lines {
   private Lines() {}
 

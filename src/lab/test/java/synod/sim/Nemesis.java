@@ -10,17 +10,17 @@ import synod.paxos.Role;
 import synod.sim.Swarm.Fault;
 import synod.sim.node.Computer;
 
-/** Does the harm that the schedule asks for, at random times, and in the end puts all right. */
+/** Injects the schedule's faults at random times, and repairs everything at the end. */
 public final class Nemesis {
   private static final long MILLI = Swarm.MILLI;
   private static final long AT_ONCE = MILLI / 20;
   private static final long LONGEST_PAUSE = 600 * MILLI;
 
-  /** Those that end whole processes. */
+  /** The faults that terminate whole processes. */
   private static final Set<Fault> ENDING =
       EnumSet.of(Fault.NODE_CRASH, Fault.CRASH_MIDWAY, Fault.TAKEOVER, Fault.FAILED_WRITE);
 
-  /** Which ways of a node are cut. */
+  /** The directions in which a node's links are cut. */
   private enum Ways {
     IN,
     OUT,
@@ -44,7 +44,9 @@ public final class Nemesis {
                 plan(fault, ENDING.contains(fault) ? mean * sim.rarityOfEnds() : mean));
   }
 
-  /** Faults of one kind come one after the other; those of different kinds together. */
+  /**
+   * Schedules the next fault of a kind. Faults of one kind never overlap, but different kinds may.
+   */
   private void plan(Fault fault, long mean) {
     long lasting = 5 * MILLI + random.nextLong(mean);
     long wait = random.nextLong(2 * mean);
@@ -84,7 +86,7 @@ public final class Nemesis {
     }
   }
 
-  /** The leader more often than not, as that hurts most. */
+  /** Picks a node, usually the leader, because that does the most damage. */
   private Computer victim() {
     Computer any = sim.anyNode();
     return random.nextInt(3) > 0 ? leader(null).orElse(any) : any;
@@ -117,12 +119,12 @@ public final class Nemesis {
             });
   }
 
-  /** The process is gone and comes back some time later. */
+  /** Schedules the restart of a crashed process. */
   public void crashed(Computer node) {
     sim.queue().after(millis(5, 400), node::start);
   }
 
-  /** The process lives on without its disk until somebody looks after it. */
+  /** Schedules a restart. Until then the process keeps running without its disk. */
   public void storageLost(Computer node) {
     sim.queue().after(millis(5, 400), () -> replaceDisk(node));
   }
@@ -182,7 +184,7 @@ public final class Nemesis {
     }
   }
 
-  /** A leader is cut off, its successor crashes, and the first one is back. */
+  /** Isolates a leader, crashes its successor, and then reconnects the first leader. */
   private void takeOver(Computer victim, long lasting) {
     Ways ways = Ways.values()[random.nextInt(3)];
     cut(victim, ways, 1);
@@ -195,8 +197,8 @@ public final class Nemesis {
   }
 
   /**
-   * What a node is sent, or what it sends, takes longer and longer; it may not be heard at all
-   * while it still hears the past.
+   * Increasingly delays a node's incoming or outgoing messages. Its outgoing messages may also be
+   * dropped while it still receives old ones.
    */
   private void lag(Computer victim, long lasting) {
     boolean towards = random.nextBoolean();
@@ -239,9 +241,9 @@ public final class Nemesis {
     return skews[random.nextInt(skews.length)];
   }
 
-  // The end
+  // End of the faults
 
-  /** Does something later, unless all faults are over by then. */
+  /** Schedules an action, which is skipped if the fault phase has ended by then. */
   private void afterwards(long delay, Runnable action) {
     sim.queue()
         .after(
@@ -253,7 +255,7 @@ public final class Nemesis {
             });
   }
 
-  /** No faults any more: links are whole, nodes up, disks sound. */
+  /** Ends all faults: restores links, repairs disks and restarts nodes. */
   void stop() {
     stopped = true;
     sim.network().heal();

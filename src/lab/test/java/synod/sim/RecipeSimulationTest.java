@@ -18,15 +18,15 @@ import synod.sim.mutant.RecipeMistake;
 import synod.sim.rule.RecipeRules;
 
 /**
- * Applications with the production client, its leases and its recipes, in the schedules of a {@link
+ * Runs applications that use the production client, leases and recipes in the schedules of a {@link
  * Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
- * -Dsynod.sim.recipes.schedules} their number.
+ * -Dsynod.sim.recipes.schedules} the number of schedules.
  */
 class RecipeSimulationTest {
   /** One plain client is enough to change the keys that are cached. */
   private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);
 
-  /** Time after the faults, for requests to time out and for abandoned leases to end. */
+  /** Time after the faults, for requests to time out and for abandoned leases to expire. */
   private static final long TO_FINISH = 20_000 * Swarm.MILLI;
 
   private record Report(long hash, int grants, int losses) {}
@@ -47,7 +47,7 @@ class RecipeSimulationTest {
       }
     }
     System.out.printf("%,d schedules: %,d locks granted, %,d lost%n", schedules, grants, losses);
-    // The faults must have bitten.
+    // The faults must have had an effect.
     assertThat(losses).isGreaterThanOrEqualTo(schedules / 10);
   }
 

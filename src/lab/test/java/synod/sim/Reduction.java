@@ -7,14 +7,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Less than a seed asks for, to make a failure small or to run many more seeds: some kinds of harm
- * left out, and fewer operations by fewer clients. With the same reduction a seed gives the same
- * run.
+ * Scales down a seed's schedule, to minimize a failure or to run more seeds. It omits some kinds of
+ * faults and limits the operations and clients. The same seed and reduction give the same run.
  *
- * @param small whether the schedule is {@linkplain Swarm#small a small one} to begin with
- * @param without names of {@link Swarm.Fault} and {@link Weather}
- * @param operations at most so many
- * @param clients at most so many
+ * @param small whether to start from a {@linkplain Swarm#small small} schedule
+ * @param without the names of the {@link Swarm.Fault} and {@link Weather} constants to omit
+ * @param operations the maximum number of operations
+ * @param clients the maximum number of clients
  */
 public record Reduction(boolean small, Set<String> without, int operations, int clients) {
   public static final Reduction NONE =
@@ -22,7 +21,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
   static final Reduction SMALL =
       new Reduction(true, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-  /** The harm that isn't done by the nemesis, but lies in networks and disks themselves. */
+  /** Background faults of the network and the disks, which the nemesis doesn't control. */
   enum Weather {
     LOSS,
     DOUBLES,
@@ -41,7 +40,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
     }
   }
 
-  /** All that can be left out. */
+  /** The names of all faults that can be omitted. */
   static Set<String> names() {
     Set<String> names = new TreeSet<>();
     EnumSet.allOf(Swarm.Fault.class).forEach(fault -> names.add(fault.name()));
@@ -49,7 +48,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
     return names;
   }
 
-  /** What of all that is on in a swarm. */
+  /** The names of the faults that are enabled in a swarm. */
   static Set<String> on(Swarm swarm) {
     Set<String> on = new TreeSet<>();
     swarm.faults().keySet().forEach(fault -> on.add(fault.name()));
@@ -112,7 +111,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
     return without.contains(weather.name());
   }
 
-  /** As options of the command line; empty for nothing. */
+  /** This reduction as command-line options; empty if it reduces nothing. */
   String options() {
     StringBuilder options = new StringBuilder(small ? " --small" : "");
     if (!without.isEmpty()) {

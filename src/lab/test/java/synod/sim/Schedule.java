@@ -27,13 +27,13 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNetwork;
 
 /**
- * One schedule: a whole cluster with its clients on one thread, in virtual time, from one seed.
- * First with faults, the rules checked after every step; then without any, and all that is pending
- * must come to its end within ten of the longest election timeouts. The same seed gives the same
- * run. Subclasses say what a node is made of.
+ * One deterministic run of a whole cluster and its clients, on one thread in virtual time. The
+ * first phase injects faults and checks the rules after every step. The second phase has no faults,
+ * and all pending work must finish within ten maximum election timeouts. The same seed gives the
+ * same run. Subclasses define how nodes are built.
  */
 public abstract class Schedule {
-  /** Faults go on at most for this long. */
+  /** Maximum duration of the fault phase. */
   private static final long FAULTS_FOR = 8_000 * Swarm.MILLI;
 
   private static final int TIMEOUTS_TO_FINISH = 10;
@@ -58,11 +58,11 @@ public abstract class Schedule {
   private int installed;
 
   /**
-   * What a run was like.
+   * Statistics of a run.
    *
-   * @param hash over everything that happened
-   * @param changes of the members that were chosen
-   * @param undecided whether the history was too hard to judge
+   * @param hash a hash of all events
+   * @param changes the number of membership changes that were chosen
+   * @param undecided whether the linearizability check ran out of budget
    */
   public record Report(
       long hash,
@@ -163,7 +163,9 @@ public abstract class Schedule {
     }
   }
 
-  /** Every node must serve again; and one looks at every key. */
+  /**
+   * The final operations, which check that a node is available again. One client reads every key.
+   */
   private List<Operation> lastOperations(boolean all) {
     List<Operation> operations = new ArrayList<>();
     byte[] key = Workload.key(random.nextInt(swarm.keys()));
@@ -174,12 +176,12 @@ public abstract class Schedule {
     return operations;
   }
 
-  /** How many times more rarely processes end than the swarm says. */
+  /** The factor by which process crashes are rarer than the swarm specifies. */
   protected int rarityOfEnds() {
     return 1;
   }
 
-  /** When no process is paused any more, and none of a role's planned absences goes on. */
+  /** The time at which all process pauses and all scheduled role downtimes are over. */
   protected long allAwakeAt() {
     return nodes.stream().mapToLong(Computer::pausedUntil).reduce(queue.now(), Math::max);
   }
@@ -221,7 +223,7 @@ public abstract class Schedule {
         trace.text());
   }
 
-  // What the parts need of each other
+  // Access for the parts of the simulation
 
   public final SplittableRandom random() {
     return random;
@@ -231,7 +233,7 @@ public abstract class Schedule {
     return swarm;
   }
 
-  /** The mistake that is made on purpose. */
+  /** The deliberately injected bug. */
   public Mutant mutant() {
     return Mutant.NONE;
   }
@@ -264,12 +266,12 @@ public abstract class Schedule {
     return Collections.unmodifiableList(nodes);
   }
 
-  /** The nodes whose machines aren't lost for good. */
+  /** The nodes whose machines aren't permanently lost. */
   public final List<Computer> present() {
     return nodes.stream().filter(node -> !node.isLost()).toList();
   }
 
-  /** What somebody does to the members, or chance. */
+  /** Injects a membership change, or the loss of a disk or machine. */
   void strikeMembers(Swarm.Fault fault, Computer victim) {
     throw new IllegalStateException("the members don't change here");
   }
@@ -287,7 +289,7 @@ public abstract class Schedule {
     return clients.get(name);
   }
 
-  /** Whether the time of faults is over. */
+  /** Whether the fault phase is over. */
   public final boolean isHealed() {
     return healed;
   }
@@ -299,7 +301,7 @@ public abstract class Schedule {
     return stalls ? latency + random.nextLong(disk.stallFor()) : latency;
   }
 
-  /** A core of a node tells what happened. */
+  /** Handles an event that a node's core published. */
   public final void published(Computer node, ProtocolEvent event) {
     if (event instanceof ProtocolEvent.LeaderElected) {
       elections++;

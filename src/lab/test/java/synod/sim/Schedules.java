@@ -13,8 +13,8 @@ import java.util.function.LongFunction;
 import synod.sim.mutant.Mutant;
 
 /**
- * Adds up what many schedules were like. The sums can be kept in a file, so that runs of many hours
- * can be interrupted and go on where they ended.
+ * Runs many schedules and sums their statistics. The totals can be saved to a file, so that long
+ * runs can be interrupted and resumed.
  */
 public final class Schedules {
   private final LongFunction<Schedule.Report> schedule;
@@ -31,18 +31,19 @@ public final class Schedules {
   private long nanos;
 
   /**
-   * @param schedule runs that of a seed, and throws {@link SimulationFailure} if it breaks a rule
+   * @param schedule runs the schedule of a seed, and throws {@link SimulationFailure} if it breaks
+   *     a rule
    */
   public Schedules(LongFunction<Schedule.Report> schedule) {
     this.schedule = schedule;
   }
 
-  /** Schedules of the cores. */
+  /** Schedules whose nodes consist of the cores, without actors. */
   static Schedules ofCores(Reduction reduction) {
     return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, reduction, false));
   }
 
-  /** The seed from which the next schedules come. */
+  /** The next seed to run. */
   long next() {
     return next;
   }
@@ -52,9 +53,9 @@ public final class Schedules {
   }
 
   /**
-   * Runs schedules, one seed after the other.
+   * Runs the schedules of consecutive seeds.
    *
-   * @throws Failed at the first that breaks a rule; those before it are counted
+   * @throws Failed at the first schedule that breaks a rule; earlier schedules are counted
    */
   public Schedules run(long firstSeed, int count) throws Failed {
     for (long seed = firstSeed; seed < firstSeed + count; seed++) {
@@ -92,7 +93,7 @@ public final class Schedules {
     }
   }
 
-  /** Leaves a text in a file. */
+  /** Replaces a file's contents, through a temporary file. */
   public static void write(Path file, String text) {
     try {
       Path parent = file.toAbsolutePath().getParent();
@@ -117,12 +118,12 @@ public final class Schedules {
     unknown += report.unknown();
   }
 
-  // Kept sums
+  // Saved totals
 
   /**
-   * The sums of earlier runs; none if there is no such file.
+   * Loads the totals of earlier runs, or starts at zero if the file doesn't exist.
    *
-   * @throws IllegalArgumentException if the file holds something else, or sums of another size
+   * @throws IllegalArgumentException if the file is invalid or is for another schedule size
    */
   static Schedules load(Path file, Reduction reduction) {
     Schedules sums = ofCores(reduction);
@@ -184,7 +185,7 @@ public final class Schedules {
     write(file, text.toString());
   }
 
-  // What they were like
+  // Statistics
 
   public long undecided() {
     return undecided;
@@ -195,22 +196,22 @@ public final class Schedules {
     return (double) elections / run;
   }
 
-  /** Snapshots installed, in all. */
+  /** The total number of snapshots installed. */
   public long installed() {
     return installed;
   }
 
-  /** Schedules in which a change of the members was chosen. */
+  /** The number of schedules in which a membership change was chosen. */
   long changed() {
     return changed;
   }
 
-  /** Operations of clients, per schedule. */
+  /** Client operations per schedule. */
   public double operations() {
     return (double) operations / run;
   }
 
-  /** The share of operations whose outcome stayed unknown. */
+  /** The fraction of operations whose outcome stayed unknown. */
   double unknown() {
     return (double) unknown / operations;
   }

@@ -7,8 +7,8 @@ import synod.sim.mutant.Mistake;
 import synod.sim.mutant.Mutant;
 
 /**
- * Makes a failed schedule smaller: leaves out kinds of harm, operations and clients one after the
- * other, as long as the same rule is broken. Each step runs the schedule again.
+ * Minimizes a failed schedule by removing kinds of faults, operations and clients one at a time, as
+ * long as the same rule is broken. Each step reruns the schedule.
  */
 final class Shrinker {
   private final long seed;
@@ -17,8 +17,8 @@ final class Shrinker {
   private Reduction smallest;
 
   /**
-   * @param mistake the one that was made in the failed run; null for none
-   * @param reduction that of the failed run
+   * @param mistake the bug injected in the failed run; null for none
+   * @param reduction the reduction of the failed run
    */
   Shrinker(long seed, Mistake mistake, Reduction reduction, SimulationFailure failure) {
     this.seed = seed;
@@ -27,7 +27,7 @@ final class Shrinker {
     this.rule = failure.rule();
   }
 
-  /** Makes a failed schedule small, writes its trace down, and tells how to see it again. */
+  /** Minimizes a failed schedule, saves its trace, and returns instructions to reproduce it. */
   static String explain(Schedules.Failed failed, Reduction reduction) {
     long seed = failed.seed();
     Reduction smallest = new Shrinker(seed, null, reduction, failed.getCause()).shrink();
@@ -48,7 +48,7 @@ final class Shrinker {
     }
   }
 
-  /** The smallest reduction found with which the same rule is broken. */
+  /** The smallest reduction found that breaks the same rule. */
   Reduction shrink() {
     Swarm swarm = Simulation.swarm(seed);
     boolean smaller = true;

@@ -9,7 +9,7 @@ import synod.sim.mutant.Mistake;
 /** A failing schedule becomes smaller, and fails in the same way. */
 class ShrinkerTest {
   @Test
-  void whatIsLeftBreaksTheSameRuleWithLess() {
+  void theShrunkScheduleBreaksTheSameRule() {
     Mistake mistake = Mistake.ALL.stream().filter(any -> any.row() == 21).findFirst().orElseThrow();
     long seed = 1;
     SimulationFailure failure = null;

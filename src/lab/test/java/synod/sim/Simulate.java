@@ -20,14 +20,15 @@ import synod.sim.mutant.Mistake;
 import synod.sim.mutant.Mutant;
 
 /**
- * The command behind scripts/simulate. Exit codes: 0 no rule was broken, 1 one was, 2 wrong use.
+ * The command behind scripts/simulate. Exits with 0 if no rule was broken, 1 if a rule was broken,
+ * and 2 for an invalid command line.
  */
 @Command(
     name = "simulate",
     sortOptions = false,
     description = {
       "Runs whole clusters of the production cores under faults, on one thread in virtual time, and checks every rule after every step.",
-      "The same seed gives the same run. A failing one is made small before it is printed."
+      "The same seed gives the same run. A failing run is minimized before it is printed."
     })
 final class Simulate implements Callable<Integer> {
   private static final int CHUNK = 200;
@@ -43,7 +44,7 @@ final class Simulate implements Callable<Integer> {
   @Option(
       names = "--schedules",
       paramLabel = "N",
-      description = "how many; default: 1 of a given seed, 1000 otherwise")
+      description = "number of schedules; default: 1 with --seed, 1000 otherwise")
   private Integer schedules;
 
   @Option(names = "--members", description = "only the seeds in whose schedules the members change")
@@ -57,13 +58,13 @@ final class Simulate implements Callable<Integer> {
   @Option(
       names = "--trace",
       paramLabel = "FILE",
-      description = "write down what happens in the schedule of the seed, message by message")
+      description = "write a trace of the seed's schedule, message by message")
   private Path trace;
 
   @Option(
       names = "--resume",
       paramLabel = "FILE",
-      description = "go on where the last run with this file ended, and add up")
+      description = "continue the run saved in this file, and add to its totals")
   private Path resume;
 
   @Option(
@@ -73,21 +74,21 @@ final class Simulate implements Callable<Integer> {
       description = "leave these out of the seed's schedule")
   private Set<String> without = Set.of();
 
-  @Option(names = "--operations", paramLabel = "N", description = "at most so many")
+  @Option(names = "--operations", paramLabel = "N", description = "maximum number of operations")
   private int operations = Integer.MAX_VALUE;
 
-  @Option(names = "--clients", paramLabel = "N", description = "at most so many")
+  @Option(names = "--clients", paramLabel = "N", description = "maximum number of clients")
   private int clients = Integer.MAX_VALUE;
 
   @Option(
       names = "--mutants",
-      description = "make each known mistake, and tell after how many schedules it is caught")
+      description = "inject each known bug, and report how many schedules it takes to catch it")
   private boolean mutants;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "with --mutants: the median of so many; default: 21")
+      description = "with --mutants: number of rounds for the median; default: 21")
   private int rounds = 21;
 
   private final PrintStream out = System.out;
@@ -107,7 +108,7 @@ final class Simulate implements Callable<Integer> {
   @Override
   public Integer call() {
     if (mutants) {
-      return tellMutants();
+      return reportMutants();
     }
     int count = schedules != null ? schedules : seed != null ? 1 : 1_000;
     if (count < 1) {
@@ -191,14 +192,14 @@ final class Simulate implements Callable<Integer> {
           sums.save(resume, size());
         }
       }
-      nextLine = tell(done, count, sums, nextLine);
+      nextLine = showProgress(done, count, sums, nextLine);
     }
     out.println(sums);
     return 0;
   }
 
-  /** A bar on a terminal, a line now and then elsewhere. */
-  private long tell(long done, int count, Schedules sums, long nextLine) {
+  /** Shows a progress bar on a terminal, and otherwise prints an occasional line. */
+  private long showProgress(long done, int count, Schedules sums, long nextLine) {
     String progress = "%,d of %,d, %.0f a second".formatted(done, count, sums.perSecond());
     if (System.console() != null) {
       int full = (int) (done * 30 / count);
@@ -213,7 +214,7 @@ final class Simulate implements Callable<Integer> {
     return nextLine;
   }
 
-  private int tellMutants() {
+  private int reportMutants() {
     int times = small ? 10 : 1;
     int missed = 0;
     out.println("| row | mistake | caught in | median | most | rule that shows it first |");

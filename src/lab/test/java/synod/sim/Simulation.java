@@ -14,9 +14,9 @@ import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
-/** Schedules of nodes that are made of the production cores, with as little as possible around. */
+/** A schedule whose nodes are the production cores in a minimal shell. */
 public final class Simulation extends Schedule {
-  /** Every so many seeds the members change. */
+  /** One seed in this many has membership changes. */
   static final int SEEDS_PER_CHANGING = 3;
 
   private final Mutant mutant;
@@ -39,7 +39,7 @@ public final class Simulation extends Schedule {
   /**
    * Runs the schedule of a seed.
    *
-   * @param readable whether the report shall hold a trace for people
+   * @param readable whether the report includes a readable trace
    * @throws SimulationFailure if a rule was broken
    */
   static Report run(long seed, Mutant mutant, boolean readable) {
@@ -47,9 +47,9 @@ public final class Simulation extends Schedule {
   }
 
   /**
-   * Runs a part of the schedule of a seed.
+   * Runs a seed's schedule with a reduction.
    *
-   * @param readable whether the report shall hold a trace for people
+   * @param readable whether the report includes a readable trace
    * @throws SimulationFailure if a rule was broken
    */
   public static Report run(long seed, Mutant mutant, Reduction reduction, boolean readable) {
@@ -99,7 +99,7 @@ public final class Simulation extends Schedule {
     return (SimNode) super.node(name);
   }
 
-  /** Whether a node and another hear each other at the moment. */
+  /** Whether two nodes can currently exchange messages. */
   public boolean canReach(SimNode node, String other) {
     SimNode there = node(other);
     return there.isUp() && !network().isCut(node, there) && !network().isCut(there, node);

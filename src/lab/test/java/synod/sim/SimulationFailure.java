@@ -1,7 +1,8 @@
 package synod.sim;
 
 /**
- * A rule was found broken in a run. Says which; whoever knows the seed adds how to see it again.
+ * Thrown when a run breaks a rule. It names the rule; the caller that knows the seed adds how to
+ * reproduce the failure.
  */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;
@@ -24,13 +25,13 @@ public final class SimulationFailure extends AssertionError {
     return rule;
   }
 
-  /** Keeps what happened until then. */
+  /** Attaches the trace up to the failure. */
   public SimulationFailure in(Trace run) {
     trace = run.text();
     return this;
   }
 
-  /** What happened until then, if it was recorded. */
+  /** The trace up to the failure, if it was recorded. */
   public String trace() {
     return trace;
   }

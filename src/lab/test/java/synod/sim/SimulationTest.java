@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mutant;
 
 /**
- * Whole clusters under faults, with seeds that nobody has seen before. scripts/simulate runs more
- * of them, and shows one alone.
+ * Simulates whole clusters under faults, with new random seeds in each run. scripts/simulate runs
+ * more seeds, or traces a single one.
  */
 class SimulationTest {
   @Test
@@ -33,7 +33,7 @@ class SimulationTest {
   void noRuleIsBrokenOnFreshSmallSchedules() {
     Schedules schedules = run(600, Reduction.SMALL);
 
-    // In every third the members are asked to change.
+    // Every third schedule requests membership changes.
     assertThat(schedules.changed()).isGreaterThan(100);
   }
 
@@ -55,7 +55,7 @@ class SimulationTest {
   private static void simulate(int count) {
     Schedules schedules = run(count, Reduction.NONE);
 
-    // The faults must have bitten, and the clients have worked all the same.
+    // The faults must have had an effect, and the clients must still have made progress.
     assertThat(schedules.elections()).isGreaterThan(3);
     assertThat(schedules.installed()).isGreaterThan(schedules.run());
     assertThat(schedules.operations()).isGreaterThan(100);
@@ -101,7 +101,7 @@ class SimulationTest {
         .containsExactlyElementsOf(seeds.stream().map(SimulationTest::fingerprint).toList());
   }
 
-  /** Prints the hashes of the schedules from one seed to another. */
+  /** Prints the hashes of the schedules for a range of seeds. */
   public static void main(String[] seeds) {
     for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
       System.out.println(fingerprint(seed));

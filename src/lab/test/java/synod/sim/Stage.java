@@ -29,9 +29,9 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Proposers and acceptors that do what a story says, for what chance finds too rarely. Each step
- * names the acceptors that hear of it; all other messages are lost. The text {@code end 0} ends
- * epoch 0.
+ * Scripted proposers and acceptors, for scenarios that random schedules find too rarely. Each step
+ * names the acceptors that receive its messages; all other messages are lost. The value {@code end
+ * 0} ends epoch 0.
  */
 final class Stage {
   private static final PaxosSettings SETTINGS =
@@ -64,32 +64,32 @@ final class Stage {
   private long submissions;
 
   /**
-   * @param members those of epoch 0
+   * @param members the members of epoch 0
    */
   Stage(String... members) {
     Quorums quorums = Quorums.majority(List.of(members));
     epochs.add(Configuration.first(quorums, PROPOSERS, Set.of()));
   }
 
-  /** Proposers receive what the mutant makes of their messages. */
+  /** Passes the proposers' incoming messages through a mutant. */
   Stage with(Mutant mistake) {
     mutant = mistake;
     return this;
   }
 
-  /** Proposers don't see that a value ends an epoch. */
+  /** Hides from the proposers that a value ends an epoch. */
   Stage withIgnorantProposers() {
     knownToProposers = (value, epoch) -> false;
     return this;
   }
 
-  /** Proposers keep primary order, as those of nodes do. */
+  /** Makes the proposers keep primary order, as production proposers do. */
   Stage inPrimaryOrder() {
     knownToProposers = ValueInspector.inPrimaryOrder(knownToProposers);
     return this;
   }
 
-  /** The members of the next epoch. */
+  /** Defines the members of the next epoch. */
   void nextEpoch(long from, String... members) {
     Quorums quorums = Quorums.majority(List.of(members));
     TreeMap<String, String> disks = new TreeMap<>();
@@ -99,24 +99,24 @@ final class Stage {
             epochs.size(), from, quorums, disks, new TreeSet<>(PROPOSERS), new TreeSet<>()));
   }
 
-  /** A node has come to an epoch. */
+  /** Makes a node enter an epoch. */
   void enters(String name, int epoch) {
     acceptor(name).enter(epochs.get(epoch), true);
   }
 
-  /** A node has an empty disk. */
+  /** Replaces a node's disk with an empty one. */
   void loseDisk(String name) {
     acceptors.remove(name);
     disks.remove(name);
   }
 
-  /** A proposer hears of a round, so that it campaigns above it. */
+  /** Shows a proposer a round, so that it campaigns with a higher one. */
   void hearsOfRound(String name, long round) {
     Ballot heard = new Ballot(round, "x", 0);
     proposer(name).receive("x", new Message.PreCampaignReply(-1, true, heard), 0);
   }
 
-  /** A node campaigns in the epoch that it has come to, from the first slot that it lacks. */
+  /** Makes a node campaign in its current epoch, starting at its first unchosen slot. */
   void campaigns(String name, int epoch, long from, String... promisedBy) {
     Proposer proposer = proposer(name);
     proposer.receive(name, new Message.Progress(from, 0, epochs.get(epoch)), 0);
@@ -140,14 +140,14 @@ final class Stage {
     follow(name, proposer(name).flush(0));
   }
 
-  /** What a proposer has proposed at a slot comes to some acceptors. */
+  /** Delivers a proposer's accept for a slot to some acceptors. */
   void accept(String proposer, long slot, String... acceptedBy) {
     for (String acceptor : acceptedBy) {
       ask(proposer, acceptor, proposed.get(proposer).get(slot));
     }
   }
 
-  /** Asks a leader for a read index; returns what it answers once these acceptors have spoken. */
+  /** Requests a read index from a leader, and returns its responses after these acceptors reply. */
   List<Long> readIndex(String leader, String... heardBy) {
     proposer(leader).receive("client", new Message.ReadIndexRequest(0, 1), 0);
     for (Effect effect : proposer(leader).flush(0)) {

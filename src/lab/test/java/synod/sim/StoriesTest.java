@@ -9,12 +9,13 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.EpochMutants;
 
 /**
- * Changes of members and leaders that somebody thought of, since chance finds them too rarely. Each
- * story is told twice: as it is, and with the mistake that it is about, which must do harm.
+ * Hand-written scenarios of membership and leader changes that random schedules find too rarely.
+ * Each scenario runs twice: with the correct code, and with the bug that it targets, which must
+ * cause a violation.
  */
 class StoriesTest {
   @Test
-  void whatADeposedLeaderHadInFlightIsNeverChosenBehindItsSuccessorsValue() {
+  void aDeposedLeadersValuesAreNeverChosenAfterItsSuccessorsValue() {
     Stage right = new Stage("a", "b", "c").inPrimaryOrder();
     deposedTwice(right, 10);
     assertThat(right.chosen(10)).containsExactly("renewal");
@@ -26,7 +27,9 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactly("late");
   }
 
-  /** The second leader doesn't hear of the first one's ten slots in flight; the third does. */
+  /**
+   * The second leader doesn't learn of the first leader's ten slots in flight, but the third does.
+   */
   private static void deposedTwice(Stage stage, long slotOfRenewal) {
     List.of("a", "b", "c").forEach(name -> stage.enters(name, 0));
     stage.campaigns("a", 0, 1, "a", "b");
@@ -57,7 +60,7 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("w", "x");
   }
 
-  /** One acceptor holds a change, and what lies behind it is chosen. */
+  /** One acceptor holds a membership change, and a later slot is chosen. */
   private static void passedBy(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);
@@ -74,7 +77,7 @@ class StoriesTest {
   }
 
   @Test
-  void whatAnEarlierEpochLeftBehindIsBelowAllOfALaterOne() {
+  void ballotsOfAnEarlierEpochRankBelowAllBallotsOfALaterOne() {
     Stage right = new Stage("a", "b", "c");
     leftOver(right);
     assertThat(right.chosen(2)).containsExactly("new");
@@ -84,7 +87,7 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("new", "left");
   }
 
-  /** An acceptor that stays holds an entry of a high round, which nobody else has. */
+  /** An acceptor that remains a member is the only one to hold an entry of a high round. */
   private static void leftOver(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);
@@ -110,7 +113,7 @@ class StoriesTest {
   }
 
   @Test
-  void anAcceptorThatWasAdmittedAnewIsSilentInTheEpochsBefore() {
+  void aReadmittedAcceptorIsSilentInEarlierEpochs() {
     Stage right = new Stage("a");
     forgotten(right, 2);
     assertThat(right.leads("c")).isFalse();
@@ -122,7 +125,7 @@ class StoriesTest {
     assertThat(wrong.chosen(1)).containsExactlyInAnyOrder("end 0", "w");
   }
 
-  /** The only acceptor lost its disk when it had no part, and was admitted again. */
+  /** The only acceptor loses its disk while it is not a member, and is then admitted again. */
   private static void forgotten(Stage stage, int answers) {
     stage.enters("a", 0);
     stage.campaigns("a", 0, 1, "a");
@@ -145,7 +148,7 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactly("new");
   }
 
-  /** The new members write, and the old ones haven't heard of the change. */
+  /** The new members write while the old members don't know of the change yet. */
   private static List<Long> readAtTheEnd(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);

@@ -12,17 +12,17 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 
 /**
- * What one schedule is made of: the cluster, its clients, and which faults are on and how strong.
- * All of it is drawn from the seed, so that every schedule is a different kind of bad day.
+ * The parameters of one schedule: the cluster, its clients, and the enabled faults with their
+ * intensity. All are derived from the seed, so each schedule has a different mix of faults.
  *
  * @param acceptors names of the nodes that run all roles
- * @param learners names of further nodes, which only learn and serve clients
- * @param spares names of further nodes that run all roles, and aren't among the first acceptors;
- *     none if the members don't change
- * @param faults the mean time between two faults of a kind, in nanoseconds; absent if it is off
- * @param changes when so many changes of the members are chosen, the faults end
+ * @param learners names of additional nodes that only learn and serve clients
+ * @param spares names of additional nodes that run all roles but aren't initial acceptors; empty if
+ *     the membership doesn't change
+ * @param faults the mean time between two faults of each enabled kind, in nanoseconds
+ * @param changes the number of chosen membership changes after which the faults end
  * @param pace the mean time that a client waits between two operations, in nanoseconds
- * @param commitBytes how much a learner gathers before it commits
+ * @param commitBytes how many bytes a learner buffers before it commits
  */
 public record Swarm(
     List<String> acceptors,
@@ -41,50 +41,50 @@ public record Swarm(
     long commitBytes,
     Snapshots snapshots) {
 
-  /** What the nemesis can do. */
+  /** The faults that the nemesis can inject. */
   public enum Fault {
     /** A role stops and comes back. */
     ROLE_STOP,
-    /** A role stops, or the process ends, while a write is under way, and is back at once. */
+    /** A role or the process stops during a write, and restarts immediately. */
     STOP_IN_WRITE,
     NODE_CRASH,
-    /** The process ends between two effects of one step. */
+    /** The process crashes between two effects of one step. */
     CRASH_MIDWAY,
     PARTITION,
     FLAPPING_LINK,
-    /** Everything that goes to a node, or comes from it, is late. */
+    /** All messages to or from a node are delayed. */
     LAG,
-    /** A leader is cut off, its successor crashes, and the first comes back. */
+    /** A leader is cut off, its successor crashes, and the first leader is reconnected. */
     TAKEOVER,
-    /** A process stands still and goes on later. */
+    /** A process is suspended and later resumes. */
     PAUSE,
-    /** All processes stand still at once, like the virtual machines of a host that is paused. */
+    /** All processes are suspended at once, like the virtual machines of a paused host. */
     PAUSE_ALL,
     FAILED_WRITE,
     LOW_SPACE,
     CLOCK_JUMP,
     HANDOVER,
-    /** Somebody replaces the members by any others. */
+    /** An operator replaces the members with a random set of nodes. */
     CHANGE,
-    /** A node loses its disk and comes back with another one. */
+    /** A node loses its disk and restarts with an empty one. */
     DISK_LOSS,
-    /** A machine is lost for good. */
+    /** A machine is lost permanently. */
     MACHINE_LOSS
   }
 
-  /** Those of runs in which the members change. */
+  /** The faults that occur only in runs with membership changes. */
   private static final Set<Fault> OF_MEMBERS =
       EnumSet.of(Fault.CHANGE, Fault.DISK_LOSS, Fault.MACHINE_LOSS);
 
-  /** Those that do no harm unless they last. */
+  /** The faults that do harm only if they last a while. */
   private static final Set<Fault> LASTING =
       EnumSet.of(Fault.PARTITION, Fault.LAG, Fault.TAKEOVER, Fault.PAUSE, Fault.PAUSE_ALL);
 
   /**
-   * How messages fare. Times in nanoseconds.
+   * Network behavior. Times are in nanoseconds.
    *
-   * @param latePerMille how many are late, by up to {@code lateBy}
-   * @param slow messages of these kinds are late more often than not
+   * @param latePerMille how many messages in a thousand are delayed, by up to {@code lateBy}
+   * @param slow the message types that are usually delayed
    */
   public record Net(
       long delay,
@@ -99,7 +99,7 @@ public record Swarm(
     }
   }
 
-  /** Times in nanoseconds. */
+  /** Disk behavior. Times are in nanoseconds. */
   public record Disk(long latency, long jitter, int stallPerMille, long stallFor) {
     Disk healthy() {
       return new Disk(latency, jitter, 0, 1);
@@ -107,8 +107,8 @@ public record Swarm(
   }
 
   /**
-   * @param everySlots after how many slots a learner takes one
-   * @param damagePerMille how many parts are damaged on their way to the disk
+   * @param everySlots the number of slots between a learner's snapshots
+   * @param damagePerMille how many snapshot parts in a thousand are corrupted when they are written
    */
   public record Snapshots(long everySlots, int damagePerMille) {}
 
@@ -143,7 +143,7 @@ public record Swarm(
         new Snapshots(pick(random, 1, 7, 25, 100_000), random.nextInt(8) == 0 ? 20 : 0));
   }
 
-  /** The same with members that change, and more machines for them. */
+  /** A copy of this swarm with membership changes and spare machines. */
   Swarm withChanges(SplittableRandom random) {
     Map<Fault, Long> more = new EnumMap<>(Fault.class);
     more.putAll(faults);
@@ -153,8 +153,8 @@ public record Swarm(
         more.put(loss, pick(random, 200, 1_000) * MILLI);
       }
     }
-    // Values come one by one in the smallest parts: among so many nodes who lags at the end of the
-    // faults would take longer than the others have time to wait.
+    // With the smallest parts, values are transferred one at a time. With this many nodes, a
+    // replica that lags when the faults end would then not catch up before the deadline.
     PaxosSettings roomier =
         new PaxosSettings(
             settings.heartbeatInterval(),
@@ -184,7 +184,7 @@ public record Swarm(
   }
 
   /**
-   * The same with few nodes, operations and changes, and the faults closer together. Such a
+   * A copy of this swarm with few nodes, operations and changes, and more frequent faults. Such a
    * schedule has about a ninth of the events of one with changes.
    */
   Swarm small() {

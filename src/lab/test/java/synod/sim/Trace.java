@@ -1,8 +1,8 @@
 package synod.sim;
 
 /**
- * What happened in a run: always as a hash over everything, so that two runs can be compared; as
- * readable lines only if asked for.
+ * The record of a run. It always keeps a hash of all events, so that two runs can be compared, and
+ * keeps readable lines only on request.
  */
 public final class Trace {
   private static final int MAX_LINES = 2_000_000;
@@ -21,7 +21,7 @@ public final class Trace {
     return text != null && lines < MAX_LINES;
   }
 
-  /** Something happened that these numbers describe. */
+  /** Adds an event to the hash. */
   public void add(long what, long detail) {
     hash = (hash ^ time.now()) * 0x9E3779B97F4A7C15L;
     hash = (hash ^ what) * 0xC2B2AE3D27D4EB4FL;
@@ -29,7 +29,7 @@ public final class Trace {
     hash ^= hash >>> 29;
   }
 
-  /** Something happened that these words describe. */
+  /** Adds a readable line, if lines are being recorded. */
   public void say(String format, Object... arguments) {
     if (isReadable()) {
       lines++;
@@ -43,7 +43,7 @@ public final class Trace {
     return hash;
   }
 
-  /** The lines, if they were asked for. */
+  /** The recorded lines; empty if they were not requested. */
   public String text() {
     return text == null ? "" : text.toString();
   }

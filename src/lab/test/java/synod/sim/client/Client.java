@@ -23,12 +23,12 @@ import synod.sim.Swarm;
 import synod.sim.node.Computer;
 
 /**
- * A client: issues one operation after the other, in a session of its own or without one, and
- * repeats what wasn't answered at other nodes where that is safe. It records what it asked and was
- * told.
+ * A simulated client. It issues one operation at a time, with or without a session, and retries
+ * unanswered requests at other nodes where that is safe. It records its requests and their
+ * responses.
  */
 public final class Client {
-  /** Not an operation of the history, but what a session needs. */
+  /** Marks a housekeeping command, such as opening a session, which the history doesn't record. */
   private static final long UNRECORDED = -1;
 
   private final Schedule sim;
@@ -36,7 +36,7 @@ public final class Client {
   private final String name;
   private final boolean inSession;
 
-  /** Where it sends everything; null for anywhere. */
+  /** The node that receives all requests; null for random nodes. */
   private final Computer home;
 
   private final Function<Client, Optional<Operation>> plan;
@@ -50,7 +50,7 @@ public final class Client {
   private long acknowledged;
   private long highestRevision;
 
-  /** The request that is waited for, if any is. */
+  /** The id of the outstanding request, if there is one. */
   private long lastRequest;
 
   private Call call;
@@ -63,7 +63,7 @@ public final class Client {
     final long firstRequest;
     int attempts;
 
-    /** Whether an attempt may have left the client's sight and take effect at any time. */
+    /** Whether an attempt has an unknown outcome and may still take effect at any time. */
     boolean mayTakeEffect;
 
     Call(Operation operation, Request.Stamp stamp, long recordedAs, long firstRequest) {
@@ -77,7 +77,7 @@ public final class Client {
       return operation instanceof Operation.Write write ? write.command() : null;
     }
 
-    /** Whether sending it twice can't change anything twice. */
+    /** Whether the call can be retried without taking effect twice. */
     boolean isRepeatable() {
       return stamp != null || recordedAs == UNRECORDED || command() == null;
     }
@@ -107,17 +107,17 @@ public final class Client {
     return name;
   }
 
-  /** The highest revision that it was told of. */
+  /** The highest revision that this client has seen. */
   long highestRevision() {
     return highestRevision;
   }
 
-  /** Whether it has nothing under way and nothing left to do. */
+  /** Whether this client has no operation in flight and none left to issue. */
   public boolean isFinished() {
     return finished;
   }
 
-  /** What it is waiting for, for people. */
+  /** A description of what this client is waiting for. */
   public String pending() {
     return name
         + (call == null ? " between two operations" : " waits for " + describe(call.operation))
@@ -162,7 +162,7 @@ public final class Client {
         || command instanceof Command.Transact);
   }
 
-  /** Returns the number of the first of what is recorded; the others follow it. */
+  /** Records an operation's invocations and returns the first id; the other ids are consecutive. */
   private long record(Operation operation) {
     List<synod.lab.history.Invocation> recorded = recorded(operation);
     long first =
@@ -205,10 +205,10 @@ public final class Client {
     sim.trace().say("%s -> %s  %s", name, node, describe(asked.operation));
     asked.mayTakeEffect |=
         sim.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));
-    long patience = timeoutMillis * Swarm.MILLI * (5 + random.nextInt(10)) / 10;
+    long timeoutNanos = timeoutMillis * Swarm.MILLI * (5 + random.nextInt(10)) / 10;
     sim.queue()
         .after(
-            patience,
+            timeoutNanos,
             () -> {
               if (asked == call && request == lastRequest) {
                 asked.mayTakeEffect = true;
@@ -217,7 +217,7 @@ public final class Client {
             });
   }
 
-  /** A node has answered a request of this client, maybe one that it waits for no longer. */
+  /** Handles a node's response, which may belong to an abandoned request. */
   public void answered(long request, Outcome outcome) {
     if (call == null || request < call.firstRequest) {
       return;
@@ -245,7 +245,7 @@ public final class Client {
 
   private void retryOrGiveUp() {
     Call asked = call;
-    long given = ++lastRequest; // refusals of the last one come too late
+    long given = ++lastRequest; // ignore late refusals of the previous attempt
     if (asked.isRepeatable() && (sim.isHealed() || asked.attempts < maxAttempts)) {
       sim.queue()
           .after(
@@ -338,7 +338,7 @@ public final class Client {
       return new synod.lab.history.Response.ConditionFailed(failed.modRevision());
     }
     throw new SimulationFailure(
-        "sessions apply once", "%s was told %s of %s", name, result, Payloads.describe(command));
+        "sessions apply once", "%s received %s for %s", name, result, Payloads.describe(command));
   }
 
   private static boolean wantsPrevious(Command command) {

@@ -26,9 +26,9 @@ import synod.sim.mutant.RecipeMistake;
 import synod.sim.node.SimNode;
 
 /**
- * The process around a production client, in virtual time: its clock, threads and connections. It
- * is paused, cut off and deprived of answers, also for longer than leases last. Its clock is up to
- * 5 % fast or slow, and jumps ahead.
+ * The simulated process of a production client: its clock, threads and connections, in virtual
+ * time. It suffers pauses, partitions and lost responses, sometimes for longer than a lease's TTL.
+ * Its clock is up to 5 % fast or slow, and jumps ahead.
  */
 public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler {
   private static final long LONGEST_FAULT = 2_500 * Swarm.MILLI;
@@ -47,7 +47,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private final ClientCore core;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  /** In thousandths. */
+  /** The clock's speed, in thousandths of real speed. */
   private final long clockRate;
 
   private long clockOffset;
@@ -106,7 +106,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     return sim.queue().now() > pausedUntil + 10 * Swarm.MILLI;
   }
 
-  /** Runs a task after so many nanoseconds. After a pause, threads resume in any order. */
+  /** Runs a task after this many nanoseconds. After a pause, threads resume in any order. */
   private void after(long delay, Runnable task) {
     sim.queue().after(delay, () -> whenAwake(task));
   }

@@ -20,14 +20,13 @@ import synod.sim.rule.Epochs;
 import synod.store.Epoch;
 
 /**
- * Replaces the members by any others, at any time; and machines and disks are lost, but not more
- * than the protocol promises to bear. That is, each configuration that may still be needed has its
- * quorums:
+ * Changes the membership at random times, and destroys machines and disks, but never more than the
+ * protocol tolerates. Every configuration that may still be needed keeps its quorums:
  *
  * <ul>
- *   <li>the latest one;
- *   <li>the one before, until somebody leads in the latest;
- *   <li>those that were asked for, and may still come, as nobody knows who holds such a value.
+ *   <li>the latest configuration;
+ *   <li>the previous one, until the latest has a leader;
+ *   <li>requested configurations that may still be chosen, since any acceptor may hold them.
  * </ul>
  */
 public final class Operator {
@@ -84,7 +83,7 @@ public final class Operator {
     int phase2 = random.nextInt(4) == 0 ? 1 + random.nextInt(n) : n / 2 + 1;
     byte[] members = Epochs.encode(Math.max(n / 2 + 1, n - phase2 + 1), phase2, disks);
     long present = epochs.latest().epoch();
-    // Two people may change the members at once, or one may be late.
+    // Two operators may change the members at once, or one may act on an outdated epoch.
     long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
     asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
     SimNode gateway = (SimNode) sim.anyNode();

@@ -10,7 +10,7 @@ import synod.lab.history.Invocation;
 import synod.model.Command;
 import synod.model.Transaction;
 
-/** Keys, values and commands as the clients of the simulation use them. */
+/** Helpers for the keys, values and commands of simulated clients. */
 public final class Payloads {
   private Payloads() {}
 
@@ -22,7 +22,7 @@ public final class Payloads {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Whether two commands do the same. Values are unique, so that two puts never do. */
+  /** Whether two commands are equivalent. Values are unique, so two different puts never are. */
   public static boolean same(Command a, Command b) {
     if (a instanceof Command.Put one && b instanceof Command.Put other) {
       return Arrays.equals(one.key(), other.key()) && Arrays.equals(one.value(), other.value());
@@ -51,7 +51,7 @@ public final class Payloads {
         : String.valueOf(command);
   }
 
-  /** A write as the checker knows it: an operation for each of its keys. */
+  /** Converts a write to the checker's form: one operation per key. */
   public static List<Invocation> operations(Command command) {
     if (command instanceof Command.Put put) {
       return List.of(
@@ -75,7 +75,7 @@ public final class Payloads {
     return operations;
   }
 
-  /** That of a transaction's first key. */
+  /** The condition on a transaction's first key. */
   private static Invocation.Condition condition(Transaction transaction) {
     if (transaction.comparisons().isEmpty()) {
       return Invocation.Condition.NONE;

@@ -25,9 +25,9 @@ import synod.sim.Simulation;
 import synod.sim.rule.RecipeRules;
 
 /**
- * An application that uses all production recipes at once, and tells {@link RecipeRules} what they
- * say. Its lock and its election have the same name, so they exclude each other. After the faults,
- * each recipe has to succeed once more.
+ * An application that uses all production recipes at once, and reports their results to {@link
+ * RecipeRules}. Its lock and its election have the same name, so they exclude each other. After the
+ * faults, each recipe has to succeed once more.
  */
 public final class RecipeUser {
   private static final String NAME = "office";

@@ -15,15 +15,15 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * A rule that must hold after every step. It is told what happens, remembers what it needs, and
- * throws a {@link SimulationFailure} at the step that breaks it. What is told with a {@link
- * SimNode} can only be seen where nodes are made of cores.
+ * A rule that must hold after every step. It observes events, keeps the state that it needs, and
+ * throws a {@link SimulationFailure} at the step that breaks the rule. Callbacks with a {@link
+ * SimNode} are available only when nodes consist of cores.
  */
 public interface Watcher {
-  /** A core has decided on the records of one write. */
+  /** A core has requested a write of these records. */
   default void writing(SimNode node, List<DurableRecord> records) {}
 
-  /** The records of one write are on the node's disk from now on. */
+  /** The records of one write have become durable. */
   default void written(Computer node, List<DurableRecord> records) {}
 
   /** A phase-2 quorum of disks holds this value at this ballot. */
@@ -38,14 +38,14 @@ public interface Watcher {
   /**
    * A node applied the values of consecutive slots in one step.
    *
-   * @param results what became of every command in them, in order
+   * @param results the result of every command in those values, in order
    */
   default void applied(
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {}
 
-  /** The state of a replica is to be compared with that of others at the same slot. */
+  /** Offers a replica's state for comparison with other replicas at the same slot. */
   default void compared(Computer node, KvStateMachine machine) {}
 
-  /** A client was told the result of a write. */
+  /** A client received the result of a write. */
   default void acknowledged(Command command, Result result) {}
 }

@@ -23,7 +23,7 @@ import synod.sim.rule.DiskNeverGoesBack;
 import synod.sim.rule.Epochs;
 import synod.sim.rule.LaggardsCatchUpFirst;
 import synod.sim.rule.LeadersHaveTheirPromises;
-import synod.sim.rule.LearnersAreTold;
+import synod.sim.rule.LearnersAreNotified;
 import synod.sim.rule.Ledger;
 import synod.sim.rule.LogTimeIsMeasured;
 import synod.sim.rule.NothingAheadOfTheDisk;
@@ -39,9 +39,9 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * All rules of a run; the ledger hears of everything first. The first breach is kept until the
- * simulation asks for it: supervision takes what is thrown within an actor's turn for a failure of
- * that actor.
+ * All rules of a run; the ledger receives each event first. The first violation is kept until the
+ * simulation asks for it, because supervision would treat an exception thrown inside an actor as a
+ * failure of that actor.
  */
 public final class Watchers implements Watcher {
   private final Epochs epochs;
@@ -70,7 +70,7 @@ public final class Watchers implements Watcher {
             chronicle));
   }
 
-  /** Adds the rules that need to see into the nodes. */
+  /** Adds the rules that inspect the nodes' internal state. */
   public void addRulesOfCores(PaxosSettings settings) {
     all.addAll(
         List.of(
@@ -79,7 +79,7 @@ public final class Watchers implements Watcher {
             new DeafLeadersFallSilent(epochs, settings),
             new ReadIndexesAreCurrent(),
             new ReadsAreConfirmed(epochs),
-            new LearnersAreTold(),
+            new LearnersAreNotified(),
             new LogTimeIsMeasured(),
             new LaggardsCatchUpFirst(settings)));
   }
@@ -92,7 +92,7 @@ public final class Watchers implements Watcher {
     return epochs;
   }
 
-  /** Adds a replica beside the nodes', where nobody sees what these apply. */
+  /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */
   public void addReplica() {
     all.add(new ReferenceReplica(replicas, chronicle));
   }
@@ -106,14 +106,14 @@ public final class Watchers implements Watcher {
     }
   }
 
-  /** Keeps a breach of a rule that somebody else has found. */
+  /** Records a violation that was found elsewhere. */
   public void broken(SimulationFailure breach) {
     if (broken == null) {
       broken = breach;
     }
   }
 
-  private void tell(Consumer<Watcher> what) {
+  private void dispatch(Consumer<Watcher> what) {
     try {
       all.forEach(what);
     } catch (SimulationFailure breach) {
@@ -124,42 +124,42 @@ public final class Watchers implements Watcher {
 
   @Override
   public void writing(SimNode node, List<DurableRecord> records) {
-    tell(watcher -> watcher.writing(node, records));
+    dispatch(watcher -> watcher.writing(node, records));
   }
 
   @Override
   public void written(Computer node, List<DurableRecord> records) {
-    tell(watcher -> watcher.written(node, records));
+    dispatch(watcher -> watcher.written(node, records));
   }
 
   @Override
   public void chosen(long slot, Ballot ballot, byte[] value) {
-    tell(watcher -> watcher.chosen(slot, ballot, value));
+    dispatch(watcher -> watcher.chosen(slot, ballot, value));
   }
 
   @Override
   public void received(SimNode node, Role role, String from, Message message) {
-    tell(watcher -> watcher.received(node, role, from, message));
+    dispatch(watcher -> watcher.received(node, role, from, message));
   }
 
   @Override
   public void sent(Computer from, Effect.Send send) {
-    tell(watcher -> watcher.sent(from, send));
+    dispatch(watcher -> watcher.sent(from, send));
   }
 
   @Override
   public void applied(
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
-    tell(watcher -> watcher.applied(node, firstSlot, values, results));
+    dispatch(watcher -> watcher.applied(node, firstSlot, values, results));
   }
 
   @Override
   public void compared(Computer node, KvStateMachine machine) {
-    tell(watcher -> watcher.compared(node, machine));
+    dispatch(watcher -> watcher.compared(node, machine));
   }
 
   @Override
   public void acknowledged(Command command, Result result) {
-    tell(watcher -> watcher.acknowledged(command, result));
+    dispatch(watcher -> watcher.acknowledged(command, result));
   }
 }

@@ -14,8 +14,8 @@ import synod.model.Transaction.Step;
 import synod.model.request.Operation;
 
 /**
- * The requests of clients: writes, conditional ones and transactions too, and reads of every kind,
- * on a few keys.
+ * Generates client requests on a few keys: plain and conditional writes, transactions, and all
+ * kinds of reads.
  */
 public final class Workload {
   private final SplittableRandom random;
@@ -24,7 +24,7 @@ public final class Workload {
   private int left;
   private int values;
 
-  /** The last revision that anybody saw of any key, so that conditions hold now and then. */
+  /** The highest revision that any client has seen, so that conditions sometimes hold. */
   private long lastSeen;
 
   /**
@@ -41,7 +41,7 @@ public final class Workload {
     return left <= 0;
   }
 
-  /** No new operations. */
+  /** Stops issuing operations. */
   public void stop() {
     left = 0;
   }
@@ -70,15 +70,15 @@ public final class Workload {
     return Optional.of(new Operation.StaleRead(new Query.Get(key), atLeast));
   }
 
-  /** A put of a value that is nobody else's. */
+  /** A put of a unique value. */
   Operation put(byte[] key, Client client, Condition condition) {
     return new Operation.Write(
         new Command.Put(key, value(client), condition, random.nextInt(4) == 0));
   }
 
   /**
-   * Puts a key, and puts or deletes another one with it. Sometimes only if the first is at a
-   * certain revision, or doesn't exist.
+   * A transaction that puts one key and puts or deletes another. It sometimes requires the first
+   * key to be at a certain revision or absent.
    */
   private Command transaction(Client client) {
     int first = random.nextInt(keys);
@@ -102,7 +102,7 @@ public final class Workload {
             List.of()));
   }
 
-  /** Nobody else's. */
+  /** A unique value. */
   private byte[] value(Client client) {
     return Payloads.bytes(client.name() + "." + ++values);
   }

@@ -10,11 +10,11 @@ import synod.paxos.Role;
 import synod.paxos.acceptor.Acceptor;
 import synod.storage.WatchedReads;
 
-/** One life of an acceptor. */
+/** One incarnation of an acceptor, from its start until it stops. */
 public final class AcceptorLife extends RoleLife {
   private Acceptor acceptor;
 
-  /** Whether the acceptor has said that it may read its log now. */
+  /** Whether the acceptor has declared that the current message may read its log. */
   private boolean mayRead;
 
   AcceptorLife(SimNode node, int number) {
@@ -22,7 +22,7 @@ public final class AcceptorLife extends RoleLife {
     recover();
   }
 
-  /** Begins with what is on disk. */
+  /** Recovers the acceptor's state from disk. */
   public void recover() {
     acceptor =
         new Acceptor(
@@ -39,7 +39,7 @@ public final class AcceptorLife extends RoleLife {
     }
   }
 
-  /** The node has come to an epoch. */
+  /** Called when the node enters an epoch. */
   void enter(Configuration configuration) {
     enter(configuration, sim.mutant().admits(configuration, node));
   }
@@ -52,7 +52,7 @@ public final class AcceptorLife extends RoleLife {
     node.acceptor().ifPresent(life -> life.deliver(early.ballot().proposer(), early));
   }
 
-  /** The highest ballot promised, durably or not yet. */
+  /** The highest ballot promised, even if the promise isn't durable yet. */
   public Ballot promised() {
     return acceptor.promised();
   }

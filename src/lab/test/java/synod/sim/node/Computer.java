@@ -6,8 +6,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A computer of a simulation: its disk and its clocks outlive the processes that run on it, one
- * after the other, as the same node. Its monotonic clock runs a little faster or slower than time.
+ * A simulated computer that hosts one node. Its disk and clocks outlive the node's successive
+ * processes. Its monotonic clock runs slightly faster or slower than virtual time.
  */
 public abstract class Computer {
   private final Schedule sim;
@@ -16,7 +16,7 @@ public abstract class Computer {
   private final SimDisk disk;
   private final long clockOffset;
 
-  /** In thousandths. */
+  /** The clock's speed, in thousandths of real speed. */
   private final long clockRate;
 
   private long wallSkewMillis;
@@ -25,7 +25,7 @@ public abstract class Computer {
   /** The sum of all pauses, by the monotonic clock. */
   private long paused;
 
-  /** How many processes have ended here: what they had planned is void. */
+  /** The number of processes that have ended here. Their scheduled actions are discarded. */
   private int processesEnded;
 
   private boolean isLost;
@@ -82,7 +82,9 @@ public abstract class Computer {
     wallSkewMillis = millis;
   }
 
-  /** Does this later, if the present process still lives then, and when it isn't paused. */
+  /**
+   * Schedules an action. It is deferred while the process is paused, and dropped if it has ended.
+   */
   public final void later(long delay, Runnable action) {
     int planned = processesEnded;
     sim.queue().after(delay, () -> whenAwake(planned, action));
@@ -98,7 +100,7 @@ public abstract class Computer {
     }
   }
 
-  /** Does this as one of the next things of the present process. */
+  /** Schedules an action to run soon in the current process. */
   public abstract void here(Runnable action);
 
   // The process
@@ -115,7 +117,7 @@ public abstract class Computer {
 
   protected abstract void started();
 
-  /** The process ends at once, with everything that isn't on disk. */
+  /** Kills the process, which loses everything that isn't on disk. */
   public final void crash() {
     if (isUp()) {
       note("crashes");
@@ -129,7 +131,7 @@ public abstract class Computer {
 
   protected abstract void ended();
 
-  /** This machine never comes back. */
+  /** Destroys this machine permanently. */
   public final void lose() {
     note("is lost");
     isLost = true;
@@ -140,12 +142,12 @@ public abstract class Computer {
     return isLost;
   }
 
-  /** The epoch that the present process has come to. */
+  /** The epoch that the current process has entered. */
   public long epoch() {
     return 0;
   }
 
-  /** The process stands still; it will do afterwards what came meanwhile. */
+  /** Suspends the process. It handles the events of the pause when it resumes. */
   public final void pause(long duration) {
     note("pauses");
     long from = Math.max(pausedUntil, sim.queue().now());
@@ -161,25 +163,28 @@ public abstract class Computer {
     return sim.queue().now() < pausedUntil;
   }
 
-  /** A number for the present process, different from those of all others of this computer. */
+  /** An id of the current process, unique on this computer. */
   protected final int process() {
     return processesEnded;
   }
 
-  // What nodes do, and what is done to them
+  // Node state and fault injection
 
-  /** The last slot that the node has applied; -1 while it doesn't serve. */
+  /** The last slot that the node has applied; -1 while it is unavailable. */
   public abstract long servesUpTo();
 
   public abstract boolean isLeading();
 
-  /** A number for the present incarnation of the proposer, different from all others here. */
+  /** An id of the proposer's current incarnation, unique on this computer. */
   public abstract long proposerIncarnation();
 
-  /** A role stops, loses its memory and every message of its downtime, and comes back. */
+  /**
+   * Stops a role and restarts it after the downtime. It loses its memory and all messages
+   * meanwhile.
+   */
   public abstract void stop(Role role, long downtime);
 
-  /** The process will crash in the middle of what a role does. */
+  /** Makes the process crash after this many more effects, in the middle of a role's step. */
   public abstract void crashAfter(long effects);
 
   public abstract void handOver();
@@ -190,10 +195,10 @@ public abstract class Computer {
     storageFailed();
   }
 
-  /** A write failed: whoever writes there stops until the process is started anew. */
+  /** Handles a failed write: the roles that write to the disk stop until the process restarts. */
   protected abstract void storageFailed();
 
-  /** The disk is nearly full, or has room again. */
+  /** Sets whether the disk is nearly full. */
   public abstract void setLowSpace(boolean low);
 
   /** How long it may take until the node notices that its disk is nearly full. */
@@ -201,19 +206,19 @@ public abstract class Computer {
     return 0;
   }
 
-  /** Whatever is planned against this node is called off. */
+  /** Cancels all faults that are pending for this node. */
   public void recoverFully() {
     setLowSpace(false);
     disk.failNextWrite(false);
     disk.duringNextWrite(null);
   }
 
-  /** The learner's state on disk, as the present process uses it. */
+  /** The learner's state on disk, as the current process uses it. */
   protected abstract OrderedStore opened(MemoryStore state);
 
   /**
-   * By how much a write takes longer while which something stops, so that a role may be back before
-   * the write has ended.
+   * Extra latency of a write during which a role or process is stopped, so that the role may
+   * restart before the write completes.
    */
   protected long interruption() {
     return 0;

@@ -15,7 +15,7 @@ import synod.paxos.Role;
 import synod.sim.SimulationFailure;
 import synod.store.log.AppliedCommand;
 
-/** One life of a gateway. */
+/** One incarnation of a gateway, from its start until it stops. */
 final class GatewayLife extends RoleLife implements Gateway.Output {
   private static final int MAX_REQUESTS = 1_000;
 

@@ -17,18 +17,20 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 
-/** One life of a learner, with the state machine that it feeds. */
+/** One incarnation of a learner, with the state machine that it feeds. */
 public final class LearnerLife extends RoleLife {
-  /** Digests read the whole state, so states are compared only at every so many slots. */
+  /**
+   * Number of slots between state comparisons, which are costly because a digest reads everything.
+   */
   private static final int SLOTS_PER_DIGEST = 50;
 
   private final KvStateMachine machine;
   private final Learner learner;
 
-  /** Reads that ask for more than is applied yet, by the gateway's number. */
+  /** Reads that wait for the replica to apply more entries, by the gateway's read id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
 
-  /** The slot at which a snapshot was last begun. */
+  /** The slot of the most recently started snapshot. */
   private long lastTaken;
 
   LearnerLife(SimNode node, int number) {
@@ -50,7 +52,7 @@ public final class LearnerLife extends RoleLife {
             node.now());
     lastTaken = node.disk().snapshots().newest().map(Snapshot::slot).orElse(0L);
     if (machine.applied() > lastTaken && machine.log(lastTaken + 1, 1).isEmpty()) {
-      // Others may need what nobody else holds, and there may be no next entry.
+      // Other nodes may need state that only this node holds, and no further entry may arrive.
       takeSnapshot();
     }
     node.here(() -> node.gateway().ifPresent(GatewayLife::learnerResumed));
@@ -71,8 +73,9 @@ public final class LearnerLife extends RoleLife {
     long slot = run.firstSlot();
     int from = 0;
     while (from < values.size()) {
-      // However the slots are grouped into steps, the state is the same; some groups end where
-      // states are compared. A mutant that looks at the state sees it as it is before each slot.
+      // The state must not depend on how slots are grouped, so group them randomly. Groups end
+      // where states are compared. Mutants get one slot at a time, so that they see the state
+      // before each.
       long untilDigest = SLOTS_PER_DIGEST - (slot + from - 1) % SLOTS_PER_DIGEST;
       int most = (int) Math.min(values.size() - from, untilDigest);
       boolean alone = most == 1 || sim.mutant() != Mutant.NONE;
@@ -172,7 +175,7 @@ public final class LearnerLife extends RoleLife {
     }
   }
 
-  /** The gateway asks. */
+  /** Handles a read from the gateway. */
   void read(Gateway.LocalRead read) {
     waiting.values().removeIf(old -> old.incarnation() != read.incarnation() || isOverdue(old));
     if (isOverdue(read)) {

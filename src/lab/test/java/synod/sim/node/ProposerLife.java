@@ -9,7 +9,7 @@ import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 import synod.store.log.LogClock;
 
-/** One life of a proposer. */
+/** One incarnation of a proposer, from its start until it stops. */
 public final class ProposerLife extends RoleLife {
   private final Proposer proposer;
   private Configuration known;
@@ -39,7 +39,7 @@ public final class ProposerLife extends RoleLife {
     return leads() && ballot().epoch() < next.epoch();
   }
 
-  /** The latest that it was told; its node may have come to a later one. */
+  /** The latest configuration that this proposer has received; its node may know a later one. */
   public Configuration configuration() {
     return known;
   }

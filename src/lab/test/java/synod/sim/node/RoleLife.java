@@ -11,12 +11,12 @@ import synod.sim.Simulation;
 import synod.sim.mutant.Mutant;
 
 /**
- * One life of a role at a node of the simulation: the core, and what the shell keeps for it.
- * Effects are executed in order; what a write releases is released when it is durable, in the life
- * that wrote it, or never.
+ * One incarnation (life) of a role at a simulated node: the core and its shell's state. Effects are
+ * executed in order. Effects that depend on a write are released when the write is durable, and
+ * only in the life that issued it.
  */
 public abstract class RoleLife {
-  /** Nothing is woken more often than this. */
+  /** Minimum delay of a wake-up, in nanoseconds. */
   private static final long SHORTEST_WAIT = 200_000;
 
   final Simulation sim;
@@ -24,7 +24,7 @@ public abstract class RoleLife {
   final Role role;
   public final int number;
 
-  /** Writes under way, and what they release. */
+  /** Writes in flight, with the effects that they release. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   private boolean flushPlanned;
@@ -68,7 +68,7 @@ public abstract class RoleLife {
     throw new IllegalStateException("this role installs no snapshots");
   }
 
-  /** A message has arrived. */
+  /** Delivers a message to the core. */
   public final void deliver(String from, Message message) {
     if (sim.mutant() == Mutant.NONE) {
       execute(receive(from, message, node.now()));
@@ -126,7 +126,7 @@ public abstract class RoleLife {
     return !writing.isEmpty();
   }
 
-  /** All writes of this life up to this one are durable. */
+  /** Called when all writes of this life up to this id are durable. */
   final void durable(long upTo) {
     persisted(upTo);
     while (!writing.isEmpty() && writing.peek().id() <= upTo) {
@@ -141,7 +141,7 @@ public abstract class RoleLife {
     settle();
   }
 
-  /** Plans what the core wants next. */
+  /** Schedules the flush and the wake-up that the core requests. */
   final void settle() {
     if (node.life(role) != this) {
       return;

@@ -20,14 +20,14 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.WriteBuffer;
 
 /**
- * A node's disk in memory. Writes of the acceptor's log that queued up while the last ones were
- * under way are made together, and are durable when they complete, at a later time. A crash loses
- * what is queued; of what is under way it leaves any beginning, each write as a whole; of the state
- * it loses any end that wasn't flushed. After a failed write nothing completes any more until the
- * next process starts.
+ * A node's disk, in memory. Writes to the acceptor's log that queue up during a write form the next
+ * batch, which becomes durable when it completes after a delay. A crash loses all queued writes,
+ * keeps a random prefix of the batch in flight (each write is atomic), and may lose any unflushed
+ * suffix of the state's writes. After a failed write, nothing completes until the next process
+ * starts.
  */
 public final class SimDisk implements NodeStorage {
-  /** Small enough that some of it is forgotten. */
+  /** Small enough to cause evictions. */
   private static final int CACHE_BYTES = 16 << 10;
 
   private final Schedule sim;
@@ -37,13 +37,13 @@ public final class SimDisk implements NodeStorage {
   private MemoryAcceptorLog log = new MemoryAcceptorLog();
   private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
 
-  /** What the present process has of the state; null before it asks. */
+  /** The current process's view of the state; null until it is first requested. */
   private WriteBuffer buffer;
 
   private final Deque<Write> queue = new ArrayDeque<>();
-  private List<Write> underWay = List.of();
+  private List<Write> inFlight = List.of();
 
-  /** Completions planned before the last crash are void. */
+  /** Counts crashes, so that completions scheduled before the last crash are ignored. */
   private int epoch;
 
   /** How many disks this computer had before. */
@@ -104,8 +104,8 @@ public final class SimDisk implements NodeStorage {
   }
 
   private void begin() {
-    if (underWay.isEmpty() && !queue.isEmpty()) {
-      underWay = new ArrayList<>(queue);
+    if (inFlight.isEmpty() && !queue.isEmpty()) {
+      inFlight = new ArrayList<>(queue);
       queue.clear();
       int planned = epoch;
       long latency = sim.diskLatency();
@@ -126,8 +126,8 @@ public final class SimDisk implements NodeStorage {
   }
 
   private void complete() {
-    List<Write> done = underWay;
-    underWay = List.of();
+    List<Write> done = inFlight;
+    inFlight = List.of();
     sim.trace().add(1, computer.index() * 1000L + done.size());
     if (failNext) {
       failNext = false;
@@ -163,13 +163,13 @@ public final class SimDisk implements NodeStorage {
     }
   }
 
-  /** Of writes that were cut short, some are whole, up to any one of them. */
+  /** Makes a random prefix of an interrupted batch durable. */
   private void leaveSome(List<Write> batch) {
     int left = sim.random().nextInt(batch.size() + 1);
     batch.subList(0, left).forEach(this::makeDurable);
   }
 
-  /** Everything in the acceptor's log is gone. */
+  /** Erases the acceptor's log. */
   public void wipe() {
     log = new MemoryAcceptorLog();
   }
@@ -191,7 +191,7 @@ public final class SimDisk implements NodeStorage {
     return computer + "." + number;
   }
 
-  /** Whether it is the one that the computer had at first. */
+  /** Whether this is the computer's original disk. */
   public boolean isFirst() {
     return number == 0;
   }
@@ -200,7 +200,7 @@ public final class SimDisk implements NodeStorage {
     return id(computer, 0);
   }
 
-  /** An empty disk takes the place of this one, while no process runs. */
+  /** Replaces this disk with an empty one. No process may be running. */
   public void replace() {
     number++;
     wipe();
@@ -213,7 +213,7 @@ public final class SimDisk implements NodeStorage {
     return log.copy();
   }
 
-  /** Replaces the acceptor's log by an earlier copy, while no process runs. */
+  /** Replaces the acceptor's log with an earlier copy. No process may be running. */
   public void setBack(MemoryAcceptorLog copy) {
     log = copy;
     setBack = true;
@@ -225,7 +225,7 @@ public final class SimDisk implements NodeStorage {
 
   // The learner's state
 
-  /** After a failed commit it is opened anew, and may lack what wasn't flushed. */
+  /** The learner's state. After a failed commit it is reopened and may lack unflushed writes. */
   @Override
   public OrderedStore state() {
     if (buffer != null && buffer.hasFailed()) {
@@ -244,13 +244,13 @@ public final class SimDisk implements NodeStorage {
     return snapshots;
   }
 
-  /** What a snapshot of this moment holds: all that was committed, which is durable from now on. */
+  /** Flushes all committed state and returns a copy for a snapshot. */
   MemoryStore freeze() {
     state.flush();
     return state.copy();
   }
 
-  /** The state of a snapshot takes the place of the present one. */
+  /** Replaces the state with the state of a snapshot. */
   void become(MemoryStore other) {
     sim.mutant().installing(state, other);
     state.become(other);
@@ -267,11 +267,11 @@ public final class SimDisk implements NodeStorage {
   @Override
   public void close() {}
 
-  /** The process is gone. */
+  /** Simulates the effect of a process crash on the disk. */
   void crash() {
     epoch++;
-    leaveSome(underWay);
-    underWay = List.of();
+    leaveSome(inFlight);
+    inFlight = List.of();
     queue.clear();
     failed = false;
     failNext = false;
@@ -280,12 +280,12 @@ public final class SimDisk implements NodeStorage {
     buffer = null;
   }
 
-  /** Lets this happen when the next write is half done. */
+  /** Runs an action halfway through the next write. */
   public void duringNextWrite(Runnable action) {
     duringNextWrite = action;
   }
 
-  /** Whether the next write to complete fails instead. */
+  /** Sets whether the next write fails instead of completing. */
   public void failNextWrite(boolean fails) {
     failNext = fails;
   }

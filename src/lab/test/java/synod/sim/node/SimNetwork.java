@@ -6,17 +6,17 @@ import synod.sim.Schedule;
 import synod.sim.Swarm;
 
 /**
- * Carries messages between nodes: some are lost, doubled or late, and any may overtake another.
- * Links can be cut, in one direction too; what is under way on a link that is cut is lost.
+ * Carries messages between nodes. Messages may be lost, duplicated, delayed or reordered. Links can
+ * be cut in one or both directions, and messages in flight on a cut link are lost.
  */
 public final class SimNetwork {
   private final Schedule sim;
   private final SplittableRandom random;
 
-  /** How many faults cut the way from one node to another. */
+  /** The number of active faults that cut each directed link. */
   private final int[][] cuts;
 
-  /** How much longer messages take from one node to another. */
+  /** The extra delay of each directed link. */
   private final long[][] lags;
 
   private Swarm.Net net;
@@ -37,7 +37,7 @@ public final class SimNetwork {
     lags[from.index()][to.index()] += by;
   }
 
-  /** No losses, doubles or late messages any more, and no cuts. */
+  /** Restores all links and stops losing, duplicating and delaying messages. */
   public void heal() {
     net = net.healthy();
     for (int[] row : cuts) {
@@ -51,7 +51,7 @@ public final class SimNetwork {
   /**
    * Carries a message to another node.
    *
-   * @param delivery done for each copy that arrives
+   * @param delivery runs for each copy that arrives
    */
   public void carry(Computer from, Computer to, Object message, Runnable delivery) {
     if (isCut(from, to) || happens(net.lossPerMille())) {
@@ -80,7 +80,7 @@ public final class SimNetwork {
             });
   }
 
-  /** Carries something between a client and a node, which may be lost but isn't doubled. */
+  /** Carries a message between a client and a node. It may be lost but is never duplicated. */
   public void carryForClient(Runnable delivery) {
     if (!happens(net.lossPerMille())) {
       sim.queue().after(delay(), delivery);

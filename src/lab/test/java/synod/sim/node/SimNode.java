@@ -18,8 +18,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A node that is made of the production cores. Roles can stop alone, the process with all of them;
- * either comes back with what is durable.
+ * A node built from the production cores. A single role or the whole process can stop, and restarts
+ * with only its durable state.
  */
 public final class SimNode extends Computer {
   private static final long HERE = 5_000;
@@ -34,7 +34,7 @@ public final class SimNode extends Computer {
   private boolean lowSpace;
   private long logTime;
 
-  /** Null until the present process has read its state. */
+  /** Null until the current process has read its state. */
   private Configuration configuration;
 
   public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
@@ -52,9 +52,7 @@ public final class SimNode extends Computer {
     return roles.contains(role);
   }
 
-  /**
-   * The state of a snapshot takes the place of this node's, and the learner begins anew with it.
-   */
+  /** Replaces this node's state with a snapshot, and restarts the learner on it. */
   void install(Snapshot snapshot) {
     disk().snapshots().install(snapshot);
     note("installs a snapshot of slot " + snapshot.slot());
@@ -73,7 +71,7 @@ public final class SimNode extends Computer {
     return up;
   }
 
-  /** The present life of a role, null if it is down. */
+  /** The current life of a role; null if the role is down. */
   public RoleLife life(Role role) {
     return lives[role.ordinal()];
   }
@@ -114,7 +112,7 @@ public final class SimNode extends Computer {
     return learner().map(learner -> learner.machine().applied()).orElse(-1L);
   }
 
-  /** The state is to be compared with that of others. */
+  /** Compares this node's state with the other replicas' states. */
   public void compare() {
     sim.watch().compared(this, learner().orElseThrow().machine());
   }
@@ -126,7 +124,7 @@ public final class SimNode extends Computer {
 
   // Epochs
 
-  /** The state says which epoch the node has come to. What it rests on is made durable first. */
+  /** Enters the epoch that the state has reached, after making that state durable. */
   void enter(Epoch epoch) {
     if (sim.mutant().syncsEpochs()) {
       disk().state().flush();
@@ -139,7 +137,7 @@ public final class SimNode extends Computer {
     return configuration != null;
   }
 
-  /** That of the epoch that the node has come to, or the first one. */
+  /** The configuration of the node's current epoch, or of epoch 0 until the state has been read. */
   public Configuration configuration() {
     return hasState()
         ? configuration
@@ -151,7 +149,7 @@ public final class SimNode extends Computer {
     return configuration().epoch();
   }
 
-  /** The log's time, as far as the replica is. */
+  /** The log time that this replica has reached. */
   public long logTime() {
     return logTime;
   }
@@ -203,7 +201,7 @@ public final class SimNode extends Computer {
     }
   }
 
-  /** A client's request arrives; false if nobody is there to take it. */
+  /** Delivers a client's request; returns false if the node or its gateway is down. */
   public boolean request(Request request, Consumer<Outcome> asker) {
     if (up && isPaused()) {
       sim.queue().at(pausedUntil(), () -> request(request, asker));
@@ -217,7 +215,7 @@ public final class SimNode extends Computer {
     return true;
   }
 
-  /** A write of a role's life is durable. */
+  /** Called when a write of a role's life is durable. */
   void written(RoleLife life, long id) {
     RoleLife present = life(life.role);
     if (present == life || (present != null && sim.mutant().mixesLives())) {
@@ -225,7 +223,7 @@ public final class SimNode extends Computer {
     }
   }
 
-  // Life and death
+  // Starts and stops
 
   @Override
   protected void started() {
@@ -237,7 +235,7 @@ public final class SimNode extends Computer {
     roles.forEach(this::begin);
   }
 
-  /** A role begins a life as soon as every write of its earlier ones has ended. */
+  /** Starts a new life of a role as soon as all writes of its earlier lives have completed. */
   private void begin(Role role) {
     int number = ++livesBegun[role.ordinal()];
     Runnable resume =
@@ -294,7 +292,7 @@ public final class SimNode extends Computer {
     effectsUntilCrash = effects;
   }
 
-  /** Counts down to the crash that was ordered. */
+  /** Counts down to the crash that {@link #crashAfter} requested. */
   boolean crashesBeforeNextEffect() {
     if (!up) {
       return true;

@@ -13,20 +13,20 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
 /**
- * A node's snapshots on its disk. What is done takes a while, and a crash loses it. Old ones go
- * when a newer one is there, those being read most often not.
+ * A node's snapshots on its disk. Operations take time, and a crash loses unfinished ones. Old
+ * snapshots are deleted when a newer one exists, though usually not while they are being read.
  */
 public final class SimSnapshots extends MemorySnapshotStore {
   private static final long READ_WITHIN = 300 * Swarm.MILLI;
 
-  /** About what an entry of the log has here. */
+  /** The approximate size of a log entry in the simulation. */
   private static final long BYTES_PER_SLOT = 100;
 
   private final Schedule sim;
   private final Computer computer;
   private final Map<Snapshot, Long> readAt = new HashMap<>();
 
-  /** When the last write that was begun will have ended: they end in order. */
+  /** The completion time of the last write started. Writes complete in order. */
   private long writtenAt;
 
   /** Invariant: no crash of this node brings back a state before this slot. */
@@ -68,13 +68,13 @@ public final class SimSnapshots extends MemorySnapshotStore {
     computer.later(end - sim.queue().now(), action);
   }
 
-  /** One that is being read stays, as long as there are no faults. */
+  /** Whether to delete an old snapshot. After the fault phase, one that is being read is kept. */
   private boolean isToGo(Snapshot old) {
     boolean read = sim.queue().now() - readAt.getOrDefault(old, -READ_WITHIN) < READ_WITHIN;
     return sim.random().nextInt(4) > 0 ? !read : !(read && sim.isHealed());
   }
 
-  /** Up to which slot this node holds its state, whatever happens. */
+  /** The slot up to which this node's state survives any crash. */
   public long held() {
     return held;
   }
@@ -85,7 +85,7 @@ public final class SimSnapshots extends MemorySnapshotStore {
     return super.read(snapshot, offset, length);
   }
 
-  /** Now and then it damages a part. */
+  /** Stores a snapshot part, and occasionally corrupts it. */
   @Override
   public void keep(
       Snapshot snapshot,
@@ -107,13 +107,13 @@ public final class SimSnapshots extends MemorySnapshotStore {
     computer.disk().become(disk.takeIncoming(snapshot));
   }
 
-  /** All of them are gone. */
+  /** Deletes all of this node's snapshots. */
   void wipe() {
     disk.removeOwnIf(any -> true);
     held = 0;
   }
 
-  /** The process is gone. */
+  /** Abandons the snapshot in progress when the process crashes. */
   void crash() {
     taking = false;
   }

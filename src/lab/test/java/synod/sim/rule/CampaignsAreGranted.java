@@ -17,25 +17,27 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Nobody deposes a leader that is heard: before a campaign a phase-1 quorum said that it misses the
- * leader, or the leader itself asked for it, or it led until its epoch ended; and an acceptor says
- * so only after it heard of no leader for the shortest election timeout.
+ * No proposer deposes a leader that is still reachable. A campaign requires that a phase-1 quorum
+ * reported the leader as missing, that the leader requested a handover, or that the proposer led
+ * until its epoch ended. An acceptor reports the leader as missing only after it has heard from no
+ * leader for the minimum election timeout.
  */
 public final class CampaignsAreGranted implements Watcher {
   private static final String RULE = "campaigns are granted";
 
-  private final long patience;
+  private final long timeoutNanos;
   private final Map<Computer, Question> questions = new HashMap<>();
   private final Map<Computer, Heard> heard = new HashMap<>();
 
   /**
-   * Campaigns that each node may begin; one that it began may show late, after the next question.
+   * The number of campaigns that each node may start. A campaign may become visible only after the
+   * node's next pre-campaign.
    */
   private final Map<Computer, Integer> granted = new HashMap<>();
 
   private final Set<Ballot> campaigns = new HashSet<>();
 
-  /** The questions that a quorum has answered. */
+  /** The nonces of the pre-campaigns that a quorum has granted. */
   private final Set<Long> counted = new HashSet<>();
 
   private record Question(long nonce, Set<String> missing) {}
@@ -43,7 +45,7 @@ public final class CampaignsAreGranted implements Watcher {
   private record Heard(AcceptorLife life, long at) {}
 
   public CampaignsAreGranted(PaxosSettings settings) {
-    this.patience = settings.electionTimeoutMin().toNanos();
+    this.timeoutNanos = settings.electionTimeoutMin().toNanos();
   }
 
   @Override
@@ -61,7 +63,7 @@ public final class CampaignsAreGranted implements Watcher {
         granted.merge(node, 1, Integer::sum);
       }
       if (questions.containsKey(node)) {
-        // The new epoch may need fewer.
+        // The new epoch may have a smaller quorum.
         count(node, questions.get(node), progress.configuration().quorums());
       }
     } else if (message instanceof Message.Heartbeat beat && role == Role.ACCEPTOR) {
@@ -90,7 +92,7 @@ public final class CampaignsAreGranted implements Watcher {
       boolean hears =
           last != null
               && last.life() == ((SimNode) from).life(Role.ACCEPTOR)
-              && from.now() - last.at() < patience;
+              && from.now() - last.at() < timeoutNanos;
       if (hears && reply.missesLeader()) {
         throw new SimulationFailure(RULE, "%s says that it misses a leader that it hears", from);
       }

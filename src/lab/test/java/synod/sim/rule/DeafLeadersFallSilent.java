@@ -16,23 +16,23 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * A leader tells the other proposers that it is alive only while it hears a phase-2 quorum: one
- * that can send but not hear would keep everybody quiet for ever. The time for which it is paused
- * doesn't count.
+ * A leader sends heartbeats to the other proposers only while it hears from a phase-2 quorum.
+ * Otherwise a leader that can send but not receive would suppress elections forever. Time during
+ * which the leader is paused doesn't count.
  */
 public final class DeafLeadersFallSilent implements Watcher {
   private final Epochs epochs;
-  private final long patience;
+  private final long timeoutNanos;
 
-  /** When each leader, by its ballot, was answered by whom; its own clock. */
+  /** For each ballot, when each acceptor last responded, by the leader's clock. */
   private final Map<Ballot, Term> terms = new HashMap<>();
 
   private record Term(long since, Map<String, Long> heardAt) {}
 
   public DeafLeadersFallSilent(Epochs epochs, PaxosSettings settings) {
     this.epochs = epochs;
-    // Timers are a little late, which looks like a pause if one follows.
-    this.patience = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
+    // Timers fire slightly late, which looks like a pause if a real pause follows.
+    this.timeoutNanos = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
   }
 
   @Override
@@ -60,11 +60,12 @@ public final class DeafLeadersFallSilent implements Watcher {
       term.heardAt()
           .forEach(
               (acceptor, at) -> {
-                if (now - at <= patience) {
+                if (now - at <= timeoutNanos) {
                   hears.add(acceptor);
                 }
               });
-      if (now - term.since() > patience && !epochs.of(beat.ballot()).quorums().isPhase2(hears)) {
+      if (now - term.since() > timeoutNanos
+          && !epochs.of(beat.ballot()).quorums().isPhase2(hears)) {
         throw new SimulationFailure(
             "deaf leaders fall silent",
             "%s leads at %s and hears only %s",

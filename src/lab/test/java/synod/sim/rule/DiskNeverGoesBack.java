@@ -11,8 +11,8 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * On each disk promises, rounds, trim points and the ballots of a slot only go up, and every entry
- * is written together with, or under, a promise of just its ballot and not below the trim point.
+ * On each disk, promises, rounds, trim points and each slot's ballot only increase. Every entry is
+ * written with or after a promise of exactly its ballot, and not below the trim point.
  */
 public final class DiskNeverGoesBack implements Watcher {
   private static final String RULE = "the disk never goes back";

@@ -18,15 +18,15 @@ import synod.store.Epoch;
 import synod.store.log.EntryCodec;
 
 /**
- * The members of each epoch. Rules: all replicas agree on them; and a slot is decided by the
- * ballots of one epoch alone, the one that the log before it says.
+ * The members of each epoch. Checks that all replicas agree on them, and that each slot is chosen
+ * only by ballots of the epoch that the preceding log determines.
  */
 public final class Epochs implements Watcher {
   private static final String RULE = "each slot has one epoch";
 
   private final Swarm swarm;
 
-  /** By epoch. */
+  /** The configurations, indexed by epoch. */
   private final List<Configuration> all = new ArrayList<>();
 
   /** By epoch, the slot of the value that ended it. */
@@ -65,7 +65,7 @@ public final class Epochs implements Watcher {
         .toList();
   }
 
-  /** A replica has come to an epoch. */
+  /** Records that a replica has entered an epoch, and returns that epoch's configuration. */
   public Configuration reached(Epoch epoch) {
     Configuration members =
         epoch.members().length == 0 ? with(epoch, of(0).quorums(), new TreeMap<>()) : decode(epoch);
@@ -89,7 +89,7 @@ public final class Epochs implements Watcher {
         new TreeSet<>(swarm.nodes()));
   }
 
-  /** The sizes of the quorums, then the disks. */
+  /** Encodes a configuration as the quorum sizes followed by the disk ids. */
   public static byte[] encode(int phase1, int phase2, List<String> disks) {
     return (phase1 + " " + phase2 + " " + String.join(" ", disks)).getBytes(StandardCharsets.UTF_8);
   }

@@ -12,11 +12,11 @@ import synod.sim.client.Watcher;
 import synod.sim.node.SimNode;
 
 /**
- * A proposer that was told that its replica is far behind doesn't campaign, unless the replica has
- * learned nothing since, for the shortest election timeout at least.
+ * A proposer that knows that its replica is far behind doesn't campaign, unless the replica has
+ * made no progress for at least the minimum election timeout.
  */
 public final class LaggardsCatchUpFirst implements Watcher {
-  private final long patience;
+  private final long timeoutNanos;
   private final Map<String, Replica> replicas = new HashMap<>();
 
   /** Reports that one incarnation of a proposer has received. */
@@ -25,13 +25,13 @@ public final class LaggardsCatchUpFirst implements Watcher {
     private long firstUnchosen;
     private long chosenUpTo;
 
-    /** Since when it is known to be far behind and has learned nothing; 0 if it isn't. */
+    /** The time since which the replica has been far behind without progress; 0 if it isn't. */
     private long stuckSince;
   }
 
   public LaggardsCatchUpFirst(PaxosSettings settings) {
-    // Clocks are up to a twentieth too fast.
-    patience = settings.electionTimeoutMin().toNanos() / 10 * 9;
+    // Clocks run up to 5 % fast.
+    timeoutNanos = settings.electionTimeoutMin().toNanos() / 10 * 9;
   }
 
   @Override
@@ -58,10 +58,10 @@ public final class LaggardsCatchUpFirst implements Watcher {
     Replica replica = replica(node);
     if (records.stream().anyMatch(DurableRecord.Round.class::isInstance)
         && replica.stuckSince > 0
-        && node.sim().queue().now() - replica.stuckSince < patience) {
+        && node.sim().queue().now() - replica.stuckSince < timeoutNanos) {
       throw new SimulationFailure(
           "who is far behind catches up first",
-          "%s campaigns from slot %d on, and was told that slot %d is chosen",
+          "%s campaigns from slot %d on, although it knows that slot %d is chosen",
           node,
           replica.firstUnchosen,
           replica.chosenUpTo);

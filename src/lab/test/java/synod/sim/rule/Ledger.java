@@ -11,14 +11,15 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * What the acceptors' disks have ever held, and what is chosen by that: a value is chosen once a
- * phase-2 quorum of disks has held it at one ballot, whatever anybody knows or says of it.
+ * Everything that the acceptors' disks have ever held, and the values chosen as a result. A value
+ * is chosen once a phase-2 quorum of disks has held it at one ballot, whether or not any node
+ * knows.
  */
 public final class Ledger implements Watcher {
   private final Epochs epochs;
-  private final Watcher whoeverCares;
+  private final Watcher listener;
 
-  /** The bit of each disk. */
+  /** The bit that represents each disk in the bit sets below. */
   private final Map<String, Long> bits = new HashMap<>();
 
   /** By epoch, the bits of the disks that may vote in it. */
@@ -27,7 +28,7 @@ public final class Ledger implements Watcher {
   /** Bits of the disks that have held this promise. */
   private final Map<Ballot, Long> promises = new HashMap<>();
 
-  /** By slot. */
+  /** The votes, indexed by slot. */
   private final List<SlotVotes> slots = new ArrayList<>();
 
   private static final class SlotVotes {
@@ -47,11 +48,11 @@ public final class Ledger implements Watcher {
   }
 
   /**
-   * @param whoeverCares is told of what is chosen
+   * @param listener is notified of chosen values
    */
-  public Ledger(Epochs epochs, Watcher whoeverCares) {
+  public Ledger(Epochs epochs, Watcher listener) {
     this.epochs = epochs;
-    this.whoeverCares = whoeverCares;
+    this.listener = listener;
   }
 
   @Override
@@ -80,7 +81,7 @@ public final class Ledger implements Watcher {
       if (slot.chosen == null) {
         slot.chosen = vote.value;
       }
-      whoeverCares.chosen(entry.slot(), entry.ballot(), vote.value);
+      listener.chosen(entry.slot(), entry.ballot(), vote.value);
     }
   }
 
@@ -90,7 +91,7 @@ public final class Ledger implements Watcher {
     return vote != null && (vote.disks & bit(node)) != 0;
   }
 
-  /** How many of the disks that may vote have held a promise of just this ballot. */
+  /** How many of the disks that may vote have held a promise of exactly this ballot. */
   int promisesOf(Ballot ballot) {
     return count(promises.getOrDefault(ballot, 0L), ballot);
   }

@@ -8,11 +8,11 @@ import synod.sim.node.SimNode;
 import synod.store.log.AppliedCommand;
 
 /**
- * The log's time goes no faster than time itself, whatever the clocks of leaders show: no session
- * expires before its time.
+ * Log time never runs faster than real time, whatever the leaders' clocks show, so no session
+ * expires early.
  */
 public final class LogTimeIsMeasured implements Watcher {
-  /** By how much the monotonic clocks of the simulation are too fast at most, in thousandths. */
+  /** The maximum speed of a simulated monotonic clock, in thousandths of real speed. */
   private static final long FASTEST = 1_050;
 
   private long first = Long.MAX_VALUE;
@@ -22,7 +22,7 @@ public final class LogTimeIsMeasured implements Watcher {
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
     long logTime = node.logTime();
     if (logTime < 0) {
-      return; // nothing but no-ops yet
+      return; // only no-ops so far
     }
     first = Math.min(first, logTime);
     long passed = node.sim().queue().now() / Swarm.MILLI * FASTEST / 1_000 + 1;

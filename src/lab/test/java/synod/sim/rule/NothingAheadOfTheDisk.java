@@ -10,8 +10,8 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * No promise, no vote and no entry leaves an acceptor, and no prepare a proposer, that its disk
- * doesn't hold; and a promise keeps back nothing that the disk does hold.
+ * An acceptor sends a promise, vote or entry, and a proposer a prepare, only after its disk holds
+ * it. A promise also omits no entry that the disk holds.
  */
 public final class NothingAheadOfTheDisk implements Watcher {
   private static final String RULE = "nothing leaves ahead of the disk";

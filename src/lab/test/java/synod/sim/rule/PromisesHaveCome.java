@@ -14,13 +14,13 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Nothing is proposed at a ballot before a phase-1 quorum's promises of just this ballot have come
- * to its proposer.
+ * A proposer proposes at a ballot only after it has received promises of exactly that ballot from a
+ * phase-1 quorum.
  */
 public final class PromisesHaveCome implements Watcher {
   private final Epochs epochs;
 
-  /** The acceptors whose promises of a ballot have come to its proposer. */
+  /** For each ballot, the acceptors whose promises its proposer has received. */
   private final Map<Ballot, Set<String>> promised = new HashMap<>();
 
   public PromisesHaveCome(Epochs epochs) {

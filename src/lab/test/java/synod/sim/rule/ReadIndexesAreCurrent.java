@@ -12,8 +12,8 @@ import synod.sim.node.SimNode;
 import synod.store.log.AppliedCommand;
 
 /**
- * The index that a batch of reads is given lies not below what any replica had applied when its
- * gateway first asked: whoever reads sees what anybody may have seen before.
+ * The read index of a batch is at least the highest slot that any replica had applied when the
+ * gateway first requested it. A read therefore sees everything that any client may have seen.
  */
 public final class ReadIndexesAreCurrent implements Watcher {
   private final Map<Asked, Long> atLeast = new HashMap<>();

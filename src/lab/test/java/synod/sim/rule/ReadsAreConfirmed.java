@@ -13,8 +13,8 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Before a leader gives reads their index, so many acceptors that no phase 1 completes without one
- * of them still stood by its ballot after the reads had come to it.
+ * A leader returns a read index only after its ballot was confirmed, since the reads arrived, by
+ * enough acceptors to intersect every phase-1 quorum.
  */
 public final class ReadsAreConfirmed implements Watcher {
   private final Epochs epochs;

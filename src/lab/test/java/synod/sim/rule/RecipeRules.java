@@ -24,8 +24,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
 
 /**
- * The promises of the recipes, judged by a replica that remembers every change. A breach is handed
- * to the {@link Watchers} and not thrown, since a future would swallow it.
+ * Checks the recipes' guarantees against a replica that keeps every change. Violations are passed
+ * to the {@link Watchers} instead of thrown, because a future would swallow them.
  */
 public final class RecipeRules implements Watcher {
   public static final String ONE_HOLDER = "one holder at a time";
@@ -42,7 +42,7 @@ public final class RecipeRules implements Watcher {
   private int grants;
   private int losses;
 
-  /** Additions that were begun and not refused. */
+  /** The number of additions that were started and not refused. */
   private int additions;
 
   private record Holder(ClientProcess process, Ownership held) {}
@@ -67,7 +67,7 @@ public final class RecipeRules implements Watcher {
     return replica.revision();
   }
 
-  /** A process is told that it has the lock or the office. */
+  /** Records that a process has acquired the lock or won the election. */
   public void granted(ClientProcess process, Ownership held) {
     for (Holder other : holders) {
       require(!other.held().isHeld(), ONE_HOLDER, "%s and %s", other.process(), process);

@@ -9,8 +9,8 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
 /**
- * A replica of its own, fed with what the disks say is chosen: it tells which state every slot
- * leads to, and what becomes of every command.
+ * An independent replica that applies the values chosen according to the disks. It provides the
+ * expected state after every slot and the expected result of every command.
  */
 public final class ReferenceReplica implements Watcher {
   private final ReplicasAgree replicas;

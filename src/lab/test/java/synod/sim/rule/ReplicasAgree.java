@@ -12,8 +12,8 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * Every replica applies what is chosen, and holds the same state as the others after the same slot.
- * (That it applies slot by slot, each once, the state machine sees to itself.)
+ * Every replica applies only chosen values, and has the same state as all other replicas after the
+ * same slot. (The state machine itself checks that slots are applied in order and once.)
  */
 public final class ReplicasAgree implements Watcher {
   private static final String RULE = "replicas agree";
@@ -49,7 +49,7 @@ public final class ReplicasAgree implements Watcher {
     compare(node.name(), machine);
   }
 
-  /** Compares the state of anybody's replica with that of others at the same slot. */
+  /** Compares a replica's state with the other replicas' states at the same slot. */
   void compare(String node, KvStateMachine machine) {
     if (machine.applied() > 0 && ledger.chosen(machine.applied()) == null) {
       throw new SimulationFailure(

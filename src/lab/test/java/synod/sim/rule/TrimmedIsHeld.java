@@ -10,10 +10,10 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * What an acceptor trims is held, durably and as applied state, by the learners of so many acceptor
- * nodes that every phase-1 quorum has one of them. An acceptor whose disk is gone can't be in such
- * a quorum any more, and whoever votes in an epoch holds all that was chosen before it. Nobody
- * trims the value that ends the epoch that his node is in.
+ * An acceptor trims only slots that are durably applied on enough acceptor nodes to intersect every
+ * phase-1 quorum. An acceptor that lost its disk can no longer be part of such a quorum, and every
+ * voter of an epoch holds everything chosen before that epoch. No acceptor trims the value that
+ * ends its node's current epoch.
  */
 public final class TrimmedIsHeld implements Watcher {
   private final Epochs epochs;

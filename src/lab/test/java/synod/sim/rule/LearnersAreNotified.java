@@ -12,27 +12,27 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * A leader tells all learners of the chosen slots soon after its own, whether or not more is
- * written. That holds for the next leader too: its predecessor may have told nobody.
+ * A leader notifies all learners of chosen slots soon after its own learner, even if no more writes
+ * follow. This also applies to a new leader, whose predecessor may have notified no learner.
  */
-public final class LearnersAreTold implements Watcher {
-  /** With room for slow clocks. */
-  private static final long PATIENCE = PaxosSettings.NOTICE_DELAY.toNanos() / 10 * 12;
+public final class LearnersAreNotified implements Watcher {
+  /** The notice delay, with a margin for slow clocks. */
+  private static final long TIMEOUT_NANOS = PaxosSettings.NOTICE_DELAY.toNanos() / 10 * 12;
 
   private final Map<Ballot, Term> terms = new HashMap<>();
 
   /**
-   * @param knownAt when the leader's own learner was first told of the slots up to this one
-   * @param toldUpTo by node
+   * @param knownAt for each slot, when the leader's own learner was first notified up to that slot
+   * @param notifiedUpTo the highest slot announced to each node
    */
-  private record Term(TreeMap<Long, Long> knownAt, Map<String, Long> toldUpTo) {}
+  private record Term(TreeMap<Long, Long> knownAt, Map<String, Long> notifiedUpTo) {}
 
   @Override
   public void sent(Computer from, Effect.Send send) {
     if (send.message() instanceof Message.Chosen notice) {
       Term term =
           terms.computeIfAbsent(notice.ballot(), any -> new Term(new TreeMap<>(), new HashMap<>()));
-      term.toldUpTo().put(send.node(), notice.upTo());
+      term.notifiedUpTo().put(send.node(), notice.upTo());
       if (send.node().equals(from.name())) {
         term.knownAt().putIfAbsent(notice.upTo(), from.sim().queue().now());
       }
@@ -43,17 +43,17 @@ public final class LearnersAreTold implements Watcher {
   }
 
   private static void check(Computer leader, Term term, String learner) {
-    Map.Entry<Long, Long> untold =
-        term.knownAt().higherEntry(term.toldUpTo().getOrDefault(learner, 0L));
-    if (untold != null
-        && leader.sim().queue().now() - Math.max(untold.getValue(), leader.pausedUntil())
-            > PATIENCE) {
+    Map.Entry<Long, Long> unannounced =
+        term.knownAt().higherEntry(term.notifiedUpTo().getOrDefault(learner, 0L));
+    if (unannounced != null
+        && leader.sim().queue().now() - Math.max(unannounced.getValue(), leader.pausedUntil())
+            > TIMEOUT_NANOS) {
       throw new SimulationFailure(
-          "learners are told",
-          "%s leads, and hasn't told %s that slot %d is chosen",
+          "learners are notified",
+          "%s leads, and hasn't notified %s that slot %d is chosen",
           leader,
           learner,
-          untold.getKey());
+          unannounced.getKey());
     }
   }
 }
