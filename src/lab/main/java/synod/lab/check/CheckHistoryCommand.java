@@ -23,7 +23,7 @@ import synod.lab.history.HistoryFormatException;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all are linearizable",
-      "1:one is not, or couldn't be decided or read",
+      "1:a history is not linearizable, is undecided or can't be read",
       "2:wrong command line"
     })
 public final class CheckHistoryCommand implements AddedCommand {

@@ -78,7 +78,8 @@ final class PrefixCheck {
         known == null || (value == null ? known.value() == null : value.equals(known.value()));
     return same
         ? Optional.empty()
-        : Optional.of(new Conflict("two things at revision " + revision, known.by(), by));
+        : Optional.of(
+            new Conflict("two different changes at revision " + revision, known.by(), by));
   }
 
   private Optional<Conflict> judge(OperationHistory.Entry entry) {
@@ -91,10 +92,10 @@ final class PrefixCheck {
     if (reported != Response.UNREPORTED
         && (reported < asked || reported < read.seen().modRevision())) {
       return conflict(
-          "a read saw a store at revision " + reported + " that can't be", entry, entry);
+          "a read saw a store at revision " + reported + " that is impossible", entry, entry);
     }
     if (entry.operation() instanceof Invocation.StaleGet && !exists(key, read.seen(), entry)) {
-      return conflict("a stale read saw what nobody had written", entry, entry);
+      return conflict("a stale read saw a state that was never written", entry, entry);
     }
     return missed(key, read, Math.max(asked, reported), entry);
   }

@@ -248,7 +248,8 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
     @Override
     public Effect effect() {
       return effect(
-          List.of(old), comesBack ? "; " + old.name() + " came back and served nobody" : "");
+          List.of(old),
+          comesBack ? "; " + old.name() + " came back and rejected all requests" : "");
     }
   }
 
@@ -306,7 +307,7 @@ record MembersFault(Lab lab, Plan plan, boolean kills) implements Fault {
 
     @Override
     public Effect effect() {
-      return effect(leaving, "; " + names(leaving) + " served nobody in the end");
+      return effect(leaving, "; " + names(leaving) + " rejected all requests afterwards");
     }
   }
 }

@@ -75,18 +75,20 @@ class RevisionsAndStaleReadsTest {
 
   @Test
   void aStaleReadMayNotSeeWhatWasNeverWritten() {
-    history().add(20, 21, staleGet(0), read("x", 2)).isViolation("nobody had written");
+    history().add(20, 21, staleGet(0), read("x", 2)).isViolation("never written");
   }
 
   @Test
   void aStaleReadMayNotSeeAValueAtAnotherRevision() {
-    history().add(20, 21, staleGet(0), read("a", 3)).isViolation("two things at revision 3");
+    history()
+        .add(20, 21, staleGet(0), read("a", 3))
+        .isViolation("two different changes at revision 3");
   }
 
   @Test
   void aStaleReadMayNotSeeTheFuture() {
     Scenario early = new Scenario();
-    early.add(1, 2, staleGet(0), read("a", 1)).put(3, 4, "a", 1).isViolation("nobody had written");
+    early.add(1, 2, staleGet(0), read("a", 1)).put(3, 4, "a", 1).isViolation("never written");
   }
 
   @Test
@@ -128,8 +130,8 @@ class RevisionsAndStaleReadsTest {
     history()
         .add(20, 21, staleGet(0), read("a", 1, 3))
         .isViolation("missed what happened at revision 3");
-    history().add(20, 21, staleGet(0), read("b", 3, 2)).isViolation("that can't be");
-    history().add(20, 21, staleGet(3), read("a", 1, 2)).isViolation("that can't be");
+    history().add(20, 21, staleGet(0), read("b", 3, 2)).isViolation("that is impossible");
+    history().add(20, 21, staleGet(3), read("a", 1, 2)).isViolation("that is impossible");
   }
 
   @Test

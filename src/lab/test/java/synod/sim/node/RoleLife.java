@@ -49,7 +49,7 @@ public abstract class RoleLife {
   }
 
   List<Effect> flush(long now) {
-    throw new IllegalStateException("nothing was put off");
+    throw new IllegalStateException("nothing was deferred");
   }
 
   void persisted(long id) {
