@@ -176,6 +176,13 @@ class BadInputHttpTest {
   }
 
   @Test
+  void aPutOverHttp10WithoutALengthStoresNothing() {
+    String answer = server.raw("PUT /v1/kv/unmeasured HTTP/1.0\r\n\r\nvalue");
+
+    assertThat(answer).containsPattern("^HTTP/1.. 400 ").contains("needs a Content-Length");
+  }
+
+  @Test
   void aHugeBodyThatIsOnlyAnnouncedIsRefusedAtOnce() {
     String answer =
         server.raw("PUT /v1/kv/huge HTTP/1.1\r\nHost: x\r\nContent-Length: 9000000000\r\n\r\nabc");

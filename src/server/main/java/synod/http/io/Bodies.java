@@ -75,6 +75,9 @@ public final class Bodies {
       Function<byte[], T> parse,
       ToLongFunction<T> overhead,
       Function<T, CompletionStage<HttpResponse>> use) {
+    if (request.body().lacksLength()) {
+      throw Problem.invalid("a request over HTTP/1.0 needs a Content-Length header for its body");
+    }
     if (request.body().announced() > MAX_DISCARDED_BYTES) {
       throw farTooLarge(limit);
     }

@@ -115,6 +115,12 @@ public final class HttpExchange implements HttpRequest.Body {
     }
   }
 
+  /** HTTP/1.1 defines a missing length as zero, but HTTP/1.0 requires one (RFC 1945, 7.2.2). */
+  @Override
+  public boolean lacksLength() {
+    return wire.version() == HttpVersion.HTTP_1_0 && !wire.headers().contains("Content-Length");
+  }
+
   private boolean isHttp2() {
     return wire.version() == HttpVersion.HTTP_2;
   }

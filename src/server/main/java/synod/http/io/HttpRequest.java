@@ -13,6 +13,11 @@ public final class HttpRequest {
     /** The length announced by the client; -1 if unknown. */
     long announced();
 
+    /** Whether the protocol leaves it unknown if the client is sending a body. */
+    default boolean lacksLength() {
+      return false;
+    }
+
     void read(Reader reader);
   }
 
