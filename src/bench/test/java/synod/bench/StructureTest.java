@@ -1,0 +1,134 @@
+package synod.bench;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Checks the size and shape of the main code of all modules. Generated code is not checked. */
+class StructureTest {
+  private static final int MAX_PACKAGE_FILES = 20;
+  private static final int MAX_FILE_LINES = 400;
+  private static final int MAX_METHOD_LINES = 60;
+  private static final Path EXCEPTIONS = Path.of("src/bench/test/structure-exceptions.txt");
+
+  private static List<SourceFile> sources;
+
+  @BeforeAll
+  static void parse() throws IOException {
+    sources = SourceFile.parseMainCode();
+    assertThat(sources).extracting(SourceFile::name).contains("Acceptor", "Main");
+  }
+
+  @Test
+  void packagesAreSmall() {
+    assertThat(types().collect(groupingBy(SourceFile::packageName, counting())))
+        .allSatisfy(
+            (name, files) ->
+                assertThat(files).as("files in %s", name).isLessThanOrEqualTo(MAX_PACKAGE_FILES));
+  }
+
+  /** The one class in a package of Akka is exempt, because that package is not ours to describe. */
+  @Test
+  void everyPackageIsDescribed() {
+    assertThat(types().filter(type -> !type.packageName().startsWith("akka.")))
+        .allSatisfy(type -> assertThat(type.path().resolveSibling("package-info.java")).exists());
+  }
+
+  @Test
+  void classNamesAreUnique() {
+    Map<String, Long> counts = types().collect(groupingBy(SourceFile::name, counting()));
+    counts.values().removeIf(count -> count == 1);
+    assertThat(counts).as("names of several top-level classes").isEmpty();
+  }
+
+  @Test
+  void packagesFormNoCycle() {
+    Map<String, Set<String>> uses = new HashMap<>();
+    for (SourceFile source : sources) {
+      Set<String> used = uses.computeIfAbsent(source.packageName(), name -> new HashSet<>());
+      used.addAll(source.usedPackages());
+      used.remove(source.packageName());
+    }
+    assertThat(uses.keySet().stream().filter(name -> dependsOnItself(name, uses)))
+        .as("packages in a cycle")
+        .isEmpty();
+  }
+
+  @Test
+  void filesAndMethodsAreShortUnlessListed() throws IOException {
+    Map<String, Integer> allowed = exceptions();
+    Map<String, Integer> tooLong = aboveTheLimits();
+    tooLong.entrySet().removeIf(code -> code.getValue() <= allowed.getOrDefault(code.getKey(), 0));
+    assertThat(tooLong)
+        .as(
+            "files above %d lines, methods above %d lines, or code above its limit in %s",
+            MAX_FILE_LINES, MAX_METHOD_LINES, EXCEPTIONS)
+        .isEmpty();
+  }
+
+  @Test
+  void everyExceptionIsStillNeeded() throws IOException {
+    Set<String> stale = exceptions().keySet();
+    stale.removeAll(aboveTheLimits().keySet());
+    assertThat(stale).as("entries to delete from %s", EXCEPTIONS).isEmpty();
+  }
+
+  private static Stream<SourceFile> types() {
+    return sources.stream().filter(source -> !source.name().equals("package-info"));
+  }
+
+  private static boolean dependsOnItself(String start, Map<String, Set<String>> uses) {
+    Set<String> reached = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(uses.get(start));
+    while (!queue.isEmpty()) {
+      String next = queue.remove();
+      if (reached.add(next)) {
+        queue.addAll(uses.getOrDefault(next, Set.of()));
+      }
+    }
+    return reached.contains(start);
+  }
+
+  /** Returns the lengths of the long files and methods, by {@code File} or {@code File.method}. */
+  private static Map<String, Integer> aboveTheLimits() {
+    Map<String, Integer> lengths = new TreeMap<>();
+    for (SourceFile source : sources) {
+      if (source.lines() > MAX_FILE_LINES) {
+        lengths.put(source.name(), source.lines());
+      }
+      for (Map.Entry<String, Integer> method : source.methodLines().entrySet()) {
+        if (method.getValue() > MAX_METHOD_LINES) {
+          lengths.put(source.name() + "." + method.getKey(), method.getValue());
+        }
+      }
+    }
+    return lengths;
+  }
+
+  private static Map<String, Integer> exceptions() throws IOException {
+    Map<String, Integer> limits = new TreeMap<>();
+    for (String line : Files.readAllLines(EXCEPTIONS)) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        String[] columns = line.split(" +", 3);
+        assertThat(columns).as("a name, a limit and a reason").hasSize(3);
+        limits.put(columns[0], Integer.parseInt(columns[1]));
+      }
+    }
+    return limits;
+  }
+}

@@ -1,0 +1,60 @@
+package synod.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Checks that docs/api.md, the published Javadoc and the package comments name the same API. */
+class SupportedApiTest {
+  private static final Pattern TABLE_ROW = Pattern.compile("\\| `(synod\\.[\\w.]+)` \\|");
+  private static final Pattern JAVADOC_INCLUDE =
+      Pattern.compile("<include>(synod/[\\w/]+?)(?:/\\*)?\\.java</include>");
+  private static final String INTERNAL = "<p>Internal API: may change in any release";
+
+  @Test
+  void javadocIsPublishedForExactlyTheListedApi() throws IOException {
+    assertThat(find(JAVADOC_INCLUDE, "pom.xml"))
+        .map(path -> path.replace('/', '.'))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(find(TABLE_ROW, "docs/api.md"));
+  }
+
+  @Test
+  void everyListedPackageAndClassExists() throws IOException {
+    List<Path> files = SourceFile.mainCode();
+    for (String name : find(TABLE_ROW, "docs/api.md")) {
+      String path = name.replace('.', '/');
+      assertThat(
+              files.stream()
+                  .anyMatch(f -> f.endsWith(path + ".java") || f.getParent().endsWith(path)))
+          .as("%s exists", name)
+          .isTrue();
+    }
+  }
+
+  @Test
+  void exactlyTheUnlistedPackagesAreMarkedAsInternal() throws IOException {
+    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    List<Path> comments =
+        SourceFile.mainCode().stream().filter(file -> file.endsWith("package-info.java")).toList();
+    assertThat(comments)
+        .isNotEmpty()
+        .allSatisfy(
+            file -> {
+              if (listed.stream().anyMatch(n -> file.getParent().endsWith(n.replace('.', '/')))) {
+                assertThat(file).content().doesNotContain(INTERNAL);
+              } else {
+                assertThat(file).content().contains(INTERNAL);
+              }
+            });
+  }
+
+  private static List<String> find(Pattern pattern, String file) throws IOException {
+    return pattern.matcher(Files.readString(Path.of(file))).results().map(m -> m.group(1)).toList();
+  }
+}
