@@ -8,10 +8,6 @@ import java.util.Objects;
  * them.
  */
 public sealed interface Command {
-  /** The {@link FormatVersion} that introduced it: a log of a lower version may not hold it. */
-  default int since() {
-    return FormatVersion.INITIAL;
-  }
 
   /** At least the bytes of what it carries that may be long, such as a key and a value. */
   default int payloadBytes() {
@@ -74,11 +70,6 @@ public sealed interface Command {
     }
 
     @Override
-    public int since() {
-      return Transaction.isLarge(value) ? FormatVersion.LARGE_VALUES : FormatVersion.INITIAL;
-    }
-
-    @Override
     public int payloadBytes() {
       return key.length + value.length;
     }
@@ -114,11 +105,6 @@ public sealed interface Command {
     }
 
     @Override
-    public int since() {
-      return transaction.since();
-    }
-
-    @Override
     public int payloadBytes() {
       return transaction.payloadBytes();
     }
@@ -132,8 +118,7 @@ public sealed interface Command {
   /**
    * Opens a session; its id is this command's position in the log. Carried without a session.
    *
-   * @param client the client's address as its node sees it; empty for a gateway's own session, and
-   *     for all sessions before {@link FormatVersion#HOLDERS}
+   * @param client the client's address as its node sees it; empty for a gateway's own session
    */
   record OpenSession(long ttlMillis, String client) implements Command {
     public OpenSession {
@@ -142,11 +127,6 @@ public sealed interface Command {
 
     public OpenSession(long ttlMillis) {
       this(ttlMillis, "");
-    }
-
-    @Override
-    public int since() {
-      return client.isEmpty() ? FormatVersion.INITIAL : FormatVersion.HOLDERS;
     }
 
     @Override
@@ -176,10 +156,6 @@ public sealed interface Command {
    * values.
    */
   record Compact(long revision) implements Command {
-    @Override
-    public int since() {
-      return FormatVersion.COMPACTION;
-    }
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -200,11 +176,6 @@ public sealed interface Command {
     }
 
     @Override
-    public int since() {
-      return FormatVersion.LEASES;
-    }
-
-    @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.grantLease(this);
     }
@@ -216,11 +187,6 @@ public sealed interface Command {
 
     public RenewLeases {
       ids = List.copyOf(ids);
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.LEASES;
     }
 
     @Override
@@ -236,10 +202,6 @@ public sealed interface Command {
 
   /** Ends a lease at once, and deletes its keys. */
   record RevokeLease(long id) implements Command {
-    @Override
-    public int since() {
-      return FormatVersion.LEASES;
-    }
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -250,7 +212,9 @@ public sealed interface Command {
   /** A command that only nodes may send, most of them for the upkeep of the whole cluster. */
   sealed interface Internal extends Command {}
 
-  /** From here on the log may hold what {@link FormatVersion} lists up to this version. */
+  /**
+   * Raises the cluster's {@link FormatVersion}. A lower version than the current one has no effect.
+   */
   record RaiseVersion(int version) implements Internal {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -265,10 +229,6 @@ public sealed interface Command {
    * @param fingerprint see {@code Agreement}
    */
   record ReportState(long slot, long fingerprint) implements Internal {
-    @Override
-    public int since() {
-      return FormatVersion.COMPACTION;
-    }
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -278,10 +238,6 @@ public sealed interface Command {
 
   /** Changes nothing but the log's time, so that leases end though nobody writes. */
   record Tick() implements Internal {
-    @Override
-    public int since() {
-      return FormatVersion.LEASES;
-    }
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -296,11 +252,6 @@ public sealed interface Command {
   record SetAccess(AccessControl access) implements Internal {
     public SetAccess {
       Objects.requireNonNull(access, "access");
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.USERS;
     }
 
     @Override
@@ -341,11 +292,6 @@ public sealed interface Command {
     }
 
     @Override
-    public int since() {
-      return Math.max(FormatVersion.USERS, command.since());
-    }
-
-    @Override
     public int payloadBytes() {
       return command.payloadBytes();
     }
@@ -366,11 +312,6 @@ public sealed interface Command {
   record Configure(long from, byte[] members) implements Internal {
     public Configure {
       Objects.requireNonNull(members, "members");
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.EPOCHS;
     }
 
     @Override

@@ -15,9 +15,6 @@ public final class KvLimits {
   /** A value has at most this many bytes; it may have none. */
   public static final int MAX_VALUE_BYTES = 3 * 512 * 1024;
 
-  /** The limit before {@link FormatVersion#LARGE_VALUES}. */
-  public static final int OLD_MAX_VALUE_BYTES = 1024 * 1024;
-
   /** The most keys in one page of a list; the least is one. */
   public static final int MAX_LIST_LIMIT = 1_000;
 

@@ -140,12 +140,6 @@ public sealed interface Result {
   record OtherEpoch(long epoch) implements Result {}
 
   /**
-   * The command belongs to a format version that the cluster wasn't raised to. Nothing changed.
-   * Gateways refuse such commands before they are proposed.
-   */
-  record VersionTooLow(int cluster, int required) implements Result {}
-
-  /**
    * The command's sequence isn't one of the {@link KvLimits#SESSION_WINDOW} after the acknowledged
    * one that it carries. It changed nothing, and no retry of it ever will. Gateways refuse such
    * commands before they are proposed.

@@ -189,18 +189,6 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     return range.key().length + range.end().length;
   }
 
-  /** The {@link FormatVersion} that the log must have to hold it. */
-  int since() {
-    return mayTake(step -> step instanceof Put put && isLarge(put.value()))
-        ? FormatVersion.LARGE_VALUES
-        : FormatVersion.TRANSACTIONS;
-  }
-
-  /** Whether programs before {@link FormatVersion#LARGE_VALUES} have no such values. */
-  static boolean isLarge(byte[] value) {
-    return value != null && value.length > KvLimits.OLD_MAX_VALUE_BYTES;
-  }
-
   /** Whether it may put a key. */
   public boolean mayPut() {
     return mayTake(Put.class::isInstance);

@@ -53,6 +53,7 @@ import synod.paxos.Role;
 import synod.storage.DiskStorage;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.AcceptorLogWriter;
+import synod.store.StoredPosition;
 import synod.wire.NodeLoop;
 import synod.wire.PeerChannels;
 
@@ -93,8 +94,8 @@ public final class Node {
   }
 
   /**
-   * @param formatVersion the highest that this node supports, to run it as a program of that
-   *     version
+   * @param formatVersion the highest version that this node supports; tests pass one above {@link
+   *     FormatVersion#LATEST} to act as a newer program
    */
   static Node start(
       NodeConfig config, Config akka, Consumer<NodeEvent> listener, int formatVersion) {
@@ -148,6 +149,9 @@ public final class Node {
       node.status().load().log(storage::writesQueued);
       // Known from the first answer on; NodeGuardian looks again every second.
       node.status().diskUse(storage.diskUse());
+      // Response headers and watches need the revision even before the learner has started.
+      long revision = StoredPosition.read(storage.state()).revision();
+      node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
       CompletableFuture<ActorRef<ChaosMessage>> started = new CompletableFuture<>();
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(

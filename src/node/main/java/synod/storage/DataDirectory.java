@@ -14,7 +14,6 @@ import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
-import synod.storage.log.AcceptorDatabase;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
@@ -79,8 +78,9 @@ public final class DataDirectory implements AutoCloseable {
    * record is durable.
    *
    * @param fingerprint of the configuration that a cluster's nodes share; one line of text
-   * @throws StorageRefusedException if the directory is in use, another's, damaged, or can't be
-   *     read and written
+   * @throws StorageRefusedException if the directory is in use, belongs to another node, is
+   *     damaged, cannot be read and written, or has an unsupported format; in the last case it is
+   *     not modified
    */
   public static DataDirectory open(Path path, String cluster, String node, String fingerprint) {
     makeDirectory(path);
@@ -111,6 +111,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new StorageRefusedException("data directory " + path + " can't be created: " + e, e);
     }
+    Identity.requireSupportedFormat(path);
     if (!Files.isReadable(path) || !Files.isWritable(path)) {
       throw new StorageRefusedException(
           "data directory " + path + " can't be read and written by this user");
@@ -169,10 +170,6 @@ public final class DataDirectory implements AutoCloseable {
               + "/, expected it for a node that is "
               + identity.standing());
     }
-    if (AcceptorDatabase.isOne(log)) {
-      NativeLibrary.load(path);
-      AcceptorDatabase.convert(log);
-    }
     return AcceptorStorage.open(log);
   }
 
@@ -227,6 +224,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageRefusedException(
           "data directory " + path + " holds no " + StateStorage.DIRECTORY + "/ to read");
     }
+    Identity.requireSupportedFormat(path);
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);

@@ -142,11 +142,6 @@ public final class DiskStorage implements NodeStorage {
   }
 
   @Override
-  public void beginEpochs() {
-    directory.identity().beginEpochs();
-  }
-
-  @Override
   public AcceptorLog acceptorLog() {
     return acceptor;
   }

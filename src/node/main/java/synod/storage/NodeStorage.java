@@ -24,12 +24,6 @@ public interface NodeStorage {
    */
   String disk();
 
-  /**
-   * The node comes to an epoch behind the first: see {@link
-   * synod.storage.file.Identity#beginEpochs}.
-   */
-  void beginEpochs();
-
   /** The acceptor's log. To be read by that role only, after a {@link #barrier}. */
   AcceptorLog acceptorLog();
 

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.model.FormatVersion;
 import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.paxos.Snapshot;
@@ -108,7 +107,7 @@ public final class Restore {
         acceptor.write(List.of(new DurableRecord.Trimmed(snapshot.slot() + 1)));
       }
       step.accept("identify");
-      Identity.create(data, cluster, node, fingerprint, origin(snapshot));
+      Identity.create(data, cluster, node, fingerprint, snapshot.name());
       step.accept("end");
       Files.delete(data.resolve(MARKER));
       DurableFiles.syncDirectory(data);
@@ -117,14 +116,6 @@ public final class Restore {
     } finally {
       lock.close();
     }
-  }
-
-  /**
-   * The origin of the node's state, as it reports it to others. An earlier program restores the
-   * same backup to a different state, and the two must not form a cluster.
-   */
-  private static String origin(Snapshot snapshot) {
-    return snapshot.name() + "-v" + FormatVersion.HOLDERS;
   }
 
   private static void begin(Path data, Consumer<String> step) throws IOException {

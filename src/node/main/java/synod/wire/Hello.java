@@ -15,7 +15,7 @@ import synod.bytes.ByteWriter;
  */
 record Hello(String fingerprint, String clusterId, String from, String to, int port) {
   /** Incremented for incompatible changes to the wire format. */
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
 
   byte[] toBytes() {
     return new ByteWriter()

@@ -106,8 +106,8 @@ public final class MessageCodec {
     kind(
         11,
         Message.Handover.class,
-        (to, m) -> epoch(ballot(to, m.ballot()), m.epoch()),
-        from -> new Message.Handover(ballot(from), epoch(from)));
+        (to, m) -> ballot(to, m.ballot()).varint(m.epoch()),
+        from -> new Message.Handover(ballot(from), from.varint()));
     kind(
         12,
         Message.Chosen.class,
@@ -161,8 +161,8 @@ public final class MessageCodec {
     kind(
         22,
         Message.Durable.class,
-        (to, m) -> epoch(to.varint(m.slot()), m.epoch()),
-        from -> new Message.Durable(from.varint(), epoch(from)));
+        (to, m) -> to.varint(m.slot()).varint(m.epoch()),
+        from -> new Message.Durable(from.varint(), from.varint()));
     kind(23, Message.ProgressQuery.class, (to, m) -> {}, from -> new Message.ProgressQuery());
     kind(
         24,
@@ -265,45 +265,15 @@ public final class MessageCodec {
     return size;
   }
 
-  /**
-   * Writes a ballot. Epoch 0 is omitted. Any other epoch is written as a prefix: a 0, which no real
-   * ballot has as its round, and then the epoch. Being nonzero, the epoch cannot be mistaken for
-   * the empty proposer name of {@link Ballot#NONE}.
-   */
   private static ByteWriter ballot(ByteWriter to, Ballot ballot) {
-    if (ballot.epoch() > 0) {
-      to.varint(0).varint(ballot.epoch());
-    }
-    return to.varint(ballot.round()).string(ballot.proposer()).varint(ballot.incarnation());
+    return to.varint(ballot.epoch())
+        .varint(ballot.round())
+        .string(ballot.proposer())
+        .varint(ballot.incarnation());
   }
 
   private static Ballot ballot(ByteReader from) {
-    long round = from.varint();
-    if (round != 0) {
-      return new Ballot(round, from.string(), from.varint());
-    }
-    long epoch = from.varint();
-    return epoch == 0
-        ? new Ballot(0, "", from.varint())
-        : new Ballot(epoch, from.varint(), from.string(), from.varint());
-  }
-
-  /** Writes an epoch as the last field of a message. Epoch 0 is omitted. */
-  private static void epoch(ByteWriter to, long epoch) {
-    if (epoch > 0) {
-      to.varint(epoch);
-    }
-  }
-
-  private static long epoch(ByteReader from) {
-    if (from.remaining() == 0) {
-      return 0;
-    }
-    long epoch = from.varint();
-    if (epoch == 0) {
-      throw from.malformed("epoch 0 is left out");
-    }
-    return epoch;
+    return new Ballot(from.varint(), from.varint(), from.string(), from.varint());
   }
 
   private static void entry(ByteWriter to, Entry entry) {

@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.FormatVersion;
 import synod.model.Result;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
@@ -26,13 +25,12 @@ class AgreementClusterTest {
   void aReplicaThatHoldsAnotherStateThanTheOthersIsFoundAndStopsServing() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.compare-interval = 100 ms").startAll()) {
-      await(cluster, "every replica has the version raised", FormatVersion.LATEST);
       putEverywhere(cluster);
       String fingerprint = cluster.node("n3").services().config().fingerprint();
       cluster.stop("n3");
       tamper(cluster.dataDirectory("n3"), fingerprint);
       cluster.start("n3");
-      TestCluster.await(() -> cluster.status("n3").revision() > 0, "n3 has its state back");
+      TestCluster.await(() -> cluster.status("n3").appliedSlot() > 0, "n3 has its state back");
       assertThat(cluster.put("n1", "a", "2")).isInstanceOf(Outcome.Written.class);
 
       TestCluster.await(
@@ -69,12 +67,6 @@ class AgreementClusterTest {
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
           .contains("the stored records don't match the log");
       assertThat(cluster.get("n1", "a")).isEqualTo("1");
-    }
-  }
-
-  private static void await(TestCluster cluster, String what, int version) {
-    for (String name : NAMES) {
-      TestCluster.await(() -> cluster.replica(name).clusterVersion() == version, what);
     }
   }
 

@@ -58,7 +58,7 @@ public final class LongLog {
     return switch (random.nextInt(12)) {
       case 0, 1, 2 -> new Command.Delete(key, Command.Condition.NONE, wantsPrevious);
       case 3 -> new Command.Compact(Math.max(1, slot / 2 - 50));
-      case 4 -> new Command.RaiseVersion(4);
+
       default -> {
         byte[] value = new byte[random.nextInt(4) == 0 ? 200_000 : 300];
         random.nextBytes(value);

@@ -57,7 +57,7 @@ public final class NodeControls {
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
-        new Progress(12, 11, 10, 9, false),
+        new Progress(12, 11, 10, 9),
         Set.of("n1", "n2"),
         Set.of("n3"),
         false,

@@ -12,20 +12,21 @@ import synod.model.Query;
 import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.config.NodeConfig;
-import synod.node.message.MembersMessage;
 import synod.paxos.Role;
 
 /** Nodes whose programs support different format versions, in one cluster. */
 class RollingUpgradeTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
+  /** A version that exists only in tests. */
+  private static final int NEXT = FormatVersion.LATEST + 1;
+
   @TempDir Path directory;
 
   @Test
-  void aNewCommandIsUsedOnceEveryNodeKnowsItAndNotBefore() throws Exception {
+  void theVersionIsRaisedOnceEveryNodeSupportsItAndNotBefore() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "")) {
-      NAMES.forEach(name -> cluster.start(name, 1));
+      NAMES.forEach(name -> cluster.start(name));
       NAMES.forEach(
           name -> TestCluster.await(() -> cluster.status(name).ready(), name + " serves"));
       write(cluster, "n1", "a");
@@ -34,17 +35,9 @@ class RollingUpgradeTest {
       for (String name : List.of("n3", "n1")) {
         cluster.stop(name);
         write(cluster, "n2", "while " + name + " is away");
-        cluster.start(name);
+        cluster.start(name, NEXT);
         TestCluster.await(() -> cluster.status(name).ready(), name + " serves again");
         write(cluster, name, "after " + name + " is back");
-        for (String each : NAMES) {
-          assertThat(cluster.ask(each, compact(1)))
-              .isEqualTo(
-                  new Outcome.Refused(
-                      Outcome.Reason.INVALID,
-                      "this needs format version 2, and the cluster has version 1: it is raised"
-                          + " when every configured node has announced the higher one"));
-        }
       }
       TestCluster.await(
           () -> {
@@ -54,70 +47,56 @@ class RollingUpgradeTest {
           },
           "a leader that knows more has asked all");
       NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isEqualTo(1));
-      assertThat(cluster.change("n1", cluster.members("n1").nodes()).result())
-          .isEqualTo(MembersMessage.Result.REFUSED);
 
       cluster.stop("n2");
-      cluster.start("n2");
+      cluster.start("n2", NEXT);
       for (String name : NAMES) {
         TestCluster.await(
-            () -> cluster.replica(name).clusterVersion() == FormatVersion.LATEST,
-            name + " has the version raised");
+            () -> cluster.replica(name).clusterVersion() == NEXT, name + " has the version raised");
       }
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-      assertThat(cluster.ask("n1", compact(1)))
-          .isInstanceOfSatisfying(
-              Outcome.Written.class,
-              written -> assertThat(written.result()).isEqualTo(new Result.Compacted(1)));
-      for (String name : NAMES) {
-        TestCluster.await(() -> cluster.replica(name).compacted() == 1, name + " has compacted");
-      }
-
-      // Disks from before there were epochs vote in the next one: here both have to.
-      List<NodeConfig.Node> two = cluster.members("n1").nodes().subList(0, 2);
-      assertThat(cluster.change("n1", two).result()).isEqualTo(MembersMessage.Result.DONE);
-      write(cluster, "n2", "with other members");
+      write(cluster, "n1", "after the upgrade");
     }
   }
 
   @Test
-  void aNewClusterServesNothingBeforeItsVersionIsRaised() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 2, 1, "synod.timing.request-timeout = 20 s")) {
+  void aNewClusterHasEveryFeatureAlthoughALearnerNeverStarts() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, 1, "")) {
       cluster.start("n1");
-      TestCluster.await(
-          () ->
-              cluster.status("n1").leadership().isHeard()
-                  && cluster.status("n1").isUp(Role.GATEWAY),
-          "n1 leads");
-      assertThat(cluster.status("n1").ready()).isFalse();
+      assertThat(cluster.status("n1").revision()).isEqualTo(1);
+      TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
       byte[] key = {1};
       var put = cluster.send("n1", new Command.Put(key, key, Command.Condition.NONE, false));
       var grant = cluster.send("n1", new Command.GrantLease(7, 60_000, ""));
-
-      cluster.start("n2");
 
       assertThat(((Outcome.Written) put.join()).result())
           .isInstanceOfSatisfying(
               Result.Applied.class, applied -> assertThat(applied.revision()).isEqualTo(2));
       assertThat(((Outcome.Written) grant.join()).result()).isInstanceOf(Result.LeaseGranted.class);
-      assertThat(cluster.status("n1").ready()).isTrue();
     }
   }
 
   @Test
   void aNodeThatIsTooOldForTheLogStopsServingAndReportsWhy() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
+      NAMES.forEach(name -> cluster.start(name, NEXT));
+      TestCluster.await(
+          () ->
+              NAMES.stream()
+                  .allMatch(
+                      name ->
+                          cluster.status(name).ready()
+                              && cluster.replica(name).clusterVersion() == NEXT),
+          "all serve at the raised version");
       write(cluster, "n1", "a");
       cluster.stop("n3");
-      cluster.start("n3", 1);
+      cluster.start("n3");
       // A role that isn't up yet doesn't hear what it is asked.
       TestCluster.await(
           () -> !cluster.status("n3").live() && cluster.status("n3").isUp(Role.GATEWAY),
           "n3 stops its learner, and has a gateway");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
-          .contains(
-              "format version " + FormatVersion.LATEST + "; this program knows versions up to 1");
+          .contains("format version " + NEXT + "; this program knows versions up to 1");
       assertThat(cluster.ask("n3", new Operation.StaleRead(new Query.Get(new byte[] {1}), 0)))
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
@@ -125,14 +104,10 @@ class RollingUpgradeTest {
       write(cluster, "n1", "b");
 
       cluster.stop("n3");
-      cluster.start("n3");
+      cluster.start("n3", NEXT);
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves with a new program");
       assertThat(cluster.get("n3", "b")).isEqualTo("value");
     }
-  }
-
-  private static Operation compact(long revision) {
-    return new Operation.Write(new Command.Compact(revision));
   }
 
   private static void write(TestCluster cluster, String name, String key) {

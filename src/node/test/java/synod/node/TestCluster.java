@@ -128,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
     return start(name, FormatVersion.LATEST);
   }
 
-  /** A node that runs a program which knows no higher format version. */
+  /** Starts a node that acts as a program of this format version. */
   Node start(String name, int formatVersion) {
     Config own = joined.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);

@@ -78,16 +78,26 @@ class DataDirectoryTest {
   }
 
   @Test
-  void ofANewerOrOlderFormatIsRefused() throws IOException {
+  void ofANewerFormatIsRefused() throws IOException {
     open().close();
-    rewriteIdentity(text -> text.replace("synod-format=3", "synod-format=5") + "more=1\n");
+    rewriteIdentity(text -> text.replace("synod-format=5", "synod-format=6") + "more=1\n");
     assertRefused(this::open)
-        .hasMessageContainingAll(
-            path.toString(), "format 5", "another version", "expected at most 4");
-    rewriteIdentity(text -> text.replace("synod-format=5", "synod-format=1"));
+        .hasMessageContainingAll(path.toString(), "format 6", "run a newer program");
+  }
+
+  @Test
+  void ofAnOlderFormatIsRefusedAndNotModified() throws IOException {
+    open().close();
+    rewriteIdentity(text -> text.replace("synod-format=5", "synod-format=4"));
+    Files.delete(path.resolve("LOCK"));
+    var permissions = PosixFilePermissions.fromString("rwxr-xr-x");
+    Files.setPosixFilePermissions(path, permissions);
+
     assertRefused(this::open)
-        .hasMessageContainingAll(
-            path.toString(), "format 1", "another version", "expected at most 4");
+        .hasMessageContainingAll(path.toString(), "format 4", "export the keys", "not modified");
+
+    assertThat(path.toFile().list()).containsExactly(Identity.FILE);
+    assertThat(Files.getPosixFilePermissions(path)).isEqualTo(permissions);
   }
 
   @Test

@@ -48,9 +48,6 @@ public final class FakeStorage implements NodeStorage {
   }
 
   @Override
-  public void beginEpochs() {}
-
-  @Override
   public AcceptorLog acceptorLog() {
     return new WatchedReads(log, () -> beforeRead.run());
   }

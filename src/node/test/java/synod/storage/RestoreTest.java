@@ -55,8 +55,7 @@ class RestoreTest {
       assertThat(directory.identity().standing()).isEqualTo(Standing.UNFORMED);
       assertThat(directory.identity().clusterId()).isEmpty();
       assertThat(directory.identity().restoredFrom())
-          .startsWith(file.snapshot().name())
-          .isNotEqualTo(file.snapshot().name());
+          .isEqualTo(file.snapshot().name());
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       assertThat(acceptor.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);
@@ -69,7 +68,7 @@ class RestoreTest {
       assertThat(node.checkpoint().slot()).isEqualTo(3);
     }
     try (DataDirectory directory = open()) {
-      assertThat(directory.identity().restoredFrom()).startsWith(file.snapshot().name());
+      assertThat(directory.identity().restoredFrom()).isEqualTo(file.snapshot().name());
     }
   }
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
@@ -47,8 +46,6 @@ public final class FakeGateway {
   FakeGateway() {
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
-    Command raise = new Command.RaiseVersion(FormatVersion.LATEST);
-    apply(new SessionCommand(++tag, own, ++sequence, 0, raise));
   }
 
   Behavior<GatewayMessage> behavior() {

@@ -209,7 +209,7 @@ final class BlockingPredictor {
 
     @Override
     public Boolean raiseVersion(Command.RaiseVersion raise) {
-      return true;
+      return false;
     }
 
     @Override

@@ -110,7 +110,7 @@ public final class KvStateMachine {
   private boolean failed;
 
   /**
-   * Loads what the store holds; a new store is at slot and revision 0.
+   * Loads what the store holds; a new store is at slot 0 and revision 1.
    *
    * @throws CodecException if the store holds something else, or in a format that isn't known here
    */
@@ -119,8 +119,8 @@ public final class KvStateMachine {
   }
 
   /**
-   * @param known the highest {@link FormatVersion} of which the log is understood; below {@link
-   *     FormatVersion#LATEST} to behave as a program of that version
+   * @param known the highest {@link FormatVersion} to accept; tests pass one above {@link
+   *     FormatVersion#LATEST} to act as a newer program
    */
   public KvStateMachine(OrderedStore store, int known) {
     this.store = store;
@@ -235,7 +235,7 @@ public final class KvStateMachine {
     return applied;
   }
 
-  /** The revision of the latest change, 0 before the first. */
+  /** The revision of the latest change; 1 before the first change, as in etcd. */
   public long revision() {
     return revision;
   }
@@ -435,8 +435,7 @@ public final class KvStateMachine {
             history.compacted(),
             history.oldest(),
             history.bytes(),
-            records.sum(),
-            history.versionsFrom())
+            records.sum())
         .encode();
   }
 
@@ -451,14 +450,14 @@ public final class KvStateMachine {
     EntryCodec.Contents contents = EntryCodec.decode(entry);
     logTime = advance(logTime, contents.timestampMillis());
     budget.beginEntry();
-    sessions.beginEntry(logTime, version);
+    sessions.beginEntry(logTime);
     long opening = restores.sessionNumber(applied);
     leases.beginEntry(logTime, opening).forEach(this::deleteTogether);
     int index = 0;
     for (CommandCodec.Batch batch : contents.batches()) {
       boolean isReported = isWanted.test(batch.origin());
       for (SessionCommand command : batch.commands()) {
-        requireKnown(command.command().since());
+
         boolean hasRoom = isReported && resultBytesLeft > 0;
         Result result =
             applyOnce(command, new SessionId(opening, index++), batch.origin(), hasRoom);
@@ -511,14 +510,8 @@ public final class KvStateMachine {
       SessionCommand sent, SessionId opened, String node, boolean loadsRepeat) {
     Command command = sent.command().bare();
     if (command instanceof Command.OpenSession open) {
-      Session.Holder holder =
-          version < FormatVersion.HOLDERS
-              ? Session.Holder.UNKNOWN
-              : new Session.Holder(open.client(), node, sender(sent.command()));
-      Result refusal =
-          version >= FormatVersion.USER_LIMITS && holder.isClient()
-              ? sessions.refusal(holder.user(), access)
-              : null;
+      Session.Holder holder = new Session.Holder(open.client(), node, sender(sent.command()));
+      Result refusal = holder.isClient() ? sessions.refusal(holder.user(), access) : null;
       return refusal != null ? refusal : sessions.open(opened, open.ttlMillis(), holder, logTime);
     }
     if (!KvLimits.inWindow(sent.sequence(), sent.acknowledged())) {
@@ -528,14 +521,8 @@ public final class KvStateMachine {
     if (session == null) {
       return new Result.SessionExpired();
     }
-    if (version >= FormatVersion.USERS) {
-      if (!session.admits(sent.command(), node, access)) {
-        return new Result.SessionExpired();
-      }
-      if (command instanceof Command.Internal) {
-        // Nodes send it in their own sessions alone.
-        sessions.ofGateway(session, node);
-      }
+    if (!session.admits(sent.command(), node, access)) {
+      return new Result.SessionExpired();
     }
     sessions.renew(session, logTime);
     sessions.acknowledge(session, sent.acknowledged());
@@ -550,9 +537,7 @@ public final class KvStateMachine {
       sessions.close(session);
       return new Result.Done();
     }
-    int required = sent.command().since();
-    Result result =
-        version < required ? new Result.VersionTooLow(version, required) : change(sent.command());
+    Result result = change(sent.command());
     sessions.record(session, sent.sequence(), result);
     return result;
   }
@@ -666,11 +651,6 @@ public final class KvStateMachine {
     public Result raiseVersion(Command.RaiseVersion raise) {
       requireKnown(raise.version());
       version = Math.max(version, raise.version());
-      if (version >= FormatVersion.PAST_VERSIONS) {
-        // As with etcd, whose clients take 0 for no revision: a store without a change has 1.
-        revision = Math.max(1, revision);
-        history.keepVersions(revision);
-      }
       return new Result.Done();
     }
 
@@ -711,9 +691,12 @@ public final class KvStateMachine {
     }
   }
 
-  /** Whether the present principal is subject to {@link FormatVersion#USER_LIMITS}. */
+  /**
+   * Whether the current principal is an ordinary user, who may not compact and whose leases are
+   * limited.
+   */
   private boolean isLimited() {
-    return version >= FormatVersion.USER_LIMITS && !access.isUnrestricted(principal);
+    return !access.isUnrestricted(principal);
   }
 
   /** Why the present principal may not write the first keys of a lease; null if it may. */

@@ -1,7 +1,6 @@
 package synod.store;
 
 import java.util.List;
-import synod.model.FormatVersion;
 import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
@@ -37,17 +36,9 @@ public final class Renumbering {
 
   private Renumbering() {}
 
-  /**
-   * Marks a backup's state. Also raises its format version to the one that introduced renumbering,
-   * so that no older program continues with the backup's numbers.
-   */
+  /** Marks the state from a backup as needing new numbers. */
   public static void require(OrderedStore store) {
-    StateRecord state = StateRecord.load(store);
-    int version = Math.max(state.version(), FormatVersion.HOLDERS);
-    store.commit(
-        List.of(
-            new OrderedStore.Change(StoreKeys.renumbering(), REQUIRED),
-            new OrderedStore.Change(StoreKeys.state(), state.withVersion(version).encode())));
+    store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), REQUIRED)));
   }
 
   /**

@@ -9,7 +9,7 @@ import synod.store.backend.StateRecord;
  * A stored state's position in the log, read without loading the state machine.
  *
  * @param applied the last slot applied, 0 before the first
- * @param revision the store's revision, 0 before the first change
+ * @param revision the store's revision, 1 before the first change
  * @param version the cluster's format version: see {@link FormatVersion}
  */
 public record StoredPosition(long applied, long revision, int version) {

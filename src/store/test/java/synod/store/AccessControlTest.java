@@ -15,7 +15,6 @@ import synod.model.AccessControl.Role;
 import synod.model.AccessControl.User;
 import synod.model.AccessControl.Verdict;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Result;
@@ -51,7 +50,7 @@ class AccessControlTest {
   }
 
   private void begin(Grant... grants) {
-    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
+
     assertThat(client.apply(new Command.SetAccess(access(1, grants)))).isEqualTo(new Result.Done());
   }
 
@@ -176,13 +175,11 @@ class AccessControlTest {
     assertThat(by(ANN, renew)).isEqualTo(denied(Verdict.DENIED));
   }
 
-  /** Replicas must apply the log of an older version as the older program did. */
   @Test
-  void onlyRootCompactsOnceTheFormatVersionHasBeenRaised() {
-    client.apply(new Command.RaiseVersion(FormatVersion.USERS));
+  void onlyRootCompacts() {
+
     client.apply(new Command.SetAccess(access(1)));
-    assertThat(by(ANN, new Command.Compact(1))).isInstanceOf(Result.Compacted.class);
-    client.apply(new Command.RaiseVersion(FormatVersion.USER_LIMITS));
+
     assertThat(by(ANN, new Command.Compact(1))).isEqualTo(denied(Verdict.DENIED));
     assertThat(by(new Principal("root", 1), new Command.Compact(1)))
         .isInstanceOf(Result.Compacted.class);

@@ -460,7 +460,6 @@ class CodecTest {
         longs.map(Result.Compacted::new),
         longs.map(Result.FutureRevision::new),
         Arbitraries.of(AccessControl.Verdict.values()).map(Result.NotPermitted::new),
-        Arbitraries.of(new Result.VersionTooLow(1, 2), new Result.VersionTooLow(0, 300)),
         Arbitraries.of(
             new Result.NotFound(),
             new Result.Done(),

@@ -31,11 +31,11 @@ class KvStateMachineTest {
   private final KvStateMachine machine = new KvStateMachine(store);
 
   @Test
-  void aNewStoreIsAtSlotAndRevisionZero() {
+  void aNewStoreIsAtSlotZeroAndRevisionOne() {
     assertThat(machine.applied()).isZero();
-    assertThat(machine.revision()).isZero();
+    assertThat(machine.revision()).isEqualTo(1);
     assertThat(machine.log(1, 1_000)).isEmpty();
-    assertThat(machine.read(new Query.Get(bytes("a")))).isEqualTo(new Query.KeyAnswer(null, 0));
+    assertThat(machine.read(new Query.Get(bytes("a")))).isEqualTo(new Query.KeyAnswer(null, 1));
   }
 
   @Test
@@ -43,14 +43,14 @@ class KvStateMachineTest {
     SessionId id = new SessionId(1, 1);
     byte[] first = CommandCodec.encode(-5, "n1", List.of(opening(1_000), opening(1_000)));
     byte[] second =
-        CommandCodec.encode(6, "n2", List.of(new SessionCommand(99, id, 1, 0, put("a", "1"))));
+        CommandCodec.encode(6, "n1", List.of(new SessionCommand(99, id, 1, 0, put("a", "1"))));
 
     assertThat(machine.apply(1, List.of(EntryCodec.encode(0, List.of(first, second)), NO_OP)))
         .containsExactly(
             new AppliedCommand(
                 "n1", -5, 0, 1, new Result.SessionOpened(new SessionId(1, 0), 1_000)),
             new AppliedCommand("n1", -5, 0, 1, new Result.SessionOpened(id, 1_000)),
-            new AppliedCommand("n2", 6, 99, 1, new Result.Applied(1, 1, null)));
+            new AppliedCommand("n1", 6, 99, 1, new Result.Applied(2, 1, null)));
     assertThat(machine.applied()).isEqualTo(2);
   }
 
@@ -60,9 +60,9 @@ class KvStateMachineTest {
     machine.apply(1, List.of(entry(0, opening(1_000))));
     machine.apply(2, List.of(entry(1, new SessionCommand(1, id, 1, 0, put("a", "123")))));
 
-    assertThat(machine.read(new Query.Get(bytes("a"), 2))).isEqualTo(new Query.LargeValue(1));
+    assertThat(machine.read(new Query.Get(bytes("a"), 2))).isEqualTo(new Query.LargeValue(2));
     assertThat(machine.read(new Query.Get(bytes("a"), 3))).isInstanceOf(Query.KeyAnswer.class);
-    assertThat(machine.read(new Query.Get(bytes("b"), 0))).isEqualTo(new Query.KeyAnswer(null, 1));
+    assertThat(machine.read(new Query.Get(bytes("b"), 0))).isEqualTo(new Query.KeyAnswer(null, 2));
   }
 
   @Test
@@ -136,11 +136,11 @@ class KvStateMachineTest {
   void aStoreInAnotherFormatIsRefused() {
     machine.apply(1, List.of(NO_OP));
     byte[] state = store.get(StoreKeys.state());
-    state[0] = 1;
+    state[0] = 2;
     store.commit(List.of(new OrderedStore.Change(StoreKeys.state(), state)));
     assertThatThrownBy(() -> new KvStateMachine(store))
         .isInstanceOf(CodecException.class)
-        .hasMessage("the stored state has format version 1; this program reads versions 2 to 3");
+        .hasMessage("the stored state has format version 2; this program reads version 1");
   }
 
   @Test
@@ -200,13 +200,14 @@ class KvStateMachineTest {
     assertThat(digestAfter(open, entry(0, sent(id, 1, 0, put("a", "1")), opening(5_000))))
         .as("sessions")
         .isNotEqualTo(base);
-    // The same command from another gateway under another tag: only the log differs.
+    // The same command from another incarnation of the gateway under another tag: only the log
+    // differs.
     byte[] elsewhere =
         EntryCodec.encode(
             0,
             List.of(
                 CommandCodec.encode(
-                    1, "n2", List.of(new SessionCommand(5, id, 1, 0, put("a", "1"))))));
+                    1, "n1", List.of(new SessionCommand(5, id, 1, 0, put("a", "1"))))));
     assertThat(digestAfter(open, elsewhere)).isEqualTo(base);
   }
 

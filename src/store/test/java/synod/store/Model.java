@@ -35,13 +35,10 @@ final class Model {
   private Principal sender;
 
   /** All keys after each revision. */
-  private final Map<Long, List<KeyValue>> past = new HashMap<>(Map.of(0L, List.of()));
+  private final Map<Long, List<KeyValue>> past = new HashMap<>(Map.of(1L, List.of()));
 
-  long revision;
+  long revision = 1;
   long compacted;
-
-  /** The revision at which version 6 came, from which on the past can be read; -1 before it. */
-  private long versionsFrom = -1;
 
   int version = 1;
   long epoch;
@@ -63,9 +60,7 @@ final class Model {
     long lastUsed;
     long acknowledged;
 
-    /** Null if it isn't known who opened it. */
     String node;
-
     String client;
     Principal user;
   }
@@ -135,11 +130,13 @@ final class Model {
         sent.command() instanceof Command.Authorized a ? a.principal() : Principal.NOBODY;
     if (sent.command().bare() instanceof Command.OpenSession opening) {
       OpenSession session = new OpenSession();
-      if (version >= 4) {
-        session.node = node;
-        session.client = opening.client();
-        session.user = by;
+      AccessControl.Verdict verdict = users.judge(by, opening);
+      if (!opening.client().isEmpty() && verdict != AccessControl.Verdict.ALLOWED) {
+        return new Result.NotPermitted(verdict);
       }
+      session.node = node;
+      session.client = opening.client();
+      session.user = by;
       session.ttl = Math.max(1_000, Math.min(86_400_000, opening.ttlMillis()));
       session.lastUsed = time;
       sessions.put(new SessionId(slot, index), session);
@@ -154,12 +151,8 @@ final class Model {
     if (session == null) {
       return new Result.SessionExpired();
     }
-    if (version >= 7 && session.node != null && !mayUse(session, sent.command(), by, node)) {
+    if (!mayUse(session, sent.command(), by, node)) {
       return new Result.SessionExpired();
-    }
-    if (version >= 7 && session.node == null && sent.command().bare() instanceof Command.Internal) {
-      session.node = node;
-      session.client = "";
     }
     session.lastUsed = time;
     session.acknowledged = Math.max(session.acknowledged, sent.acknowledged());
@@ -187,9 +180,6 @@ final class Model {
   private Result change(Command sent) {
     Principal principal = sent instanceof Command.Authorized by ? by.principal() : Principal.NOBODY;
     Command command = sent instanceof Command.Authorized by ? by.command() : sent;
-    if (sent instanceof Command.Authorized && version < 7) {
-      return new Result.VersionTooLow(version, 7);
-    }
     AccessControl.Verdict verdict = users.judge(principal, command);
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return new Result.NotPermitted(verdict);
@@ -237,45 +227,33 @@ final class Model {
       return new Result.Applied(revision, 0, delete.wantPrevious() ? old : null);
     }
     if (command instanceof Command.Transact transact) {
-      return version < 6 ? new Result.VersionTooLow(version, 6) : run(transact.transaction());
+      return run(transact.transaction());
     }
     if (command instanceof Command.RaiseVersion raise) {
       version = Math.max(version, raise.version());
-      if (version >= 6 && versionsFrom < 0) {
-        revision = Math.max(1, revision);
-        versionsFrom = revision;
-      }
     }
     if (command instanceof Command.GrantLease
         || command instanceof Command.RenewLeases
         || command instanceof Command.RevokeLease
         || command instanceof Command.Tick) {
-      return version < 6 ? new Result.VersionTooLow(version, 6) : applyToLeases(command);
+      return applyToLeases(command);
     }
     if (command instanceof Command.SetAccess change) {
-      if (version < 7) {
-        return new Result.VersionTooLow(version, 7);
-      }
       if (change.access().revision() != users.access.revision() + 1) {
         return new Result.ConditionFailed(users.access.revision());
       }
       users.access = change.access();
     }
     if (command instanceof Command.Configure change) {
-      if (version < 7) {
-        return new Result.VersionTooLow(version, 7);
-      } else if (change.from() != epoch || nextMembers != null) {
+      if (change.from() != epoch || nextMembers != null) {
         return new Result.OtherEpoch(nextMembers == null ? epoch : epoch + 1);
       }
       nextMembers = new String(change.members(), UTF_8);
       return new Result.Configured(epoch + 1);
     }
-    if (command instanceof Command.ReportState && version < 2) {
-      return new Result.VersionTooLow(version, 2);
-    }
     if (command instanceof Command.Compact compact) {
-      if (version < 2) {
-        return new Result.VersionTooLow(version, 2);
+      if (!users.isUnrestricted(sender)) {
+        return new Result.NotPermitted(AccessControl.Verdict.DENIED);
       }
       if (compact.revision() > revision) {
         return new Result.FutureRevision(revision);
@@ -299,6 +277,9 @@ final class Model {
       return new Result.LeaseGranted(grant.id(), lease.ttl);
     }
     if (command instanceof Command.RenewLeases renewal) {
+      if (!renewal.ids().stream().filter(leases::containsKey).allMatch(this::mayWriteKeysOf)) {
+        return new Result.NotPermitted(AccessControl.Verdict.DENIED);
+      }
       List<Long> ttls = new ArrayList<>();
       for (long id : renewal.ids()) {
         OpenLease lease = leases.getOrDefault(id, new OpenLease());
@@ -443,7 +424,7 @@ final class Model {
   /** The answer to a query in one part. */
   Query.Answer read(Query.Range query) {
     long at = query.revision() == -1 ? revision : query.revision();
-    long oldest = versionsFrom < 0 ? revision : Math.max(versionsFrom, compacted);
+    long oldest = Math.max(1, compacted);
     return at < oldest || at > revision
         ? new Query.Unreadable(oldest, revision)
         : select(query.selection(), past.get(at), at);

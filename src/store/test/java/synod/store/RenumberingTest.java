@@ -11,7 +11,6 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.store.backend.MemoryStore;
@@ -71,7 +70,7 @@ class RenumberingTest {
   void aSessionThatTheBackupKnowsGoesOn() {
     Replica restored = restored(FORMED);
     assertThat(restored.applyOne(sent(early, 1, 0, put("once", "1"))))
-        .isEqualTo(new Result.Applied(3, 1, null));
+        .isEqualTo(new Result.Applied(4, 1, null));
     assertThat(restored.applyOne(sent(early, 2, 0, put("twice", "1"))))
         .isInstanceOf(Result.Applied.class);
   }
@@ -81,12 +80,12 @@ class RenumberingTest {
     Replica restored = restored(FORMED);
     Replica.Client client = restored.client();
     client.put("lock", "new");
-    for (long revision = 4; revision <= old.machine.revision() + 10; revision++) {
+    for (long revision = 5; revision <= old.machine.revision() + 10; revision++) {
       Command.Condition condition = new Command.Condition.ModRevision(revision);
       assertThat(client.apply(new Command.Put(bytes("lock"), bytes("old"), condition, false)))
           .isEqualTo(new Result.ConditionFailed(restored.get("lock").modRevision()));
     }
-    assertThat(restored.get("kept").modRevision()).isEqualTo(1);
+    assertThat(restored.get("kept").modRevision()).isEqualTo(2);
   }
 
   @Test
@@ -105,8 +104,8 @@ class RenumberingTest {
   void aRevisionThatTheBackupDoesNotHaveIsNeverReached() {
     Replica restored = restored(FORMED);
     assertThat(restored.machine.neverHad(0)).isFalse();
-    assertThat(restored.machine.neverHad(3)).isFalse();
-    for (long revision = 4; revision <= old.machine.revision(); revision++) {
+    assertThat(restored.machine.neverHad(4)).isFalse();
+    for (long revision = 5; revision <= old.machine.revision(); revision++) {
       assertThat(restored.machine.neverHad(revision)).isTrue();
     }
     assertThat(restored.machine.neverHad(restored.machine.revision())).isFalse();
@@ -142,7 +141,7 @@ class RenumberingTest {
       assertThat(again.open(TTL)).isGreaterThan(first.open(TTL));
       assertThat(again.machine.neverHad(before)).isFalse();
       assertThat(again.machine.neverHad(before + 1)).isTrue();
-      assertThat(again.machine.neverHad(4)).isTrue();
+      assertThat(again.machine.neverHad(5)).isTrue();
       assertThat(again.isSound(100)).isTrue();
     }
   }
@@ -160,6 +159,5 @@ class RenumberingTest {
     }
     assertThat(other.machine.digest()).isEqualTo(one.machine.digest());
     assertThat(other.machine.report()).isEqualTo(one.machine.report());
-    assertThat(one.machine.version()).isEqualTo(FormatVersion.HOLDERS);
   }
 }

@@ -18,7 +18,7 @@ class ReplicaComparisonTest {
   private final Replica.Client client = replica.client();
 
   ReplicaComparisonTest() {
-    client.apply(new Command.RaiseVersion(2));
+
     client.put("a", "1");
   }
 
@@ -71,7 +71,7 @@ class ReplicaComparisonTest {
     byte[] entries = Replica.entry(replica.time, Replica.opening(KvLimits.MAX_TTL_MILLIS));
     other.apply(entries);
     other.apply(replica.machine.log(2, 1).get(0));
-    other.apply(replica.machine.log(3, 1).get(0));
+
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());
 
     byte[] key = StoreKeys.key(bytes("a"));
@@ -79,10 +79,10 @@ class ReplicaComparisonTest {
     damaged[damaged.length - 1] ^= 1;
     other.store.commit(List.of(new OrderedStore.Change(key, damaged)));
     client.put("b", "1");
-    other.apply(replica.machine.log(4, 1).get(0));
+    other.apply(replica.machine.log(3, 1).get(0));
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());
     client.put("a", "2");
-    other.apply(replica.machine.log(5, 1).get(0));
+    other.apply(replica.machine.log(4, 1).get(0));
     assertThat(other.machine.report()).isNotEqualTo(replica.machine.report());
   }
 

@@ -36,7 +36,7 @@ import synod.store.log.SessionCommand;
  * something that exists.
  */
 final class Script {
-  /** Has a record of its own from version 6 on. */
+  /** Large enough to have a record of its own. */
   private static final String LARGE = "large".repeat(KvLimits.MAX_INLINE_BYTES / 4);
 
   private static final Transaction READS_THE_FUTURE =
@@ -51,7 +51,6 @@ final class Script {
           0,
           List.of(
               Stream.of(
-                      new Command.RaiseVersion(7),
                       new Command.GrantLease(1, 5_000, ""),
                       new Command.GrantLease(2, 15_000, ""),
                       new Command.GrantLease(3, 600_000, "n"))
@@ -63,7 +62,7 @@ final class Script {
     return new Part(
         0,
         List.of(
-            Stream.of(new Command.RaiseVersion(7), new Command.SetAccess(access))
+            Stream.of(new Command.SetAccess(access))
                 .map(command -> new Step(0, 1, 0, command))
                 .toList()));
   }
@@ -324,7 +323,7 @@ final class Script {
         Tuple.of(1, ttls.map(ttl -> new Command.OpenSession(ttl, "10.0.0.1"))),
         Tuple.of(2, Arbitraries.just(new Command.KeepAlive())),
         Tuple.of(8, Arbitraries.of(1L, 1L, 3L, 3L, 10L, 30L, 1_000L).map(Command.Compact::new)),
-        Tuple.of(4, Arbitraries.of(1, 2, 4, 5, 6, 6, 7, 7).map(Command.RaiseVersion::new)),
+        Tuple.of(1, Arbitraries.just(new Command.RaiseVersion(1))),
         Tuple.of(1, Arbitraries.just(new Command.ReportState(1, 1))),
         Tuple.of(
             9,

@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -26,15 +25,15 @@ import synod.model.Transaction.Target;
 
 /** etcd's rules for transactions. */
 class TransactionTest {
+  private static final int MIB = 1024 * 1024;
+
   private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {0});
 
   private final Replica replica = new Replica();
   private final Replica.Client client = replica.client();
 
   @BeforeEach
-  void raise() {
-    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
-  }
+  void raise() {}
 
   @Test
   void allChangesHaveOneRevisionAndKeepTheirOrder() {
@@ -166,7 +165,7 @@ class TransactionTest {
   /** A few bytes can ask for values of any size, all of which are in memory at once. */
   @Test
   void valuesThatAreReadOrKeptCountHoweverFewBytesAskForThem() {
-    client.put("large", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
+    client.put("large", "x".repeat(MIB));
     Comparison differs =
         new Comparison(
             KeyRange.of(bytes("large")), Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
@@ -226,8 +225,8 @@ class TransactionTest {
     Step ten = nested(Collections.nCopies(10, read(0)), List.of());
     assertThat(problem(Collections.nCopies(90, ten), List.of())).isEmpty();
     assertThat(problem(Collections.nCopies(91, ten), List.of())).isPresent();
-    Step large = put("a", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
-    Step half = put("b", "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES / 2));
+    Step large = put("a", "x".repeat(MIB));
+    Step half = put("b", "x".repeat(MIB / 2));
     assertThat(problem(List.of(large), List.of())).isEmpty();
     assertThat(problem(List.of(large, half), List.of())).isPresent();
     assertThat(problem(List.of(put("", "1")), List.of())).isPresent();

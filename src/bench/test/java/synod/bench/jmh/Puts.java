@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KvLimits;
 import synod.model.SessionId;
 import synod.store.log.CommandCodec;
@@ -24,12 +23,10 @@ final class Puts {
   private final Random random = new Random(1);
   private long sequence;
 
-  /** Also raises the format version, as a cluster does. */
   static byte[] opening() {
     SessionCommand open =
         new SessionCommand(0, null, 0, 0, new Command.OpenSession(KvLimits.MAX_TTL_MILLIS));
-    Command raise = new Command.RaiseVersion(FormatVersion.LATEST);
-    return entry(1, List.of(open, open, new SessionCommand(1, new SessionId(1, 1), 1, 0, raise)));
+    return entry(1, List.of(open));
   }
 
   /** The next commands of a client that has acknowledged all earlier results. */

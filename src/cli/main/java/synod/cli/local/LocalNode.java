@@ -117,7 +117,6 @@ public final class LocalNode implements HttpNode {
     }
     try {
       Files.createDirectories(log().getParent());
-      // An environment variable, because nodes of an older build would reject an unknown setting.
       Map<String, String> environment =
           Map.of("SYNOD_OPERATOR_TOKENS_FILE", files.tokens().toString());
       Process process = launcher.start(name(), files.nodeArguments(), log(), environment);

@@ -43,14 +43,6 @@ public final class Refusals {
     if (result instanceof Result.FutureRevision future) {
       return invalid("the store is only at revision " + future.revision());
     }
-    if (result instanceof Result.VersionTooLow low) {
-      return invalid(
-          "this needs format version "
-              + low.required()
-              + ", and the cluster has version "
-              + low.cluster()
-              + ": upgrade all nodes");
-    }
     return new IllegalStateException("unexpected result: " + result);
   }
 

@@ -56,10 +56,10 @@ class DiskAuditTest {
     KvStateMachine machine = new KvStateMachine(new MemoryStore());
     SessionId session = new SessionId(1, 0);
     apply(machine, new SessionCommand(1, null, 0, 0, new Command.OpenSession(60_000)));
-    apply(machine, new SessionCommand(1, session, 1, 0, new Command.RaiseVersion(6)));
+
     Transaction.Step put = new Transaction.Put(bytes("a"), bytes("x"), 0, false);
     Transaction transaction = new Transaction(List.of(), List.of(put), List.of());
-    apply(machine, new SessionCommand(1, session, 2, 1, new Command.Transact(transaction)));
+    apply(machine, new SessionCommand(1, session, 1, 0, new Command.Transact(transaction)));
     Acknowledged acknowledged = new Acknowledged();
     for (String key : List.of("a", "b")) {
       acknowledged.add(

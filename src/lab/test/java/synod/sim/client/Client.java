@@ -232,10 +232,7 @@ public final class Client {
       read((Query.KeyAnswer) answered.answer());
     } else if (outcome instanceof Outcome.Refused refused
         && refused.reason() == Outcome.Reason.INVALID) {
-      if (call.command() instanceof Command.Transact) {
-        giveUp(); // Nodes take none before the cluster's version is raised.
-        return;
-      }
+
       throw new SimulationFailure("valid requests are taken", "%s", refused.detail());
     } else if (request == lastRequest) {
       call.mayTakeEffect |= outcome instanceof Outcome.Unknown;
@@ -296,13 +293,6 @@ public final class Client {
   /** The outcome of each operation of a transaction. */
   private List<synod.lab.history.Response> outcomes(Command.Transact transact, Result result) {
     List<synod.lab.history.Response> outcomes = new ArrayList<>();
-    if (result instanceof Result.VersionTooLow) {
-      transact
-          .transaction()
-          .success()
-          .forEach(step -> outcomes.add(new synod.lab.history.Response.Refused("version too low")));
-      return outcomes;
-    }
     Result.Transacted done = (Result.Transacted) result;
     highestRevision = Math.max(highestRevision, done.revision());
     for (Transaction.Step step : transact.transaction().success()) {

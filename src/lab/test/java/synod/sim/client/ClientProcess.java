@@ -15,6 +15,7 @@ import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
 import synod.client.internal.Worker;
+import synod.model.Command;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -201,9 +202,17 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
             Reply reply = new Reply(request.id(), mistake.received(outcome));
             sim.network().carryForClient(() -> whenAwake(() -> answered(reply)));
           };
-      if (!node.request(request, asker)) {
+      if (!node.request(withClient(request), asker)) {
         asker.accept(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "connection refused"));
       }
+    }
+
+    /** Names the client in a request for a session, as the HTTP server does. */
+    private Request withClient(Request request) {
+      return request.operation() instanceof Operation.Write write
+              && write.command() instanceof Command.OpenSession open
+          ? request.with(new Operation.Write(new Command.OpenSession(open.ttlMillis(), name)))
+          : request;
     }
 
     private void answered(Reply reply) {

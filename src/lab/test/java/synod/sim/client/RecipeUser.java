@@ -16,11 +16,7 @@ import synod.client.recipe.Counter;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
-import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyValue;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 import synod.sim.Simulation;
 import synod.sim.rule.RecipeRules;
 
@@ -54,15 +50,7 @@ public final class RecipeUser {
     election = new LeaderElection(client, NAME, ttl);
   }
 
-  /** Raises the cluster's version, which leases need, and then begins. */
   public void start() {
-    client.execute(
-        new Operation.Write(new Command.RaiseVersion(FormatVersion.LATEST)),
-        null,
-        outcome -> within(100, outcome instanceof Outcome.Written ? this::begin : this::start));
-  }
-
-  private void begin() {
     retry(this::acquire, this::hold);
     count();
     retry(

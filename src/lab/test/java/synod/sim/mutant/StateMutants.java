@@ -67,7 +67,7 @@ final class StateMutants {
       }
       if (slot == 1) {
         standIn = new SessionId(slot, commands);
-        Command open = new Command.OpenSession(KvLimits.MAX_TTL_MILLIS);
+        Command open = new Command.OpenSession(KvLimits.MAX_TTL_MILLIS, ORIGIN);
         batches.add(
             CommandCodec.encode(0, ORIGIN, List.of(new SessionCommand(0, null, 0, 0, open))));
       }

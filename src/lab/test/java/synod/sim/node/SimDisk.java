@@ -179,9 +179,6 @@ public final class SimDisk implements NodeStorage {
     return id();
   }
 
-  @Override
-  public void beginEpochs() {}
-
   /** Which disk it is: the computer may have had others before. */
   public String id() {
     return id(computer.name(), number);

@@ -63,7 +63,6 @@ public final class KvCodec {
   private static final int OUTSIDE_WINDOW = 9;
   private static final int COMPACTED = 10;
   private static final int FUTURE_REVISION = 11;
-  private static final int VERSION_TOO_LOW = 12;
   private static final int TRANSACTED = 13;
   private static final int UNREADABLE_IN_TRANSACTION = 14;
   private static final int RANGE_TOO_LARGE = 15;
@@ -99,7 +98,7 @@ public final class KvCodec {
   private static final int LEASE = 7;
   private static final int LEASES = 8;
 
-  /** {@link #KEY} and {@link #PAGE} with leases. Without them, clients of old read the answer. */
+  /** {@link #KEY} and {@link #PAGE} with leases, used only if a key has one. */
   private static final int LEASED_KEY = 9;
 
   private static final int PAGE_WITH_LEASES = 10;
@@ -399,8 +398,7 @@ public final class KvCodec {
       to.oneByte(COMPACTED).varint(compacted.compacted());
     } else if (result instanceof Result.FutureRevision future) {
       to.oneByte(FUTURE_REVISION).varint(future.revision());
-    } else if (result instanceof Result.VersionTooLow low) {
-      to.oneByte(VERSION_TOO_LOW).varint(low.cluster()).varint(low.required());
+
     } else if (result instanceof Result.Transacted done) {
       to.oneByte(TRANSACTED).varint(done.revision()).varint(done.changes());
       to.list(done.succeeded(), ByteWriter::bool);
@@ -463,8 +461,7 @@ public final class KvCodec {
         return new Result.Compacted(from.varint());
       case FUTURE_REVISION:
         return new Result.FutureRevision(from.varint());
-      case VERSION_TOO_LOW:
-        return new Result.VersionTooLow(from.intVarint(), from.intVarint());
+
       case TRANSACTED:
         return new Result.Transacted(
             from.varint(),
@@ -719,31 +716,20 @@ public final class KvCodec {
 
   private static void writeChange(ByteWriter to, KeyChange change) {
     to.varint(change.revision()).varint(change.lease());
-    writeChangeAlone(to, change);
-  }
-
-  private static KeyChange readChange(ByteReader from) {
-    long revision = from.varint();
-    long lease = from.varint();
-    KeyChange change = readChangeAlone(from, revision);
-    return new KeyChange(
-        revision, change.key(), change.value(), change.createRevision(), change.version(), lease);
-  }
-
-  /** Without its revision, for those who know it, and from before there were leases. */
-  public static void writeChangeAlone(ByteWriter to, KeyChange change) {
     to.bool(change.isDelete()).bytes(change.key());
     if (!change.isDelete()) {
       to.bytes(change.value()).varint(change.createRevision()).varint(change.version());
     }
   }
 
-  public static KeyChange readChangeAlone(ByteReader from, long revision) {
+  private static KeyChange readChange(ByteReader from) {
+    long revision = from.varint();
+    long lease = from.varint();
     boolean isDelete = from.bool();
     byte[] key = from.bytes();
     return isDelete
-        ? new KeyChange(revision, key, null, 0, 0)
-        : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint());
+        ? new KeyChange(revision, key, null, 0, 0, lease)
+        : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint(), lease);
   }
 
   public static void writeSessionId(ByteWriter to, SessionId session) {

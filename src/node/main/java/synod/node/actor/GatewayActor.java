@@ -16,9 +16,6 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
-import synod.model.Command;
-import synod.model.FormatVersion;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
@@ -27,7 +24,6 @@ import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
-import synod.node.status.ReplicaView;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
@@ -47,19 +43,9 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       new Outcome.Refused(
           Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
-  private static final Outcome.Refused HELD_TOO_LONG =
-      new Outcome.Refused(
-          Outcome.Reason.UNAVAILABLE,
-          "this node is still starting, or its cluster is; the request was not sent on");
-
-  private static final Outcome.Refused TOO_MANY_HELD =
-      new Outcome.Refused(
-          Outcome.Reason.OVERLOADED, "too many requests wait for this node to start serving");
-
   private final NodeContext node;
   private final long incarnation;
   private final Gateway gateway;
-  private final HeldRequests held = new HeldRequests();
   private long lastHandle;
 
   /** The senders of open requests, by the core's handle. */
@@ -133,87 +119,31 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       gateway.resultsLost();
     } else if (message instanceof GatewayMessage.Drain drain) {
       leaving.add(drain.replyTo());
-      refuse(held.takeAll(), LEAVING);
+
     } else {
       return RoleHandler.super.onMessage(message, now);
     }
     return takeEffects();
   }
 
-  /** Leaves the client's address out until all nodes support a log that holds it. */
-  private Operation known(Operation operation) {
-    return operation instanceof Operation.Write write
-            && write.command() instanceof Command.OpenSession open
-            && node.status().replica().clusterVersion() < FormatVersion.HOLDERS
-        ? new Operation.Write(new Command.OpenSession(open.ttlMillis()))
-        : operation;
-  }
-
   private void request(ActorRef<GatewayMessage.Replies> asker, List<Request> requests, long now) {
     gateway.overQuota(node.status().overQuota());
     Optional<String> stopped = stoppedLearner();
-    boolean holds = holdOrRelease(stopped, now);
+
     long longest = node.config().timing().requestTimeoutMax().toMillis();
     for (Request asked : requests) {
       Request request = asked.within(Math.min(asked.timeoutMillis(), longest));
-      if (!holds || !dependsOnVersion(request.operation())) {
-        sendOn(asker, request, stopped, now);
-      } else if (held.size() < node.config().limits().maxRequestsInFlight()) {
-        held.add(asker, request, now);
+      if (stopped.isPresent()) {
+        reply(
+            asker,
+            new Reply(
+                request.id(), new Outcome.Refused(Outcome.Reason.UNAVAILABLE, stopped.get())));
+      } else if (!leaving.isEmpty()) {
+        reply(asker, new Reply(request.id(), LEAVING));
       } else {
-        reply(asker, new Reply(request.id(), TOO_MANY_HELD));
+        askers.put(++lastHandle, new Asker(asker, request.id()));
+        gateway.request(lastHandle, request, now);
       }
-    }
-  }
-
-  /**
-   * Sends the held requests on, unless a new cluster's format version is still awaited. A replica
-   * that is far behind is not that of a new cluster.
-   *
-   * @return whether requests are held
-   */
-  private boolean holdOrRelease(Optional<String> stopped, long now) {
-    NodeStatus.View view = node.status().view();
-    boolean holds =
-        view.progress().awaitsVersion()
-            && view.hasCaughtUp()
-            && stopped.isEmpty()
-            && leaving.isEmpty();
-    if (!holds && held.size() > 0) {
-      held.takeAll().forEach(each -> sendOn(each.asker(), each.at(now), stopped, now));
-    }
-    return holds;
-  }
-
-  /** The version decides which commands there are, and at which revision the store begins. */
-  private static boolean dependsOnVersion(Operation operation) {
-    return operation instanceof Operation.Write write
-        ? !(write.command() instanceof Command.RaiseVersion)
-        : operation instanceof Operation.LinearizableRead;
-  }
-
-  private void refuse(List<HeldRequests.Held> requests, Outcome.Refused refusal) {
-    requests.forEach(each -> reply(each.asker(), new Reply(each.request().id(), refusal)));
-  }
-
-  /**
-   * @param stopped see {@link #stoppedLearner}
-   */
-  private void sendOn(
-      ActorRef<GatewayMessage.Replies> asker, Request request, Optional<String> stopped, long now) {
-    Operation operation = known(request.operation());
-    Optional<Outcome> refusal =
-        stopped
-            .<Outcome>map(why -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why))
-            .or(() -> tooEarly(request.operation()))
-            .or(() -> tooNew(operation));
-    if (refusal.isPresent()) {
-      reply(asker, new Reply(request.id(), refusal.get()));
-    } else if (!leaving.isEmpty()) {
-      reply(asker, new Reply(request.id(), LEAVING));
-    } else {
-      askers.put(++lastHandle, new Asker(asker, request.id()));
-      gateway.request(lastHandle, request.with(operation), now);
     }
   }
 
@@ -233,56 +163,6 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
         : Optional.empty();
   }
 
-  /**
-   * A replica that is catching up can't know whether the log may hold clients' addresses yet. A
-   * session without one would count against the sessions reserved for gateways, and its answer
-   * would come too late for the client.
-   */
-  private Optional<Outcome> tooEarly(Operation operation) {
-    boolean opensForClient =
-        operation instanceof Operation.Write write
-            && write.command() instanceof Command.OpenSession open
-            && !open.client().isEmpty();
-    return opensForClient
-            && node.status().replica().clusterVersion() < FormatVersion.HOLDERS
-            && !node.status().view().hasCaughtUp()
-        ? Optional.of(
-            new Outcome.Refused(
-                Outcome.Reason.UNAVAILABLE,
-                "the replica of this node is catching up: open the session at another node"))
-        : Optional.empty();
-  }
-
-  /**
-   * Refuses commands that the cluster's format version doesn't allow: once in the log, a command
-   * that a node doesn't know stops that node.
-   */
-  private Optional<Outcome> tooNew(Operation operation) {
-    if (!(operation instanceof Operation.Write write)) {
-      return Optional.empty();
-    }
-    int required = write.command().since();
-    ReplicaView replica = node.status().replica();
-    NodeStatus.View view = node.status().view();
-    if (required > replica.clusterVersion() && (view.appliedSlot() == 0 || !view.hasCaughtUp())) {
-      return Optional.of(
-          new Outcome.Refused(
-              Outcome.Reason.UNAVAILABLE,
-              "the replica of this node is catching up, and doesn't know yet what the cluster's"
-                  + " format version allows: send the request to another node"));
-    }
-    return required <= replica.clusterVersion()
-        ? Optional.empty()
-        : Optional.of(
-            new Outcome.Refused(
-                Outcome.Reason.INVALID,
-                "this needs format version "
-                    + required
-                    + ", and the cluster has version "
-                    + replica.clusterVersion()
-                    + ": it is raised when every configured node has announced the higher one"));
-  }
-
   @Override
   public boolean wantsFlush() {
     return gateway.wantsFlush();
@@ -296,17 +176,13 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
 
   @Override
   public List<Effect> tick(long now) {
-    if (held.size() > 0) {
-      refuse(held.takeExpired(now), HELD_TOO_LONG);
-      holdOrRelease(stoppedLearner(), now);
-    }
     gateway.tick(now);
     return takeEffects();
   }
 
   @Override
   public long wakeUpAt() {
-    return Math.min(gateway.wakeUpAt(), held.wakeUpAt());
+    return gateway.wakeUpAt();
   }
 
   @Override

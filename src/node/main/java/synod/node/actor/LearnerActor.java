@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
-import synod.model.FormatVersion;
 import synod.node.config.ClusterId;
 import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
@@ -116,7 +115,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private void makeStateAvailable() {
     long newest = snapshots.newest().map(Snapshot::slot).orElse(0L);
     if (machine.applied() > newest && machine.log(newest + 1, 1).isEmpty()) {
-      snapshotting.take(machine, null);
+      snapshotting.take(null);
     }
   }
 
@@ -194,26 +193,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
           && node.isNamesake()) {
         continue; // acceptors would take it for the other disk's
       } else {
-        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(understoodByAll(effect))));
+        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(effect)));
       }
     }
     return others;
-  }
-
-  /**
-   * The learner of a program without epochs fails when another one tells it its progress. As long
-   * as the cluster may have such programs, this one asks for its next values instead, which brings
-   * it up to date as well.
-   */
-  private Effect understoodByAll(Effect effect) {
-    if (machine.version() < FormatVersion.EPOCHS
-        && effect instanceof Effect.Send send
-        && send.role() == Role.LEARNER
-        && send.message() instanceof Message.Progress progress) {
-      return new Effect.Send(
-          send.node(), Role.LEARNER, new Message.FetchChosen(progress.firstUnchosenSlot()));
-    }
-    return effect;
   }
 
   @Override
@@ -229,10 +212,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     } else if (message instanceof LearnerMessage.Scrub scrub) {
       work.runOrLeave(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
     } else if (message instanceof LearnerMessage.TakeSnapshot take) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, take.replyTo()));
+      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()));
     } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
-      work.runOrLeave(
-          BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges(), machine));
+      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
     } else if (message instanceof LearnerMessage.SnapshotTaken taken) {
       return work.doOrLeave(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
     } else if (message instanceof LearnerMessage.SnapshotKept kept) {
@@ -260,7 +242,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     int version = machine.version();
     List<AppliedCommand> ours = applied(values);
     if (machine.version() > version) {
-      // Else after a crash the gateway would refuse as invalid what it has taken before.
+      // The version that this node reports must not go back after a crash.
       work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
     }
     node.logTime(LogTime.of(machine, node.now()));
@@ -281,8 +263,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     }
     work.runOrLeave(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
     long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
-    if (snapshotting.isDue(bytes, machine)) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(machine, null));
+    if (snapshotting.isDue(bytes)) {
+      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(null));
     } else if (machine.wantsWrite()) {
       work.runOrLeave(BlockingWork.ALWAYS, machine::write);
     }
@@ -316,7 +298,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    */
   private void prepareForNewNode() {
     if (machine.log(1, 1).isEmpty() && !snapshots.isTaking()) {
-      snapshotting.take(machine, null);
+      snapshotting.take(null);
     }
   }
 

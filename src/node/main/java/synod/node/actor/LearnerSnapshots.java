@@ -2,14 +2,12 @@ package synod.node.actor;
 
 import akka.actor.typed.ActorRef;
 import java.util.function.Consumer;
-import synod.model.FormatVersion;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
 import synod.paxos.Snapshot;
 import synod.storage.snapshot.SnapshotStore;
-import synod.store.KvStateMachine;
 
 /**
  * The learner's work on snapshots that another thread does: taking its own, and storing and
@@ -29,12 +27,8 @@ final class LearnerSnapshots {
    *
    * @param bytes of the log, applied since the last call
    */
-  boolean isDue(long bytes, KvStateMachine machine) {
-    return store.isDue(bytes) && isSupported(machine);
-  }
-
-  private static boolean isSupported(KvStateMachine machine) {
-    return machine.version() >= FormatVersion.SNAPSHOTS;
+  boolean isDue(long bytes) {
+    return store.isDue(bytes);
   }
 
   /**
@@ -42,19 +36,8 @@ final class LearnerSnapshots {
    *
    * @param asker gets the result; null if nobody asked
    */
-  void take(KvStateMachine machine, ActorRef<LearnerMessage.SnapshotReply> asker) {
+  void take(ActorRef<LearnerMessage.SnapshotReply> asker) {
     Consumer<LearnerMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
-    if (!isSupported(machine)) {
-      answer.accept(
-          new LearnerMessage.SnapshotReply(
-              null,
-              "no snapshots before all nodes run a program that supports them: the cluster's format"
-                  + " version is "
-                  + machine.version()
-                  + ", expected "
-                  + FormatVersion.SNAPSHOTS));
-      return;
-    }
     store.take(
         snapshot -> {
           node.roles().learner().tell(new LearnerMessage.SnapshotTaken(snapshot));
@@ -71,12 +54,12 @@ final class LearnerSnapshots {
    *
    * @param merges whether the space of deleted data is freed too
    */
-  void reclaimSpace(boolean merges, KvStateMachine machine) {
+  void reclaimSpace(boolean merges) {
     if (merges) {
       store.dropDeleted();
     }
-    if (isSupported(machine) && !store.isTaking()) {
-      take(machine, null);
+    if (!store.isTaking()) {
+      take(null);
     }
   }
 

@@ -1,7 +1,6 @@
 package synod.node.actor;
 
 import java.util.Set;
-import synod.model.FormatVersion;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -35,7 +34,6 @@ final class LearnerStatus {
   void leaderHeard(long now) {
     leaderHeardAt = now;
     leaderHeard = true;
-    node.leaderHeard(now);
   }
 
   void show(Learner learner, KvStateMachine machine) {
@@ -44,6 +42,7 @@ final class LearnerStatus {
     leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
     if (leaderHeard != seen.leadership().isHeard()
         || machine.applied() != seen.appliedSlot()
+        || machine.revision() != seen.revision()
         || learner.chosenUpTo() != seen.progress().chosenSlot()
         || learner.leader().isAbove(seen.leader())) {
       node.status()
@@ -56,22 +55,6 @@ final class LearnerStatus {
                       machine.applied(),
                       machine.revision()));
     }
-    // Last, so that the gateway judges the requests that it has held by all of the above.
-    boolean awaitsVersion = awaitsVersion(machine);
-    if (awaitsVersion != seen.progress().awaitsVersion()) {
-      node.status().update(view -> view.withAwaitedVersion(awaitsVersion));
-    }
-  }
-
-  /**
-   * A node that never starts holds the raise up, but must not keep the others from serving: with a
-   * leader they wait as long as a request does, and then serve with the first version.
-   */
-  private boolean awaitsVersion(KvStateMachine machine) {
-    return machine.version() == FormatVersion.INITIAL
-        && machine.revision() == 0
-        && node.formatVersion() > FormatVersion.INITIAL
-        && node.sinceFirstLeader().compareTo(node.config().timing().requestTimeout()) < 0;
   }
 
   private void showReplica(KvStateMachine machine) {

@@ -194,7 +194,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       getContext()
           .getLog()
           .warn(
-              "{} asks for the cluster, but is configured otherwise (fingerprint {}): it takes no part until it has the same cluster name, acceptors and quorums",
+              "{} asks for the cluster, but is configured otherwise (fingerprint {}): it takes no part until it has the same cluster name, acceptors, quorums and message format",
               question.from(),
               question.fingerprint());
     }

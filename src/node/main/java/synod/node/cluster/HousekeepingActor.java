@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import synod.model.AccessControl;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
@@ -32,7 +31,6 @@ import synod.node.runtime.Peers;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
-import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 import synod.storage.rocksdb.StateStorage;
@@ -86,8 +84,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     LOOK,
     /** An entry is due because of leases, unless one has come meanwhile. */
     TICK,
-    /** This node leads now: a new cluster shouldn't wait for its format version. */
-    ELECTED,
+
     /** The gateway is back, and has lost any command in flight. */
     GATEWAY_RESUMED
   }
@@ -133,10 +130,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         node.events()
             .listen(
                 event -> {
-                  if (event instanceof NodeEvent.Protocol step
-                      && step.event() instanceof ProtocolEvent.LeaderElected) {
-                    self.tell(Internal.ELECTED);
-                  } else if (event instanceof NodeEvent.RoleResumed resumed
+                  if (event instanceof NodeEvent.RoleResumed resumed
                       && resumed.role() == Role.GATEWAY) {
                     self.tell(Internal.GATEWAY_RESUMED);
                   }
@@ -154,7 +148,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return newReceiveBuilder()
         .onMessageEquals(Internal.LOOK, this::onLook)
         .onMessageEquals(Internal.TICK, this::onTick)
-        .onMessageEquals(Internal.ELECTED, this::onElected)
         .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
@@ -190,7 +183,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (isCoordinator && replica.clusterVersion() < node.formatVersion()) {
       askForVersions();
     }
-    if (replica.clusterVersion() >= 2 && node.now() >= reportAt) {
+    if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
       node.roles().learner().tell(new LearnerMessage.ReportQuery(reports));
     }
@@ -201,13 +194,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     long now = node.now();
     if (isCoordinator() && now >= busyUntil && node.logTime().untilDue(now) <= 0) {
       send(new Command.Tick());
-    }
-    return this;
-  }
-
-  private Behavior<Message> onElected() {
-    if (node.status().replica().clusterVersion() < node.formatVersion()) {
-      askForVersions();
     }
     return this;
   }
@@ -301,7 +287,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0));
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
       node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
-    } else if (node.status().replica().clusterVersion() >= FormatVersion.USER_LIMITS) {
+    } else {
       AccessControl access = node.status().access();
       Message state =
           new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
@@ -362,9 +348,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   // Cluster-wide tasks
 
   private void compact(ReplicaView replica) {
-    if (replica.clusterVersion() < 2) {
-      return;
-    }
     NodeConfig.Housekeeping settings = node.config().housekeeping();
     long revisions = node.status().view().revision() - replica.compacted();
     boolean isLong =

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -211,9 +209,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   }
 
   private Behavior<MembersMessage> onSurvey() {
-    // Until the cluster has formed, no disk has a vote; programs without epochs don't answer.
+    // Until the cluster has formed, no disk has a vote.
     return node.status().view().membership() == NodeStatus.Membership.FORMING
-            || node.status().replica().clusterVersion() < FormatVersion.EPOCHS
         ? this
         : await(new Round(node.members().nodes().stream().map(NodeConfig.Node::name), this::show));
   }
@@ -284,34 +281,12 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     if (!problems.isEmpty()) {
       return answer(change, MembersMessage.Result.INVALID, String.join("; ", problems));
     }
-    int version = node.status().replica().clusterVersion();
-    if (version < FormatVersion.EPOCHS) {
-      return answer(change, MembersMessage.Result.REFUSED, whyTooOld(version));
-    }
+
     long deadline = node.now() + change.patience().toNanos();
     Stream<String> names = change.nodes().stream().map(NodeConfig.Node::name);
     // As of now, like the reports: one that is dead keeps the others' waiting meanwhile.
     long chosen = node.status().view().progress().chosenSlot();
     return await(new Round(names, seen -> propose(change, seen, chosen, deadline)));
-  }
-
-  /** Only the leader's node knows the versions of the others' programs. */
-  private String whyTooOld(int version) {
-    Map<String, Integer> announced = node.status().replica().announced();
-    List<String> older =
-        node.members().nodes().stream()
-            .map(NodeConfig.Node::name)
-            .filter(name -> announced.getOrDefault(name, 0) < FormatVersion.EPOCHS)
-            .toList();
-    return String.format(
-        Locale.ROOT,
-        "members can be changed from format version %d on, and %s has %d: %s",
-        FormatVersion.EPOCHS,
-        node.name(),
-        version,
-        announced.isEmpty() || older.isEmpty()
-            ? "it is catching up, or not all nodes run a newer program yet"
-            : "start a newer program on " + String.join(", ", older));
   }
 
   /**

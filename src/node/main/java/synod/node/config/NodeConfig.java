@@ -56,7 +56,7 @@ public record NodeConfig(
   public static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
   /** The version of the nodes' messages and files. */
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   /**
    * A node's name, addresses and roles.

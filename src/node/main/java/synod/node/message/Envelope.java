@@ -6,14 +6,13 @@ import synod.paxos.Message;
 /**
  * A message of the protocol on its way to the same role's actor of another node.
  *
- * @param version of the messages' format: one with a higher version than {@link #VERSION} is
- *     refused. A new kind of message, or a field that older programs may ignore, needs no higher
- *     version
+ * @param version the format of the messages; any other than {@link #VERSION} is refused. A new kind
+ *     of message, or a field that older programs may ignore, does not need a new version
  * @param fingerprint of the sender's configuration: see {@link NodeConfig#fingerprint()}
  * @param clusterId the id of the sender's cluster
  * @param from the sender's node
  * @param channelPort the port at which the sender's node takes messages over a channel of its own;
- *     0 if it has none, as before it has started in full, or runs an older program
+ *     0 if it has none, as before it has started in full
  */
 public record Envelope(
     int version,
@@ -23,5 +22,5 @@ public record Envelope(
     int channelPort,
     Message message)
     implements RoleMessage, CborSerializable {
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 }

@@ -22,8 +22,7 @@ public interface LiveView {
    * Asks for this node's current progress, which the next report must contain. All nodes are asked
    * at the same time, so that their progress can be compared.
    *
-   * @param moment identifies this moment, the same for all nodes; 0 if a node of an earlier version
-   *     asks
+   * @param moment identifies this moment, the same for all nodes
    */
   void askedForProgress(long moment);
 

@@ -1,7 +1,6 @@
 package synod.node.runtime;
 
 import akka.Done;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,9 +45,6 @@ public final class NodeContext {
   private volatile LogTime logTime = new LogTime(0, Long.MAX_VALUE, 0);
   private volatile Peers peers;
 
-  /** Null until a learner of this process has heard a leader. */
-  private volatile Long firstLeaderAt;
-
   /** Invariant: never goes back; what was chosen before that epoch is applied here, and durable. */
   private volatile Members members;
 
@@ -73,8 +69,8 @@ public final class NodeContext {
   }
 
   /**
-   * @param formatVersion the highest that this node supports: below {@link FormatVersion#LATEST} to
-   *     behave as a program of that version
+   * @param formatVersion the highest version that this node supports; tests pass one above {@link
+   *     FormatVersion#LATEST} to act as a newer program
    */
   public NodeContext(
       NodeConfig config,
@@ -103,7 +99,7 @@ public final class NodeContext {
     this.standing = storage.standing();
     this.members = Members.of(Epoch.load(storage.state()), config, clusterId());
     if (members.epoch() > 0) {
-      storage.beginEpochs();
+
       storage.state().flush();
     }
     for (Role role : Role.values()) {
@@ -156,19 +152,6 @@ public final class NodeContext {
 
   public void logTime(LogTime time) {
     logTime = time;
-  }
-
-  /** Called by the learner only. */
-  public void leaderHeard(long now) {
-    if (firstLeaderAt == null) {
-      firstLeaderAt = now;
-    }
-  }
-
-  /** The time since this process first heard a leader; zero if it hasn't yet. */
-  public Duration sinceFirstLeader() {
-    Long first = firstLeaderAt;
-    return Duration.ofNanos(first == null ? 0 : now() - first);
   }
 
   /** Only for display: no replicated state and no deadline may depend on it. */
@@ -239,7 +222,7 @@ public final class NodeContext {
    */
   public void enter(Epoch epoch) {
     Members next = Members.of(epoch, config, clusterId());
-    storage.beginEpochs();
+
     members = next;
     showMembership();
     peers.membersChanged();

@@ -119,7 +119,7 @@ public final class Peers {
   public boolean admits(Envelope envelope) {
     boolean known = node.members().known(envelope.from()).isPresent();
     boolean alike = envelope.fingerprint().equals(fingerprint);
-    boolean isReadable = envelope.version() <= Envelope.VERSION;
+    boolean isReadable = envelope.version() == Envelope.VERSION;
     if (known && isReadable && alike && envelope.clusterId().equals(node.clusterId())) {
       if (channels != null) {
         channels.listens(envelope.from(), envelope.channelPort());
@@ -136,7 +136,7 @@ public final class Peers {
               : !isReadable
                   ? "they have format version "
                       + envelope.version()
-                      + ", and this program reads versions up to "
+                      + ", and this program reads only version "
                       + Envelope.VERSION
                   : alike
                       ? "it belongs to the cluster " + envelope.clusterId()

@@ -115,12 +115,9 @@ public final class NodeStatus {
    * @param chosenSlot the highest slot known to be chosen
    * @param appliedSlot the last slot applied by the local learner
    * @param revision the store's revision at that slot
-   * @param awaitsVersion true until the replica has been opened, and while it may belong to a new
-   *     cluster whose {@link FormatVersion} is about to be raised
    */
-  public record Progress(
-      long acceptedSlot, long chosenSlot, long appliedSlot, long revision, boolean awaitsVersion) {
-    static final Progress NONE = new Progress(0, 0, 0, 0, true);
+  public record Progress(long acceptedSlot, long chosenSlot, long appliedSlot, long revision) {
+    static final Progress NONE = new Progress(0, 0, 0, 0);
   }
 
   /**
@@ -171,15 +168,13 @@ public final class NodeStatus {
     /**
      * Whether this node expects to be able to serve linearizable requests now. This is only an
      * estimate: the node may hear a leader that cannot hear it. A replica that lags far behind is
-     * not ready, because its node cannot take over leadership yet. A new cluster is not ready until
-     * its format version is raised, because it would refuse transactions and leases as invalid.
+     * not ready, because its node cannot take over leadership yet.
      */
     public boolean ready() {
       return membership != Membership.FORMING
           && membership != Membership.REMOVED
           && leadership.isHeard
           && hasCaughtUp()
-          && !progress.awaitsVersion
           && !stopping
           && isUp(Role.GATEWAY)
           && isUp(Role.LEARNER);
@@ -246,12 +241,7 @@ public final class NodeStatus {
 
     public View withAcceptor(Ballot promise, long lastSlot) {
       Progress now =
-          new Progress(
-              lastSlot,
-              progress.chosenSlot,
-              progress.appliedSlot,
-              progress.revision,
-              progress.awaitsVersion);
+          new Progress(lastSlot, progress.chosenSlot, progress.appliedSlot, progress.revision);
       return new View(
           node,
           membership,
@@ -270,19 +260,7 @@ public final class NodeStatus {
         Ballot heard, boolean heardNow, long chosen, long applied, long storeRevision) {
       return with(new Leadership(
               leadership.highest(heard), leadership.isOwn, heardNow, leadership.elections))
-          .with(
-              new Progress(
-                  progress.acceptedSlot, chosen, applied, storeRevision, progress.awaitsVersion));
-    }
-
-    public View withAwaitedVersion(boolean isAwaited) {
-      return with(
-          new Progress(
-              progress.acceptedSlot,
-              progress.chosenSlot,
-              progress.appliedSlot,
-              progress.revision,
-              isAwaited));
+          .with(new Progress(progress.acceptedSlot, chosen, applied, storeRevision));
     }
 
     private View with(Leadership now) {

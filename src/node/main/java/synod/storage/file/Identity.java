@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import synod.paxos.Invariant;
 import synod.paxos.acceptor.Formation.Standing;
@@ -23,23 +25,14 @@ import synod.paxos.acceptor.Formation.Standing;
  */
 public final class Identity {
   /**
-   * The layout of the data directory and of everything stored in it. Version 2 added the history of
-   * changes and a sum of all records, version 3 the {@linkplain synod.storage.log.AcceptorStorage
-   * acceptor's own log}.
+   * The layout of the data directory and of everything stored in it. Lower numbers were used by
+   * unreleased builds, whose data cannot be read.
    */
-  public static final int FORMAT = 3;
-
-  /**
-   * From the first change of members on: the acceptor's log holds ballots that older programs can't
-   * read.
-   */
-  static final int FORMAT_WITH_EPOCHS = 4;
-
-  /** The oldest format that this program takes over. */
-  private static final int OLDEST = 2;
+  public static final int FORMAT = 5;
 
   public static final String FILE = "identity";
   private static final String HEADER = "synod-format";
+  private static final Pattern FORMAT_LINE = Pattern.compile(HEADER + "=([0-9]{1,9})\n");
 
   private final Path file;
   private final String cluster;
@@ -54,7 +47,6 @@ public final class Identity {
   private final String restoredFrom;
 
   private String disk;
-  private boolean hasEpochs;
 
   private Identity(
       Path file,
@@ -64,8 +56,7 @@ public final class Identity {
       Standing standing,
       String clusterId,
       String restoredFrom,
-      String disk,
-      boolean hasEpochs) {
+      String disk) {
     this.file = file;
     this.cluster = cluster;
     this.node = node;
@@ -74,7 +65,6 @@ public final class Identity {
     this.clusterId = clusterId;
     this.restoredFrom = restoredFrom;
     this.disk = disk;
-    this.hasEpochs = hasEpochs;
   }
 
   private static String newDisk() {
@@ -105,8 +95,7 @@ public final class Identity {
             Standing.UNFORMED,
             "",
             restoredFrom,
-            newDisk(),
-            false);
+            newDisk());
     try {
       identity.save();
     } catch (IOException e) {
@@ -117,8 +106,7 @@ public final class Identity {
   }
 
   /**
-   * Reads a directory's record and checks that it belongs to this node. On return the directory has
-   * the present format, so that no older program uses what this one writes.
+   * Reads a directory's record and checks that it belongs to this node.
    *
    * @throws StorageRefusedException if it is damaged, in another format, or another's
    */
@@ -139,28 +127,17 @@ public final class Identity {
     }
     try {
       Standing standing = Standing.valueOf(fields.getOrDefault("standing", "(none)"));
-      int format = Integer.parseInt(fields.get(HEADER));
-      boolean hasDisk = fields.containsKey("disk");
-      Identity identity =
-          new Identity(
-              file,
-              cluster,
-              node,
-              fingerprint,
-              standing,
-              fields.getOrDefault("cluster-id", ""),
-              fields.getOrDefault("restored-from", ""),
-              hasDisk ? fields.get("disk") : newDisk(),
-              format == FORMAT_WITH_EPOCHS);
-      if (!hasDisk || format < FORMAT) {
-        identity.save();
-      }
-      return identity;
+      return new Identity(
+          file,
+          cluster,
+          node,
+          fingerprint,
+          standing,
+          fields.getOrDefault("cluster-id", ""),
+          fields.getOrDefault("restored-from", ""),
+          fields.get("disk"));
     } catch (IllegalArgumentException e) {
       throw damaged(directory, "its standing is unknown: " + fields.get("standing"));
-    } catch (IOException e) {
-      throw new StorageRefusedException(
-          "data directory " + directory + " can't be written to: " + e, e);
     }
   }
 
@@ -182,25 +159,51 @@ public final class Identity {
         fields.put(line.substring(0, equals), line.substring(equals + 1));
       }
     }
-    // Checked before the checksum, which a newer format may compute differently.
-    if (text.startsWith(HEADER + "=") && isOther(fields.get(HEADER))) {
-      throw new StorageRefusedException(
-          "data directory "
-              + directory
-              + " has format "
-              + fields.get(HEADER)
-              + ", written by another version of this program; expected at most "
-              + FORMAT_WITH_EPOCHS);
-    }
+    // Checked before the checksum, which another format may compute differently.
+    requireSupportedFormat(directory, text);
     if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
       throw damaged(directory, "its checksum is wrong or missing");
     }
     return fields;
   }
 
-  private static boolean isOther(String format) {
-    return format.matches("[0-9]{1,9}")
-        && (Integer.parseInt(format) < OLDEST || Integer.parseInt(format) > FORMAT_WITH_EPOCHS);
+  /**
+   * Refuses a directory whose identity file names another format. Only reads, so that it can be
+   * called before the directory is locked or modified. A missing or damaged file is left for {@link
+   * #read} to report.
+   *
+   * @throws StorageRefusedException if the directory has another format
+   */
+  public static void requireSupportedFormat(Path directory) {
+    try {
+      requireSupportedFormat(directory, Files.readString(directory.resolve(FILE)));
+    } catch (IOException e) {
+      // Without a readable identity file there is no format to check.
+    }
+  }
+
+  private static void requireSupportedFormat(Path directory, String text) {
+    Matcher header = FORMAT_LINE.matcher(text);
+    int found = header.lookingAt() ? Integer.parseInt(header.group(1)) : FORMAT;
+    if (found != FORMAT) {
+      throw new StorageRefusedException(
+          "data directory "
+              + directory
+              + " has "
+              + describeUnsupported(found)
+              + ". The directory was not modified");
+    }
+  }
+
+  /** Explains why data in a format other than {@link #FORMAT} cannot be used, and what to do. */
+  public static String describeUnsupported(long format) {
+    return "format "
+        + format
+        + ", but this program reads only format "
+        + FORMAT
+        + (format < FORMAT
+            ? ": export the keys with the build that wrote them, and import them into a new cluster"
+            : ": run a newer program");
   }
 
   private static void expect(Path directory, String what, String found, String expected) {
@@ -310,25 +313,13 @@ public final class Identity {
       return;
     }
     String nextDisk = next == Standing.FORGOTTEN ? newDisk() : disk;
-    replace(next, nextId, nextDisk, hasEpochs);
+    replace(next, nextId, nextDisk);
   }
 
-  /**
-   * From now on no program reads this directory that doesn't know of epochs. Durable on return.
-   *
-   * @throws StorageFailure if it can't be written; nothing has changed then in memory
-   * @throws TransientStorageFailure likewise, if it may be tried again
-   */
-  public synchronized void beginEpochs() {
-    if (!hasEpochs) {
-      replace(standing, clusterId, disk, true);
-    }
-  }
-
-  private void replace(Standing nextStanding, String nextId, String nextDisk, boolean epochs) {
+  private void replace(Standing nextStanding, String nextId, String nextDisk) {
     Identity changed =
         new Identity(
-            file, cluster, node, fingerprint, nextStanding, nextId, restoredFrom, nextDisk, epochs);
+            file, cluster, node, fingerprint, nextStanding, nextId, restoredFrom, nextDisk);
     try {
       changed.save();
     } catch (IOException e) {
@@ -337,14 +328,13 @@ public final class Identity {
     standing = nextStanding;
     clusterId = nextId;
     disk = nextDisk;
-    hasEpochs = epochs;
   }
 
   private void save() throws IOException {
     String text =
         HEADER
             + "="
-            + (hasEpochs ? FORMAT_WITH_EPOCHS : FORMAT)
+            + FORMAT
             + "\ncluster="
             + cluster
             + "\nnode="

@@ -98,25 +98,14 @@ final class RecordCodec {
     };
   }
 
-  /**
-   * A ballot of epoch 0 keeps the form that it always had. In front of another one stands a 0,
-   * which is nobody's round, and the epoch, which can't be {@link Ballot#NONE}'s empty name.
-   */
   private static ByteWriter ballot(ByteWriter to, Ballot ballot) {
-    if (ballot.epoch() > 0) {
-      to.varint(0).varint(ballot.epoch());
-    }
-    return to.varint(ballot.round()).string(ballot.proposer()).varint(ballot.incarnation());
+    return to.varint(ballot.epoch())
+        .varint(ballot.round())
+        .string(ballot.proposer())
+        .varint(ballot.incarnation());
   }
 
   private static Ballot ballot(ByteReader from) {
-    long round = from.varint();
-    if (round != 0) {
-      return new Ballot(round, from.string(), from.varint());
-    }
-    long epoch = from.varint();
-    return epoch == 0
-        ? new Ballot(0, "", from.varint())
-        : new Ballot(epoch, from.varint(), from.string(), from.varint());
+    return new Ballot(from.varint(), from.varint(), from.string(), from.varint());
   }
 }

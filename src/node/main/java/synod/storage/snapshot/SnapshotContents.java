@@ -20,8 +20,8 @@ import synod.storage.file.Sha256;
  * synod-snapshot=1
  * cluster=lab
  * cluster-id=4f0c...
- * state-format=2
- * log-version=2
+ * state-format=5
+ * log-version=1
  * slot=1234
  * revision=987
  * file=000012.sst 67108864 e3b0...
@@ -162,10 +162,7 @@ record SnapshotContents(
     long stateFormat = from.number("state-format=");
     if (stateFormat != Identity.FORMAT) {
       throw new SnapshotException(
-          "the snapshot's state has format "
-              + stateFormat
-              + ", written by another version of this program; expected "
-              + Identity.FORMAT);
+          "the snapshot's state has " + Identity.describeUnsupported(stateFormat));
     }
     long logVersion = from.number("log-version=");
     if (logVersion > FormatVersion.LATEST) {

@@ -33,7 +33,6 @@ class GatewayActorTest {
 
   @Test
   void asksTheLeaderForAReadIndexAndItsOwnLearnerForTheValue() {
-    node.context.status().update(view -> view.withAwaitedVersion(false));
     gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
     Operation get = new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
     gateway.tell(

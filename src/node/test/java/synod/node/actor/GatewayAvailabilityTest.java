@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Gateway;
-import synod.model.Command;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -20,12 +17,11 @@ import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
-import synod.node.status.ReplicaView;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 
-/** The gateway of a node that is starting or stopping. */
+/** The gateway of a node that is stopping, or whose learner is unavailable. */
 class GatewayAvailabilityTest {
   private static final long NOW = 1_000_000_000L;
 
@@ -64,67 +60,6 @@ class GatewayAvailabilityTest {
 
   private void drain() {
     receive(new GatewayMessage.Drain(leaving.getRef()));
-  }
-
-  private void write(long id) {
-    Operation grant = new Operation.Write(new Command.GrantLease(id, 5_000, ""));
-    receive(
-        new GatewayMessage.Requests(List.of(new Request(id, grant, null, 2_000)), client.getRef()));
-  }
-
-  private void tick(long millisLater) {
-    gateway.tick(NOW + millisLater * 1_000_000);
-    gateway.settle();
-  }
-
-  private List<Outcome.Reason> refusals() {
-    return client.getAllReceived().stream()
-        .flatMap(replies -> replies.replies().stream())
-        .map(reply -> ((Outcome.Refused) reply.outcome()).reason())
-        .toList();
-  }
-
-  @Test
-  void aWriteWaitsForTheFormatVersionNoLongerThanItsTimeout() {
-    write(1);
-    tick(1_999);
-    assertThat(refusals()).isEmpty();
-
-    tick(2_000);
-
-    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
-  }
-
-  @Test
-  void theWaitForTheFormatVersionCountsTowardsTheTimeout() {
-    write(1);
-    node.status().updateReplica(view -> new ReplicaView(7, 7, 0, 0, false, Set.of(), Map.of()));
-    node.status().update(view -> view.withAwaitedVersion(false));
-    tick(1_500);
-    assertThat(refusals()).isEmpty();
-
-    tick(2_000);
-
-    assertThat(((Outcome.Refused) client.receiveMessage().replies().get(0).outcome()).detail())
-        .startsWith("no leader took the request in time");
-  }
-
-  @Test
-  void noMoreRequestsWaitForTheFormatVersionThanMayBeInFlight() {
-    for (int id = 0; id <= node.config().limits().maxRequestsInFlight(); id++) {
-      write(id + 1);
-    }
-
-    assertThat(refusals()).containsExactly(Outcome.Reason.OVERLOADED);
-  }
-
-  @Test
-  void aGatewayThatIsStoppingRefusesTheRequestsThatWaitForTheFormatVersion() {
-    write(1);
-
-    drain();
-
-    assertThat(refusals()).containsExactly(Outcome.Reason.UNAVAILABLE);
   }
 
   @Test

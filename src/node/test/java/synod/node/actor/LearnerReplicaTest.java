@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
@@ -20,12 +18,12 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
-import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
 import synod.store.KvStateMachine;
+import synod.store.StoredPosition;
 import synod.store.backend.MemoryStore;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -34,15 +32,11 @@ import synod.store.log.SessionCommand;
 /** Upgrades and the scrub of a node's learner. */
 class LearnerReplicaTest {
   private static final long NOW = 1_000_000_000L;
+  private static final int NEXT_VERSION = FormatVersion.LATEST + 1;
 
   @Test
-  void learnersOfOlderProgramsGetOnlyWhatTheyKnow() {
-    assertThat(toOtherLearners(FormatVersion.EPOCHS - 1)).containsOnly(new Message.FetchChosen(2));
-  }
-
-  @Test
-  void onceAllKnowEpochsLearnersTellEachOtherTheirProgress() {
-    assertThat(toOtherLearners(FormatVersion.EPOCHS)).containsOnly(new Message.Progress(2, 1));
+  void learnersReportTheirProgressToEachOther() {
+    assertThat(toOtherLearners()).containsOnly(new Message.Progress(2, 1));
   }
 
   @Test
@@ -50,12 +44,12 @@ class LearnerReplicaTest {
     FakeStorage storage = new FakeStorage();
     LearnerActor learner = learner(storage);
 
-    learner.receive("n1", new Message.ChosenHere(1, raiseTo(FormatVersion.LATEST)), NOW);
+    learner.receive("n1", new Message.ChosenHere(1, raiseTo(NEXT_VERSION)), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
     MemoryStore disk = (MemoryStore) storage.state();
     disk.crash(disk.unflushedCommits());
 
-    assertThat(new KvStateMachine(disk).version()).isEqualTo(FormatVersion.LATEST);
+    assertThat(StoredPosition.read(disk).version()).isEqualTo(NEXT_VERSION);
   }
 
   /** Under load the learner settles late, and responses take their revision from the status. */
@@ -68,25 +62,7 @@ class LearnerReplicaTest {
     learner.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
 
-    assertThat(node.status().view().revision()).isEqualTo(1);
-  }
-
-  @Test
-  void aNewClusterWaitsForItsVersionOnlyForAWhileOnceItHasALeader() {
-    AtomicLong clock = new AtomicLong(NOW);
-    NodeContext node = node(new FakeStorage(), clock::get);
-    long patience = node.config().timing().requestTimeout().toNanos();
-    List<Boolean> awaited = new ArrayList<>();
-
-    for (long step : List.of(2 * patience, patience - 1, 1L)) {
-      clock.addAndGet(step);
-      LearnerActor learner = new LearnerActor(node); // restarts don't prolong the wait
-      learner.receive("n2", new Message.Chosen(new Ballot(1, "n2", 1), 1, 0), clock.get());
-      learner.settle();
-      awaited.add(node.status().view().progress().awaitsVersion());
-    }
-
-    assertThat(awaited).containsExactly(true, true, false);
+    assertThat(node.status().view().revision()).isEqualTo(2);
   }
 
   @Test
@@ -143,18 +119,15 @@ class LearnerReplicaTest {
   }
 
   private static NodeContext node(FakeStorage storage) {
-    return node(storage, () -> NOW);
-  }
 
-  private static NodeContext node(FakeStorage storage, LongSupplier clock) {
     NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
-    return new NodeContext(config, storage, clock, () -> 1, new Random(1));
+    return new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1), NEXT_VERSION);
   }
 
-  /** The first messages of a learner whose log has one entry, which raises the version. */
-  private static List<Message> toOtherLearners(int version) {
+  /** The first messages of a learner whose log has one entry. */
+  private static List<Message> toOtherLearners() {
     FakeStorage storage = new FakeStorage();
-    new KvStateMachine(storage.state()).apply(1, List.of(raiseTo(version)));
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(List.of())));
     LearnerActor learner = learner(storage);
     return learner.tick(learner.wakeUpAt()).stream()
         .filter(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER)

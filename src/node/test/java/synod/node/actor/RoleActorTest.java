@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.gateway.Gateway;
-import synod.model.Command;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -694,22 +693,6 @@ public class RoleActorTest {
 
     assertThat(client.receiveMessage().replies())
         .containsExactly(new Reply(2, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
-  }
-
-  @Test
-  void aNodeThatHasAppliedNothingSendsNewCommandsToOthersInsteadOfCallingThemInvalid() {
-    node.status().update(view -> view.withAwaitedVersion(false));
-    ActorRef<GatewayMessage> real = startGateway();
-    TestProbe<GatewayMessage.Replies> client = kit.createTestProbe();
-    Operation grant = new Operation.Write(new Command.GrantLease(7, 10_000, ""));
-
-    real.tell(
-        new GatewayMessage.Requests(List.of(new Request(1, grant, null, 5_000)), client.getRef()));
-
-    assertThat(client.receiveMessage().replies().get(0).outcome())
-        .isInstanceOfSatisfying(
-            Outcome.Refused.class,
-            refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE));
   }
 
   private static GatewayMessage staleRead(long id, TestProbe<GatewayMessage.Replies> client) {

@@ -3,8 +3,6 @@ package synod.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -69,16 +67,6 @@ class IdentityTest {
     identity.advance(Standing.FORGOTTEN, null);
     assertThat(identity.disk()).isNotEqualTo(disk);
     assertThat(read().disk()).isEqualTo(identity.disk());
-  }
-
-  /** An older program would misread the ballots in the acceptor's log. */
-  @Test
-  void onceEpochsHaveBegunTheFormatIsAnother() throws IOException {
-    Identity identity = create();
-    assertThat(Files.readString(directory.resolve(Identity.FILE))).startsWith("synod-format=3\n");
-    identity.beginEpochs();
-    read().advance(Standing.LEARNER, "c1");
-    assertThat(Files.readString(directory.resolve(Identity.FILE))).startsWith("synod-format=4\n");
   }
 
   @Test

@@ -37,6 +37,6 @@ class SnapshotContentsTest {
         IntStream.range(0, files)
             .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, digest))
             .toList();
-    return new SnapshotContents("synod", "id", Identity.FORMAT, 3, 10, 9, parts);
+    return new SnapshotContents("synod", "id", Identity.FORMAT, 1, 10, 9, parts);
   }
 }

@@ -79,15 +79,6 @@ public final class Outcomes {
     if (result instanceof Result.FutureRevision) {
       return EtcdError.FUTURE;
     }
-    if (result instanceof Result.VersionTooLow low) {
-      return EtcdError.of(
-          EtcdError.Code.FAILED_PRECONDITION,
-          "not capable: this needs format version "
-              + low.required()
-              + ", and the cluster has version "
-              + low.cluster()
-              + " until all its nodes run a newer program");
-    }
     return EtcdError.TIMED_OUT;
   }
 }

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import synod.node.status.NodeStatus;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
@@ -31,9 +29,6 @@ public final class OpenCalls {
 
   /** Time after which a call is aborted if its client stops in mid-request or mid-response. */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
-
-  /** Maximum wait for a new store's first revision. Its cluster may not have a leader yet. */
-  private static final Duration NEW_STORE_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -60,23 +55,6 @@ public final class OpenCalls {
 
   public CallAuthorization access() {
     return access;
-  }
-
-  /**
-   * Waits until a new store has its first revision, which it gets once its nodes know that they all
-   * run this version. An earlier write would get a lower revision than in etcd, and transactions
-   * would be rejected.
-   *
-   * @return empty if the store already has its first revision
-   */
-  Optional<CompletionStage<Boolean>> storeBegun() {
-    NodeStatus status = resources.services().status();
-    return status.view().revision() > 0
-        ? Optional.empty()
-        : Optional.of(
-            status
-                .reached(1)
-                .completeOnTimeout(false, NEW_STORE_WITHIN.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Runs a task on the event loop. */

@@ -244,14 +244,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     isBusy = true;
     CompletionStage<?> done;
     try {
-      done =
-          calls
-              .storeBegun()
-              .map(
-                  begun ->
-                      begun.thenComposeAsync(
-                          yes -> isOver ? Requests.DONE : requests.take(request), calls::execute))
-              .orElseGet(() -> requests.take(request));
+      done = requests.take(request);
     } catch (RuntimeException e) {
       done = CompletableFuture.failedFuture(e);
     }

@@ -151,14 +151,6 @@ public final class Problems {
           "the lease has as many keys as can be deleted together; nothing was changed: use another"
               + " one");
     }
-    if (result instanceof Result.VersionTooLow low) {
-      return new Problem(
-          Problem.Type.CONFLICT,
-          "this needs format version "
-              + low.required()
-              + ", and the cluster has version "
-              + low.cluster());
-    }
     return new Problem(
         Problem.Type.CONFLICT,
         "the session used this sequence number for another command, whose result is unchanged");
@@ -190,9 +182,6 @@ public final class Problems {
     }
     if (view.leader().equals(Ballot.NONE)) {
       return "no leader is known";
-    }
-    if (view.leadership().isHeard() && view.hasCaughtUp()) {
-      return "the cluster is new, and waits for all nodes to announce their format version";
     }
     return view.leadership().isHeard()
         ? "the replica is catching up: it has applied slot "

@@ -90,7 +90,7 @@ public final class SessionHandler {
       return new Shown(
           session.id().toString(),
           session.client().isEmpty() ? null : session.client(),
-          session.node().isEmpty() ? null : session.node(),
+          session.node(),
           session.ttlMillis(),
           session.idleMillis());
     }

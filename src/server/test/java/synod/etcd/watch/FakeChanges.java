@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.rpc.EtcdError;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
@@ -44,7 +43,6 @@ final class FakeChanges implements ChangeSource {
     Command open = new Command.OpenSession(60_000);
     session =
         ((Result.SessionOpened) apply(new SessionCommand(0, null, 0, 0, open)).result()).session();
-    apply(new Command.RaiseVersion(FormatVersion.LATEST));
   }
 
   Result apply(Command command) {

@@ -8,19 +8,14 @@ import synod.model.FormatVersion;
  * The state machine's position in the log, with its counters: the one record that every commit
  * rewrites.
  *
- * <p>Version 2 added the fields after {@code logTime}; version 1 can't be read any more. Version 3
- * added the last one, and is written from {@link FormatVersion#PAST_VERSIONS} on.
- *
  * @param applied the last slot applied, 0 before the first
- * @param revision the store's revision, 0 before the first change
+ * @param revision the store's revision, 1 before the first change, as in etcd
  * @param logTime the log's time in milliseconds, {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}
  * @param compacted changes up to this revision can't be read any more
  * @param oldestHistory no stored record of changes is of revisions below this one
  * @param historyBytes the size of the records of changes
  * @param sum see {@link ChecksummedStore#sum}
- * @param versionsFrom the revision from which on past versions of keys are kept; 0 before there are
- *     any
  */
 public record StateRecord(
     long applied,
@@ -30,16 +25,14 @@ public record StateRecord(
     long compacted,
     long oldestHistory,
     long historyBytes,
-    long sum,
-    long versionsFrom) {
+    long sum) {
   public static final long NO_TIME = -1;
 
-  private static final int VERSION = 2;
-  private static final int VERSION_WITH_VERSIONS = 3;
+  private static final int VERSION = 1;
 
   /** The record of a store to which nothing was applied yet. */
   static final StateRecord FRESH =
-      new StateRecord(0, 0, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0);
+      new StateRecord(0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0);
 
   public static StateRecord load(OrderedStore store) {
     byte[] stored = store.get(StoreKeys.state());
@@ -47,8 +40,7 @@ public record StateRecord(
       return FRESH;
     }
     ByteReader from = new ByteReader(stored);
-    boolean hasVersions =
-        from.version(VERSION, VERSION_WITH_VERSIONS, "the stored state") > VERSION;
+    from.version(VERSION, "the stored state");
     StateRecord state =
         new StateRecord(
             from.varint(),
@@ -58,23 +50,9 @@ public record StateRecord(
             from.varint(),
             from.varint(),
             from.varint(),
-            from.varint(),
-            hasVersions ? from.varint() : 0);
+            from.varint());
     from.end();
     return state;
-  }
-
-  public StateRecord withVersion(int raised) {
-    return new StateRecord(
-        applied,
-        revision,
-        logTime,
-        raised,
-        compacted,
-        oldestHistory,
-        historyBytes,
-        sum,
-        versionsFrom);
   }
 
   /**
@@ -84,13 +62,12 @@ public record StateRecord(
    */
   public StateRecord restored(long base, long newSum) {
     return new StateRecord(
-        applied, base, logTime, version, base, oldestHistory, historyBytes, newSum, versionsFrom);
+        applied, base, logTime, version, base, oldestHistory, historyBytes, newSum);
   }
 
   public byte[] encode() {
-    boolean hasVersions = version >= FormatVersion.PAST_VERSIONS;
-    ByteWriter to = new ByteWriter(72);
-    to.oneByte(hasVersions ? VERSION_WITH_VERSIONS : VERSION)
+    return new ByteWriter(72)
+        .oneByte(VERSION)
         .varint(applied)
         .varint(revision)
         .varint(logTime)
@@ -98,7 +75,7 @@ public record StateRecord(
         .varint(compacted)
         .varint(oldestHistory)
         .varint(historyBytes)
-        .varint(sum);
-    return (hasVersions ? to.varint(versionsFrom) : to).toBytes();
+        .varint(sum)
+        .toBytes();
   }
 }

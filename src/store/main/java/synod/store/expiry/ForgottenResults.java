@@ -4,7 +4,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import synod.model.FormatVersion;
 import synod.model.SessionId;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
@@ -46,13 +45,9 @@ final class ForgottenResults {
     this.records = records;
   }
 
-  /**
-   * @param isBounded whether the entry deletes no more than it should, as from {@link
-   *     FormatVersion#HOLDERS} on
-   */
-  void beginEntry(boolean isBounded) {
-    recordsAllowed = isBounded ? RECORDS : Long.MAX_VALUE / 2;
-    bytesAllowed = isBounded ? BYTES : Long.MAX_VALUE / 2;
+  void beginEntry() {
+    recordsAllowed = RECORDS;
+    bytesAllowed = BYTES;
   }
 
   /** The entry has added a record of this size. */

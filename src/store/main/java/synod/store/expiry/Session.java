@@ -25,15 +25,9 @@ import synod.model.SessionId;
 public final class Session {
   private static final int VERSION = 1;
 
-  /** With the holder after the other fields. */
-  private static final int VERSION_WITH_HOLDER = 2;
-
-  /** With the holder's user behind that. */
-  private static final int VERSION_WITH_USER = 3;
-
   private final SessionId id;
   private final long ttlMillis;
-  private Holder holder;
+  private final Holder holder;
   private final long[] kept = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
   /** The kept results that are the last of their records. */
@@ -56,16 +50,10 @@ public final class Session {
    * The holder of a session.
    *
    * @param client see {@link Command.OpenSession}
-   * @param node the node whose gateway opened it; empty if the holder is unknown
+   * @param node the node whose gateway opened it
    * @param user the one who opened it; {@link Principal#NOBODY} if there were no users
    */
   public record Holder(String client, String node, Principal user) {
-    public static final Holder UNKNOWN = new Holder("", "", Principal.NOBODY);
-
-    /** That of a gateway's own session. */
-    static Holder gateway(String node) {
-      return new Holder("", node, Principal.NOBODY);
-    }
 
     public boolean isClient() {
       return !client.isEmpty();
@@ -83,19 +71,12 @@ public final class Session {
   /** Without the results kept: they have records of their own. */
   static Session decode(SessionId id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
-    int version = from.version(VERSION, VERSION_WITH_USER, "a stored session");
+    from.version(VERSION, "a stored session");
     long ttlMillis = from.varint();
     long lastUsed = from.varint();
     long acknowledged = from.varint();
     Holder holder =
-        version == VERSION
-            ? Holder.UNKNOWN
-            : new Holder(
-                from.string(),
-                from.string(),
-                version == VERSION_WITH_HOLDER
-                    ? Principal.NOBODY
-                    : new Principal(from.string(), from.varint()));
+        new Holder(from.string(), from.string(), new Principal(from.string(), from.varint()));
     Session session = new Session(id, ttlMillis, holder, lastUsed, acknowledged);
     from.end();
     session.stored = stored;
@@ -111,21 +92,16 @@ public final class Session {
   }
 
   byte[] encode() {
-    boolean hasUser = !holder.user().equals(Principal.NOBODY);
-    boolean hasHolder = !holder.equals(Holder.UNKNOWN);
-    ByteWriter to =
-        new ByteWriter(64)
-            .oneByte(hasUser ? VERSION_WITH_USER : hasHolder ? VERSION_WITH_HOLDER : VERSION)
-            .varint(ttlMillis)
-            .varint(lastUsed)
-            .varint(acknowledged);
-    if (hasHolder) {
-      to.string(holder.client()).string(holder.node());
-    }
-    if (hasUser) {
-      to.string(holder.user().user()).varint(holder.user().since());
-    }
-    return to.toBytes();
+    return new ByteWriter(64)
+        .oneByte(VERSION)
+        .varint(ttlMillis)
+        .varint(lastUsed)
+        .varint(acknowledged)
+        .string(holder.client())
+        .string(holder.node())
+        .string(holder.user().user())
+        .varint(holder.user().since())
+        .toBytes();
   }
 
   /**
@@ -136,9 +112,6 @@ public final class Session {
    */
   public boolean admits(Command sent, String node, AccessControl access) {
     Command.Authorized authorized = sent instanceof Command.Authorized by ? by : null;
-    if (holder.node().isEmpty()) {
-      return true;
-    }
     if (!holder.isClient()) {
       return holder.node().equals(node) && (authorized == null || !authorized.choosesSession());
     }
@@ -154,11 +127,6 @@ public final class Session {
 
   Holder holder() {
     return holder;
-  }
-
-  /** The holder wasn't known before. */
-  void holder(Holder found) {
-    holder = found;
   }
 
   SessionId id() {

@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.AccessControl;
-import synod.model.FormatVersion;
 import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
@@ -47,11 +46,8 @@ public final class Sessions {
    */
   static final int RECORD_BYTES = 16 * 1024;
 
-  /** The version of a record with one result. */
-  private static final int ONE_RESULT = 1;
-
-  /** The version of a record with several results: their number, then each. */
-  private static final int RESULTS = 2;
+  /** The version of a record of results, which holds their number and then each result. */
+  private static final int VERSION = 1;
 
   private final ChecksummedStore records;
   private final ForgottenResults forgotten;
@@ -60,15 +56,9 @@ public final class Sessions {
   /** The number of clients' open sessions in each of the {@link #groups}. */
   private final Map<List<String>, Integer> held = new HashMap<>();
 
-  /** Whether users who share an address have a limit each. */
-  private boolean countsByUser;
-
   private final TreeSet<Session> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Session::deadline).thenComparing(Session::id));
   private final List<Session> unsaved = new ArrayList<>();
-
-  /** Whether the present entry stores the results that it gives a session together. */
-  private boolean joinsResults;
 
   private Sessions(ChecksummedStore records) {
     this.records = records;
@@ -101,23 +91,15 @@ public final class Sessions {
     return sessions;
   }
 
-  /**
-   * Begins an entry: expires the sessions that haven't been used for longer than their ttl.
-   *
-   * @param version the cluster's {@link FormatVersion}
-   */
-  public void beginEntry(long logTime, int version) {
-    forgotten.beginEntry(version >= FormatVersion.HOLDERS);
-    joinsResults = version >= FormatVersion.JOINED_RESULTS;
-    countsByUser = version >= FormatVersion.USER_LIMITS;
+  /** Begins an entry: expires the sessions that have been unused for longer than their TTL. */
+  public void beginEntry(long logTime) {
+    forgotten.beginEntry();
     while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
       close(byDeadline.first());
     }
   }
 
-  /**
-   * @param holder {@link Session.Holder#UNKNOWN} before {@link FormatVersion#HOLDERS}
-   */
+  /** Opens a session, unless a limit on open sessions has been reached. */
   public Result open(SessionId id, long ttlMillis, Session.Holder holder, long logTime) {
     if (!hasRoom(holder)) {
       return new Result.TooManySessions();
@@ -142,15 +124,14 @@ public final class Sessions {
         : new Result.TooManySessions();
   }
 
-  /** The keys by which a session is counted: its address, its user, and both together. */
+  /** The keys by which a session is counted: its user, and its address and user together. */
   private static List<List<String>> groups(Session.Holder holder) {
     String user = holder.user().user();
-    return List.of(List.of(holder.client()), List.of("", user), List.of(holder.client(), user));
+    return List.of(List.of("", user), List.of(holder.client(), user));
   }
 
   private boolean hasRoom(Session.Holder holder) {
-    List<String> client =
-        countsByUser ? List.of(holder.client(), holder.user().user()) : List.of(holder.client());
+    List<String> client = List.of(holder.client(), holder.user().user());
     return holder.isClient()
         ? open.size() < MAX_OPEN - RESERVED && held.getOrDefault(client, 0) < MAX_OF_CLIENT
         : open.size() < MAX_OPEN;
@@ -188,14 +169,6 @@ public final class Sessions {
   /** Null if it is unknown or expired. */
   public Session get(SessionId id) {
     return open.get(id);
-  }
-
-  /** A session that was opened before {@link FormatVersion#HOLDERS} is that of a gateway. */
-  public void ofGateway(Session session, String node) {
-    if (session.holder().equals(Session.Holder.UNKNOWN)) {
-      session.holder(Session.Holder.gateway(node));
-      saveLater(session);
-    }
   }
 
   /** Postpones the session's expiry. */
@@ -242,9 +215,8 @@ public final class Sessions {
 
   /** Reads the number of results in a record. */
   private static int beginResults(ByteReader from) {
-    return from.version(ONE_RESULT, RESULTS, "a record of results") == ONE_RESULT
-        ? 1
-        : from.intVarint();
+    from.version(VERSION, "a record of results");
+    return from.intVarint();
   }
 
   // For BlockingPredictor
@@ -289,11 +261,7 @@ public final class Sessions {
       storeFresh(session);
     }
     session.keep(sequence, result, bytes);
-    if (joinsResults) {
-      saveLater(session);
-    } else {
-      storeFresh(session);
-    }
+    saveLater(session);
   }
 
   private void storeFresh(Session session) {
@@ -301,12 +269,7 @@ public final class Sessions {
     if (results.isEmpty()) {
       return;
     }
-    ByteWriter to = new ByteWriter(session.freshBytes());
-    if (results.size() == 1) {
-      to.oneByte(ONE_RESULT);
-    } else {
-      to.oneByte(RESULTS).varint(results.size());
-    }
+    ByteWriter to = new ByteWriter(session.freshBytes()).oneByte(VERSION).varint(results.size());
     results.forEach(result -> KvCodec.writeResult(to, result));
     byte[] record = to.toBytes();
     records.put(StoreKeys.result(session.id(), session.freshLast()), null, record);

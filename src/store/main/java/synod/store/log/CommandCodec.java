@@ -143,7 +143,7 @@ public final class CommandCodec {
    */
   public static void requireApplicable(byte[] batch, int known) {
     for (SessionCommand sent : decode(batch).commands()) {
-      FormatVersion.requireKnown(sent.command().since(), known);
+
       if (sent.command() instanceof Command.RaiseVersion raise) {
         FormatVersion.requireKnown(raise.version(), known);
       }

@@ -17,9 +17,8 @@ import java.util.function.LongSupplier;
  */
 public final class LogClock {
   /**
-   * Limit on how far one entry advances the log's time. During a rolling upgrade the leader may be
-   * an older program, which stamps entries with a wall clock: this keeps it from expiring sessions
-   * with a longer ttl at once.
+   * Limit on how far one entry advances the log's time, so that a single wrong timestamp cannot
+   * expire sessions and leases with a longer TTL.
    */
   public static final long MAX_STEP_MILLIS = 10_000;
 

@@ -6,13 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
-import synod.model.FormatVersion;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query;
-import synod.model.request.KvCodec;
 import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
@@ -26,9 +23,7 @@ import synod.store.backend.StoreKeys;
  *
  * <p>Each value is stored once: the present one with its key, and a past one here, with the change
  * that ended it, or in a record of its own if it is large. So a compaction deletes whole records,
- * and yet nothing that a key still needs at the compacted revision. Before {@link
- * FormatVersion#PAST_VERSIONS} the changes were stored with their new values; such records stay as
- * they are until they are compacted.
+ * and yet nothing that a key still needs at the compacted revision.
  *
  * <p>A compaction takes effect at once; the records that it makes obsolete are deleted a few with
  * each later entry, so that no single entry takes long. All of it is a function of the log, like
@@ -47,12 +42,6 @@ public final class History {
   /** Approximate limit on the deleted keys and large values that go with them. */
   static final int SWEEP_KEYS = 256;
 
-  /** From before {@link FormatVersion#PAST_VERSIONS} there are larger records. */
-  static final int MAX_ENDED_BYTES = 16 * 1024;
-
-  /** Limit on the bytes of such records that are kept when one entry ends them. */
-  static final int MAX_LARGE_BYTES = 2 * 1024 * 1024;
-
   /** Approximate limit on the bytes of records that one query reads, whether or not they match. */
   private static final long MAX_SCAN_BYTES = 4L * 1024 * 1024;
 
@@ -62,25 +51,13 @@ public final class History {
    */
   private static final int MAX_BYTES_WITH_PREVIOUS = 2 * KvLimits.MAX_PAGE_BYTES;
 
-  /** The version of a record with new values. */
-  private static final int WITH_VALUES = 1;
-
-  /** The version of a record of {@link LoggedChange}s. */
-  private static final int WITH_ENDED_VERSIONS = 2;
+  private static final int VERSION = 1;
 
   private final OrderedStore store;
   private final ChecksummedStore records;
 
-  /** The changes of the present entry, from before past versions are kept. */
-  private final List<KeyChange> withValues = new ArrayList<>();
-
   private final List<LoggedChange> ofThisEntry = new ArrayList<>();
 
-  /** The bytes of the larger records that the present entry has ended. */
-  private long largeBytes;
-
-  private boolean keepsVersions;
-  private long versionsFrom;
   private long compacted;
   private long oldest;
   private long bytes;
@@ -92,8 +69,7 @@ public final class History {
   public History(OrderedStore store, ChecksummedStore records, StateRecord state) {
     this.store = store;
     this.records = records;
-    this.keepsVersions = state.version() >= FormatVersion.PAST_VERSIONS;
-    this.versionsFrom = state.versionsFrom();
+
     this.compacted = state.compacted();
     this.oldest = state.oldestHistory();
     this.bytes = state.historyBytes();
@@ -119,48 +95,17 @@ public final class History {
     return bytes;
   }
 
-  /** The revision from which on past versions of keys are kept; 0 before there are any. */
-  public long versionsFrom() {
-    return versionsFrom;
-  }
-
-  /**
-   * Keeps past versions of keys from now on. Earlier ones can't be read: of each key the history
-   * lacks the version before the first change that it has.
-   *
-   * @param revision the store's
-   */
-  public void keepVersions(long revision) {
-    if (!keepsVersions) {
-      storeChanges();
-      keepsVersions = true;
-      versionsFrom = revision;
-    }
-  }
-
-  /**
-   * The oldest revision as of which keys can be read.
-   *
-   * @param revision the store's
-   */
-  long oldestReadable(long revision) {
-    return keepsVersions ? Math.max(compacted, versionsFrom) : revision;
-  }
-
-  boolean keepsVersions() {
-    return keepsVersions;
+  /** The oldest revision at which keys can be read. */
+  long oldestReadable() {
+    return Math.max(compacted, 1);
   }
 
   /**
    * The earlier changes that a key's next version is stored with.
    *
    * @param present the key's record before the change; null if there is none
-   * @return null before past versions are kept
    */
   RevisionSkipList earlierThanNext(KeyRecord present) {
-    if (!keepsVersions) {
-      return null;
-    }
     return present == null
         ? RevisionSkipList.NONE.next(0, compacted)
         : present.earlier().next(present.modRevision(), compacted);
@@ -170,23 +115,12 @@ public final class History {
    * @param ended the key's record before the change; null if there was none
    */
   void add(KeyChange change, KeyRecord ended) {
-    if (keepsVersions) {
-      int valueBytes = change.isDelete() ? -1 : change.value().length;
-      byte[] record = ended == null ? null : ended.stored();
-      if (ended != null && ended.isSeparate()) {
-        bytes += ended.valueBytes();
-      } else if (record != null && record.length > MAX_ENDED_BYTES) {
-        largeBytes += record.length;
-        if (largeBytes > MAX_LARGE_BYTES) {
-          // An entry may end so many that they don't fit into memory: the past is given up instead.
-          record = null;
-          versionsFrom = change.revision();
-        }
-      }
-      ofThisEntry.add(new LoggedChange(change.revision(), change.key(), valueBytes, record));
-    } else {
-      withValues.add(change);
+    if (ended != null && ended.isSeparate()) {
+      bytes += ended.valueBytes();
     }
+    int valueBytes = change.isDelete() ? -1 : change.value().length;
+    byte[] record = ended == null ? null : ended.stored();
+    ofThisEntry.add(new LoggedChange(change.revision(), change.key(), valueBytes, record));
   }
 
   /**
@@ -199,21 +133,17 @@ public final class History {
   /** Stores what the entry changed, and deletes some of what was compacted. */
   public void endEntry() {
     storeChanges();
-    largeBytes = 0;
+
     if (isSweeping()) {
       sweep();
     }
   }
 
   private void storeChanges() {
-    if (!withValues.isEmpty()) {
-      store(withValues.get(withValues.size() - 1).revision(), encode(withValues));
-      withValues.clear();
-    }
     if (!ofThisEntry.isEmpty()) {
       store(
           ofThisEntry.get(ofThisEntry.size() - 1).revision(),
-          LoggedChange.encode(WITH_ENDED_VERSIONS, ofThisEntry));
+          LoggedChange.encode(VERSION, ofThisEntry));
       ofThisEntry.clear();
     }
   }
@@ -255,32 +185,30 @@ public final class History {
    */
   private int forgetEnded(byte[] record) {
     int looked = 0;
-    if (record[0] == WITH_ENDED_VERSIONS) {
-      for (LoggedChange change : readChanges(record)) {
-        if (change.isDelete()) {
-          looked++;
-          byte[] key = StoreKeys.key(change.key());
-          byte[] stored = records.get(key);
-          if (stored != null && KeyRecord.decode(stored).modRevision() == change.revision()) {
-            records.delete(key, stored);
-          }
+    for (LoggedChange change : readChanges(record)) {
+      if (change.isDelete()) {
+        looked++;
+        byte[] key = StoreKeys.key(change.key());
+        byte[] stored = records.get(key);
+        if (stored != null && KeyRecord.decode(stored).modRevision() == change.revision()) {
+          records.delete(key, stored);
         }
-        KeyRecord ended = change.ended() == null ? null : KeyRecord.decode(change.ended());
-        if (ended != null && ended.isSeparate()) {
-          looked++;
-          byte[] key = StoreKeys.value(ended.modRevision(), change.key());
-          records.deleteUnread(key, ended.valueHash());
-          bytes -= ended.valueBytes();
-        }
+      }
+      KeyRecord ended = change.ended() == null ? null : KeyRecord.decode(change.ended());
+      if (ended != null && ended.isSeparate()) {
+        looked++;
+        byte[] key = StoreKeys.value(ended.modRevision(), change.key());
+        records.deleteUnread(key, ended.valueHash());
+        bytes -= ended.valueBytes();
       }
     }
     return looked;
   }
 
-  /** The changes in a record that was made since past versions are kept. */
+  /** Decodes the changes in a record. */
   public static List<LoggedChange> readChanges(byte[] record) {
     ByteReader from = new ByteReader(record);
-    from.version(WITH_ENDED_VERSIONS, "a stored list of changes");
+    from.version(VERSION, "a stored list of changes");
     return LoggedChange.read(from);
   }
 
@@ -346,24 +274,10 @@ public final class History {
 
     /** Whether there was room for all that match in a record. */
     boolean add(byte[] record) {
-      if (record[0] == WITH_ENDED_VERSIONS) {
-        for (LoggedChange change : readChanges(record)) {
-          if (hasPrefix(change.key()) && !add(change)) {
-            return false;
-          }
-        }
-        return true;
-      }
-      for (KeyChange change : decode(record)) {
-        int valueBytes = change.isDelete() ? 0 : change.value().length;
-        if (hasPrefix(change.key()) && change.revision() >= next) {
-          if (!add(change, valueBytes)) {
-            return false;
-          }
-          if (withPrevious) {
-            // Such old records don't have it.
-            previous.add(null);
-          }
+
+      for (LoggedChange change : readChanges(record)) {
+        if (hasPrefix(change.key()) && !add(change)) {
+          return false;
         }
       }
       return true;
@@ -447,26 +361,5 @@ public final class History {
       return key.length >= prefix.length
           && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
-  }
-
-  private static byte[] encode(List<KeyChange> changes) {
-    int size = 16;
-    for (KeyChange change : changes) {
-      size += 24 + change.key().length + (change.isDelete() ? 0 : change.value().length);
-    }
-    return new ByteWriter(size)
-        .oneByte(WITH_VALUES)
-        .varint(changes.get(0).revision())
-        .list(changes, KvCodec::writeChangeAlone)
-        .toBytes();
-  }
-
-  private static List<KeyChange> decode(byte[] record) {
-    ByteReader from = new ByteReader(record);
-    from.version(WITH_VALUES, "a stored list of changes");
-    long[] revision = {from.varint()};
-    List<KeyChange> changes = from.list(reader -> KvCodec.readChangeAlone(reader, revision[0]++));
-    from.end();
-    return changes;
   }
 }

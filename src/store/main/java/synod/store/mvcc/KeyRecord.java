@@ -5,7 +5,6 @@ import java.util.function.UnaryOperator;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.FormatVersion;
 import synod.model.KeyValue;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
@@ -19,14 +18,11 @@ import synod.store.backend.StoreKeys;
  */
 public final class KeyRecord {
 
-  /** The version of a record from before {@link FormatVersion#PAST_VERSIONS}. */
-  private static final int UNCOUNTED = 1;
-
-  private static final int COUNTED = 2;
-  private static final int DELETED = 3;
+  private static final int INLINE = 1;
+  private static final int DELETED = 2;
 
   /** With the size and hash of the value's record instead of the value. */
-  private static final int SEPARATE = 4;
+  private static final int SEPARATE = 3;
 
   /** Added to the version of a record that has a lease behind the key's version. */
   private static final int LEASED = 16;
@@ -68,7 +64,6 @@ public final class KeyRecord {
 
   /**
    * @param lease 0 for none
-   * @param earlier null before {@link FormatVersion#PAST_VERSIONS}
    */
   static byte[] encode(
       long createRevision,
@@ -77,8 +72,7 @@ public final class KeyRecord {
       long lease,
       RevisionSkipList earlier,
       byte[] value) {
-    int format = earlier == null ? UNCOUNTED : COUNTED;
-    return encode(format, createRevision, modRevision, version, lease, earlier, value);
+    return encode(INLINE, createRevision, modRevision, version, lease, earlier, value);
   }
 
   /**
@@ -105,14 +99,15 @@ public final class KeyRecord {
       long lease,
       RevisionSkipList earlier,
       byte[] value) {
-    int earlierSize = earlier == null ? 0 : earlier.size(modRevision);
+    int earlierSize = earlier.size(modRevision);
     int size =
         1
             + ByteWriter.sizeOfVarint(createRevision)
             + ByteWriter.sizeOfVarint(modRevision)
             + ByteWriter.sizeOfVarint(version)
             + (lease == 0 ? 0 : ByteWriter.sizeOfVarint(lease))
-            + (earlier == null ? 0 : ByteWriter.sizeOfVarint(earlierSize) + earlierSize)
+            + ByteWriter.sizeOfVarint(earlierSize)
+            + earlierSize
             + value.length;
     ByteWriter to =
         new ByteWriter(size)
@@ -123,9 +118,7 @@ public final class KeyRecord {
     if (lease != 0) {
       to.varint(lease);
     }
-    if (earlier != null) {
-      earlier.write(to.varint(earlierSize), modRevision);
-    }
+    earlier.write(to.varint(earlierSize), modRevision);
     return to.raw(value).toBytes();
   }
 
@@ -141,7 +134,7 @@ public final class KeyRecord {
     int found = from.oneByte();
     boolean isLeased = found > LEASED;
     int format = isLeased ? found - LEASED : found;
-    if (format < UNCOUNTED || format > SEPARATE) {
+    if (format < INLINE || format > SEPARATE) {
       throw new CodecException(
           "a stored key has format version "
               + found
@@ -157,10 +150,7 @@ public final class KeyRecord {
     long modRevision = from.varint();
     long version = from.varint();
     long lease = isLeased ? from.varint() : 0;
-    RevisionSkipList earlier =
-        format == UNCOUNTED
-            ? RevisionSkipList.NONE
-            : RevisionSkipList.read(from.part(), modRevision);
+    RevisionSkipList earlier = RevisionSkipList.read(from.part(), modRevision);
     return new KeyRecord(
         format, createRevision, modRevision, version, lease, earlier, stored, from);
   }

@@ -100,7 +100,7 @@ public final class Keys {
     long version = old == null ? 1 : old.version() + 1;
     RevisionSkipList earlier = history.earlierThanNext(present);
     byte[] record;
-    if (earlier != null && value.length > KvLimits.MAX_INLINE_BYTES) {
+    if (value.length > KvLimits.MAX_INLINE_BYTES) {
       long hash = records.putOnce(StoreKeys.value(revision, key), value);
       record =
           KeyRecord.encodeSeparate(created, revision, version, lease, earlier, value.length, hash);
@@ -114,12 +114,8 @@ public final class Keys {
 
   private void remove(byte[] storeKey, KeyRecord old, byte[] key, long revision) {
     leases.move(key, old.lease(), 0);
-    if (history.keepsVersions()) {
-      RevisionSkipList earlier = history.earlierThanNext(old);
-      records.put(storeKey, old.stored(), KeyRecord.encodeDeleted(revision, earlier));
-    } else {
-      records.delete(storeKey, old.stored());
-    }
+    records.put(
+        storeKey, old.stored(), KeyRecord.encodeDeleted(revision, history.earlierThanNext(old)));
     history.add(new KeyChange(revision, key, null, 0, 0), old);
   }
 
@@ -161,7 +157,7 @@ public final class Keys {
    */
   public Query.Answer list(Query.ListKeys query, long revision) {
     long at = query.revision() == Query.Range.PRESENT ? revision : query.revision();
-    long oldest = history.oldestReadable(revision);
+    long oldest = history.oldestReadable();
     if (at < oldest || at > revision) {
       return new Query.Unreadable(oldest, revision);
     }

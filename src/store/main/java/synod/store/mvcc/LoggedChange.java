@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.model.FormatVersion;
 
 /**
- * A change as the {@link History} stores it from {@link FormatVersion#PAST_VERSIONS} on: not with
- * the new version of the key, which is stored with the key until the next change ends it, but with
- * the one that it ended.
+ * A change as the {@link History} stores it: not with the new version of the key, which is stored
+ * with the key until the next change ends it, but with the one that it ended.
  *
  * @param valueBytes the size of the new value; -1 if the key was deleted
  * @param ended the record of the key's version before the change; null if the key had none

@@ -31,7 +31,7 @@ public final class Ranges {
    */
   public Query.Answer read(Query.Range query, long revision) {
     long at = query.revision() == Query.Range.PRESENT ? revision : query.revision();
-    long oldest = history.oldestReadable(revision);
+    long oldest = history.oldestReadable();
     if (query.changes() != Query.Range.ALL_CHANGES) {
       // It needs the changes of the revision itself, which are gone once that is compacted.
       oldest++;

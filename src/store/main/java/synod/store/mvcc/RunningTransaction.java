@@ -73,7 +73,7 @@ public final class RunningTransaction {
         return refusal;
       }
     }
-    long oldest = history.oldestReadable(revision);
+    long oldest = history.oldestReadable();
     for (Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0

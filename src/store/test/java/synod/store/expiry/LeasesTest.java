@@ -11,7 +11,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -40,9 +39,7 @@ class LeasesTest {
   private final Replica.Client client = replica.client();
 
   @BeforeEach
-  void raise() {
-    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
-  }
+  void raise() {}
 
   @Test
   void allKeysOfALeaseEndInOneRevisionInTheirOrder() {

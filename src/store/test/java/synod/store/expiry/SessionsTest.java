@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
@@ -71,14 +70,14 @@ class SessionsTest {
     replica.applyOne(sent(id, 2, 0, put("a", "2")));
 
     assertThat(replica.applyOne(sent(id, 1, 0, first))).isEqualTo(result);
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 1, 2, 2));
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 2, 3, 2));
   }
 
   @Test
   void aRetryInTheSameEntryIsAnsweredToo() {
     SessionId id = replica.open(TTL);
     assertThat(replica.apply(sent(id, 1, 0, put("a", "1")), sent(id, 1, 0, put("a", "1"))))
-        .containsExactly(new Result.Applied(1, 1, null), new Result.Applied(1, 1, null));
+        .containsExactly(new Result.Applied(2, 1, null), new Result.Applied(2, 1, null));
     assertThat(replica.get("a").version()).isEqualTo(1);
   }
 
@@ -101,10 +100,10 @@ class SessionsTest {
 
     assertThat(results)
         .containsExactly(
-            new Result.Applied(1, 1, null),
+            new Result.Applied(2, 1, null),
             new Result.NotFound(),
-            new Result.ConditionFailed(1),
-            new Result.Applied(2, 2, keyValue("a", "1", 1, 1, 1)),
+            new Result.ConditionFailed(2),
+            new Result.Applied(3, 2, keyValue("a", "1", 2, 2, 1)),
             DONE);
     assertThat(replica.apply(commands)).isEqualTo(results);
   }
@@ -122,7 +121,7 @@ class SessionsTest {
       assertThat(result).isInstanceOf(Result.Applied.class);
     }
     for (long sequence : sequences) {
-      long revision = KvLimits.SESSION_WINDOW + 1 - sequence;
+      long revision = KvLimits.SESSION_WINDOW + 2 - sequence;
       assertThat(replica.machine.lookup(id, sequence))
           .contains(new Result.Applied(revision, 1, null));
     }
@@ -141,9 +140,9 @@ class SessionsTest {
     assertThat(replica.applyOne(sent(id, 1, 0, put("a", "1")))).isEqualTo(ACKNOWLEDGED);
     assertThat(replica.applyOne(sent(id, 2, 0, put("a", "2")))).isEqualTo(ACKNOWLEDGED);
     assertThat(replica.applyOne(sent(id, 3, 0, put("a", "3"))))
-        .isEqualTo(new Result.Applied(3, 3, null));
+        .isEqualTo(new Result.Applied(4, 3, null));
     assertThat(replica.get("a").version()).isEqualTo(4);
-    assertThat(sessionRecords()).isEqualTo(records - 2 + 1);
+    assertThat(sessionRecords()).isEqualTo(records + 1);
   }
 
   @Test
@@ -198,11 +197,11 @@ class SessionsTest {
     replica.applyOne(sent(id, max, max - 2, put("a", "3")));
 
     assertThat(replica.machine.lookup(id, max - 2)).contains(ACKNOWLEDGED);
-    assertThat(replica.machine.lookup(id, max - 1)).contains(new Result.Applied(2, 2, null));
-    assertThat(replica.machine.lookup(id, max)).contains(new Result.Applied(3, 3, null));
+    assertThat(replica.machine.lookup(id, max - 1)).contains(new Result.Applied(3, 2, null));
+    assertThat(replica.machine.lookup(id, max)).contains(new Result.Applied(4, 3, null));
     replica.restart();
     assertThat(replica.applyOne(sent(id, max, max - 1, put("a", "3"))))
-        .isEqualTo(new Result.Applied(3, 3, null));
+        .isEqualTo(new Result.Applied(4, 3, null));
     assertThat(sessionRecords()).isEqualTo(2);
   }
 
@@ -219,10 +218,10 @@ class SessionsTest {
     SessionId id = replica.open(5_000);
     replica.time += 5_000;
     assertThat(replica.applyOne(sent(id, 1, 0, put("a", "1"))))
-        .isEqualTo(new Result.Applied(1, 1, null));
+        .isEqualTo(new Result.Applied(2, 1, null));
     replica.time += 5_001;
     assertThat(replica.applyOne(sent(id, 2, 0, put("a", "2")))).isEqualTo(EXPIRED);
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "1", 1, 1, 1));
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "1", 2, 2, 1));
   }
 
   @Test
@@ -339,7 +338,7 @@ class SessionsTest {
             sent(id, 2, 0, new Command.CloseSession()),
             sent(id, 3, 0, put("a", "2")));
     assertThat(results.subList(1, 4))
-        .containsExactly(new Result.Applied(1, 1, null), DONE, EXPIRED);
+        .containsExactly(new Result.Applied(2, 1, null), DONE, EXPIRED);
     assertThat(sessionRecords()).isZero();
   }
 
@@ -359,7 +358,6 @@ class SessionsTest {
 
   @Test
   void noClientTakesTheSessionsThatOthersNeed() {
-    raise();
     int opened = 0;
     for (int client = 0; client < 6; client++) {
       SessionCommand[] openings = new SessionCommand[Sessions.MAX_OF_CLIENT + 1];
@@ -368,38 +366,36 @@ class SessionsTest {
       assertThat(results.get(Sessions.MAX_OF_CLIENT)).isEqualTo(new Result.TooManySessions());
       opened += (int) results.stream().filter(Result.SessionOpened.class::isInstance).count();
     }
-    assertThat(opened).isEqualTo(Sessions.MAX_OPEN - Sessions.RESERVED - 1);
+    assertThat(opened).isEqualTo(Sessions.MAX_OPEN - Sessions.RESERVED);
     replica.restart();
 
     assertThat(replica.applyOne(openingOf("10.0.0.9"))).isEqualTo(new Result.TooManySessions());
     SessionId ofGateway = replica.open(TTL);
     assertThat(replica.applyOne(sent(ofGateway, 1, 0, put("a", "1"))))
-        .isEqualTo(new Result.Applied(1, 1, null));
+        .isEqualTo(new Result.Applied(2, 1, null));
   }
 
   @Test
   void theHolderOfASessionIsStored() {
-    SessionId before = replica.open(TTL);
-    replica.applyOne(sent(before, 1, 0, new Command.RaiseVersion(FormatVersion.HOLDERS)));
+    SessionId first = replica.open(TTL);
     SessionId ofGateway = replica.open(TTL);
     replica.time += 3_000;
     SessionId ofClient = ((Result.SessionOpened) replica.applyOne(openingOf("10.0.0.1"))).session();
     replica.restart();
 
-    Query.OpenSession unknown = new Query.OpenSession(before, "", "", TTL, 3_000);
+    Query.OpenSession firsts = new Query.OpenSession(first, "", "n1", TTL, 3_000);
     Query.OpenSession gateways = new Query.OpenSession(ofGateway, "", "n1", TTL, 3_000);
     Query.OpenSession clients = new Query.OpenSession(ofClient, "10.0.0.1", "n1", TTL, 0);
     assertThat(list("", null, 2))
-        .isEqualTo(new Query.SessionsAnswer(List.of(unknown, gateways), true, 0));
+        .isEqualTo(new Query.SessionsAnswer(List.of(firsts, gateways), true, 1));
     assertThat(list("", ofGateway, 2))
-        .isEqualTo(new Query.SessionsAnswer(List.of(clients), false, 0));
+        .isEqualTo(new Query.SessionsAnswer(List.of(clients), false, 1));
     assertThat(list("10.0.0.1", null, 10).sessions()).containsExactly(clients);
     assertThat(list("10.0.0.2", null, 10).sessions()).isEmpty();
   }
 
   @Test
   void sessionsThatEndTogetherEndAtOnceAndAreDeletedLittleByLittle() {
-    raise();
     Replica restarting = replica;
     Replica steady = new Replica(replica.store.copy());
     int results = 3 * ForgottenResults.RECORDS;
@@ -409,7 +405,8 @@ class SessionsTest {
       SessionId acknowledging = each.open(TTL);
       for (SessionId id : List.of(expiring, closing, acknowledging)) {
         SessionCommand[] writes = new SessionCommand[results];
-        Arrays.setAll(writes, i -> sent(id, i + 1, 0, put("a", "1")));
+        // In descending order, so that each result has a record of its own.
+        Arrays.setAll(writes, i -> sent(id, results - i, 0, put("a", "1")));
         each.apply(writes);
       }
       long before = sessionRecords(each);
@@ -424,7 +421,7 @@ class SessionsTest {
       assertThat(before - sessionRecords(each)).isBetween(200L, ForgottenResults.RECORDS + 10L);
     }
     int entries = 0;
-    while (sessionRecords(steady) > 4) {
+    while (sessionRecords(steady) > 2) {
       restarting.restart();
       restarting.apply();
       steady.apply();
@@ -439,51 +436,46 @@ class SessionsTest {
   void theResultsOfAnEntryAreStoredTogetherAndForgottenTogether() {
     SessionId id = replica.open(TTL);
     replica.apply(puts(id, 1, 4, 0));
-    assertThat(sessionRecords()).as("one for each result at first").isEqualTo(1 + 4);
-    SessionId other = replica.open(TTL);
-    Command raise = new Command.RaiseVersion(FormatVersion.JOINED_RESULTS);
-    replica.applyOne(sent(other, 1, 0, raise));
+
     replica.apply(puts(id, 5, 40, 0));
     replica.apply(puts(id, 41, 41, 0));
-    assertThat(sessionRecords()).isEqualTo(1 + 4 + 2 + 2);
+    assertThat(sessionRecords()).isEqualTo(1 + 3);
 
     for (int acknowledged : new int[] {0, 2, 20, 40, 41}) {
       replica.apply(sent(id, 42 + acknowledged, acknowledged, new Command.KeepAlive()));
       for (int opening = 0; opening < 2; opening++) {
         for (int i = 1; i <= 41; i++) {
           assertThat(replica.machine.lookup(id, i))
-              .contains(i <= acknowledged ? ACKNOWLEDGED : new Result.Applied(i, i, null));
+              .contains(i <= acknowledged ? ACKNOWLEDGED : new Result.Applied(i + 1, i, null));
         }
         assertThat(replica.apply(puts(id, 41, 41, acknowledged == 41 ? 40 : acknowledged)))
-            .containsExactly(acknowledged == 41 ? ACKNOWLEDGED : new Result.Applied(41, 41, null));
+            .containsExactly(acknowledged == 41 ? ACKNOWLEDGED : new Result.Applied(42, 41, null));
         replica.restart();
       }
     }
-    assertThat(sessionRecords()).as("those of the last commands are left").isEqualTo(1 + 5 + 2);
+    assertThat(sessionRecords()).as("those of the last commands are left").isEqualTo(1 + 5);
     assertThat(replica.isSound(100)).isTrue();
   }
 
   @Test
   void aRetryInTheSameEntryGetsTheResultThatIsNotStoredYet() {
-    raise(FormatVersion.JOINED_RESULTS);
     SessionId id = replica.open(TTL);
     SessionCommand[] writes = puts(id, 1, 3, 0);
     SessionCommand next = sent(id, 5, 2, put("a", "1"));
     assertThat(replica.apply(writes[0], writes[1], writes[2], writes[1], next, writes[0], next))
         .containsExactly(
-            new Result.Applied(1, 1, null),
-            new Result.Applied(2, 2, null),
-            new Result.Applied(3, 3, null),
-            new Result.Applied(2, 2, null),
-            new Result.Applied(4, 4, null),
+            new Result.Applied(2, 1, null),
+            new Result.Applied(3, 2, null),
+            new Result.Applied(4, 3, null),
+            new Result.Applied(3, 2, null),
+            new Result.Applied(5, 4, null),
             ACKNOWLEDGED,
-            new Result.Applied(4, 4, null));
+            new Result.Applied(5, 4, null));
   }
 
   /** A retry reads all of a record. */
   @Test
   void largeResultsAreNotStoredTogether() {
-    raise(FormatVersion.JOINED_RESULTS);
     SessionId id = replica.open(TTL);
     long before = sessionRecords();
     Command.Condition any = Command.Condition.NONE;
@@ -500,7 +492,6 @@ class SessionsTest {
 
   @Test
   void listsInResultsCountForTheSizeOfRecords() {
-    raise(FormatVersion.TRANSACTIONS);
     SessionId id = replica.open(TTL);
     long before = sessionRecords();
     Transaction.Step delete = new Transaction.Delete(KeyRange.of(new byte[] {1}), false);
@@ -521,15 +512,6 @@ class SessionsTest {
     return puts;
   }
 
-  private void raise() {
-    raise(FormatVersion.HOLDERS);
-  }
-
-  private void raise(int version) {
-    SessionId id = replica.open(TTL);
-    replica.applyOne(sent(id, 1, 0, new Command.RaiseVersion(version)));
-  }
-
   private static SessionCommand openingOf(String client) {
     return new SessionCommand(0, null, 0, 0, new Command.OpenSession(TTL, client));
   }
@@ -545,7 +527,7 @@ class SessionsTest {
     replica.apply(sent(id, 2, 1, put("a", "1")));
 
     assertThat(replica.machine.lookup(id, 1)).contains(ACKNOWLEDGED);
-    assertThat(replica.machine.lookup(id, 2)).contains(new Result.Applied(1, 1, null));
+    assertThat(replica.machine.lookup(id, 2)).contains(new Result.Applied(2, 1, null));
     assertThat(replica.machine.lookup(id, 3)).isEmpty();
     assertThat(replica.machine.lookup(id, 2 + KvLimits.SESSION_WINDOW)).isEmpty();
     assertThat(replica.machine.lookup(new SessionId(1, 1), 1)).contains(EXPIRED);

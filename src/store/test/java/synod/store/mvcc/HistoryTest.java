@@ -9,13 +9,10 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyChange;
-import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
-import synod.model.Selection;
 import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
@@ -35,18 +32,17 @@ class HistoryTest {
 
     assertThat(replica.changes("", 1, 10))
         .containsExactly(
-            new KeyChange(1, bytes("a"), bytes("1"), 1, 1),
-            new KeyChange(2, bytes("a"), bytes("2"), 1, 2),
-            new KeyChange(3, bytes("a"), null, 0, 0),
-            new KeyChange(4, bytes("a"), bytes("3"), 4, 1));
-    assertThat(replica.page("", 3, 10).next()).isEqualTo(5);
-    assertThat(replica.page("", 5, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 5, 0, 4));
-    assertThat(replica.page("", 50, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 50, 0, 4));
+            new KeyChange(2, bytes("a"), bytes("1"), 2, 1),
+            new KeyChange(3, bytes("a"), bytes("2"), 2, 2),
+            new KeyChange(4, bytes("a"), null, 0, 0),
+            new KeyChange(5, bytes("a"), bytes("3"), 5, 1));
+    assertThat(replica.page("", 3, 10).next()).isEqualTo(6);
+    assertThat(replica.page("", 6, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 6, 0, 5));
+    assertThat(replica.page("", 50, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 50, 0, 5));
   }
 
   @Test
   void aChangeTellsTheVersionThatItHasEndedIfAskedFor() {
-    raise();
     client.put("a", "1");
     client.put("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1));
     client.delete("a");
@@ -70,9 +66,9 @@ class HistoryTest {
     replica.apply(puts);
 
     assertThat(records()).isEqualTo(1);
-    assertThat(revisions(replica.changes("", 4, 3))).isEqualTo(range(4, 10));
+    assertThat(revisions(replica.changes("", 4, 3))).isEqualTo(range(4, 11));
     assertThat(replica.page("", 4, 3).next()).isEqualTo(7);
-    assertThat(revisions(replica.changes("k7", 1, 3))).containsExactly(8L);
+    assertThat(revisions(replica.changes("k7", 1, 3))).containsExactly(9L);
   }
 
   @Test
@@ -82,25 +78,23 @@ class HistoryTest {
       client.apply(new Command.Put(bytes("k" + i), large, Command.Condition.NONE, false));
     }
     assertThat(replica.page("", 1, 1_000).changes()).hasSize(1);
-    assertThat(revisions(replica.changes("", 1, 1_000))).containsExactly(1L, 2L, 3L);
+    assertThat(revisions(replica.changes("", 1, 1_000))).containsExactly(2L, 3L, 4L);
   }
 
   @Test
   void aQueryWithoutMatchesStillMakesProgress() {
-    byte[] large = new byte[KvLimits.OLD_MAX_VALUE_BYTES];
-    for (int i = 0; i < 10; i++) {
-      client.apply(new Command.Put(bytes("k"), large, Command.Condition.NONE, false));
-    }
+    byte[] inline = new byte[KvLimits.MAX_INLINE_BYTES];
+    client.applyMany(
+        10_000, i -> new Command.Put(bytes("k"), inline, Command.Condition.NONE, false));
     Query.ChangesAnswer page = replica.page("other", 1, 10);
     assertThat(page.changes()).isEmpty();
-    assertThat(page.next()).isBetween(4L, 6L);
+    assertThat(page.next()).isBetween(4_000L, 6_000L);
     assertThat(replica.changes("other", 1, 10)).isEmpty();
   }
 
   @Test
   void aCompactionIsSeenAtOnceAndSweptAFewRecordsAtATime() {
-    replica.apply(
-        Replica.sent(client.session, 1_000, 999, new Command.RaiseVersion(FormatVersion.LATEST)));
+
     int changes = 3 * History.SWEEP_RECORDS;
     for (int i = 1; i <= changes; i++) {
       replica.apply(Replica.sent(client.session, 1_000 + i, 999 + i, Replica.put("k", "v" + i)));
@@ -130,7 +124,6 @@ class HistoryTest {
 
   @Test
   void anEntryHalfCompactedKeepsItsOtherHalf() {
-    raise();
     SessionCommand[] puts = new SessionCommand[10];
     for (int i = 0; i < puts.length; i++) {
       puts[i] = Replica.sent(client.session, i + 10, 9, Replica.put("k" + i, "v"));
@@ -146,7 +139,6 @@ class HistoryTest {
 
   @Test
   void aCompactionNeverGoesBackAndNotIntoTheFuture() {
-    raise();
     client.put("a", "1");
     client.put("a", "2");
     assertThat(client.apply(compact(4))).isEqualTo(new Result.FutureRevision(3));
@@ -155,27 +147,7 @@ class HistoryTest {
   }
 
   @Test
-  void theHistoryFromBeforeAnUpgradeStaysReadable() {
-    client.apply(new Command.RaiseVersion(FormatVersion.PAST_VERSIONS - 1));
-    client.put("a", "1");
-    client.put("b", "1");
-    client.put("a", "2");
-    raise();
-    client.put("a", "3");
-    client.delete("b");
-
-    assertThat(replica.changes("", 1, 2))
-        .containsExactly(
-            new KeyChange(1, bytes("a"), bytes("1"), 1, 1),
-            new KeyChange(2, bytes("b"), bytes("1"), 2, 1),
-            new KeyChange(3, bytes("a"), bytes("2"), 1, 2),
-            new KeyChange(4, bytes("a"), bytes("3"), 1, 3),
-            new KeyChange(5, bytes("b"), null, 0, 0));
-  }
-
-  @Test
   void eachValueIsStoredOnce() {
-    raise();
     for (String value : List.of("value-1", "value-2", "value-3")) {
       client.put("a", value);
       client.put("b", value + "b");
@@ -203,7 +175,6 @@ class HistoryTest {
 
   @Test
   void nothingIsLeftOfADeletedKeyOnceItsDeletionIsCompacted() {
-    raise();
     for (String key : List.of("a", "b", "c")) {
       client.put(key, "1");
       client.delete(key);
@@ -221,7 +192,6 @@ class HistoryTest {
 
   @Test
   void aLargeValueStaysInItsPlaceUntilItsEndIsCompacted() {
-    raise();
     byte[] large = new byte[KvLimits.MAX_INLINE_BYTES + 1];
     for (int i = 0; i < 3; i++) {
       client.apply(new Command.Put(bytes("a"), large, Command.Condition.NONE, false));
@@ -239,26 +209,8 @@ class HistoryTest {
     assertThat(replica.isSound(1_000)).isTrue();
   }
 
-  /** An entry may delete any number of them, and all would have to be in memory. */
-  @Test
-  void manyLargeVersionsFromBeforeAnUpgradeAreGivenUpWithThePast() {
-    client.apply(new Command.RaiseVersion(FormatVersion.PAST_VERSIONS - 1));
-    for (int i = 0; i < 4; i++) {
-      client.put("a" + i, "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES));
-    }
-    raise();
-    client.delete("a3");
-    Selection all = Selection.all(new KeyRange(bytes("a"), new byte[] {0}));
-    assertThat(replica.machine.read(new Query.Range(all, 4))).isInstanceOf(Query.RangeAnswer.class);
-    client.applyMany(3, number -> Replica.delete("a" + number));
-    assertThat(replica.machine.read(new Query.Range(all, 5))).isEqualTo(new Query.Unreadable(8, 8));
-    assertThat(replica.machine.read(new Query.Range(all, 8))).isInstanceOf(Query.RangeAnswer.class);
-    assertThat(replica.changes("", 1, 10)).hasSize(8);
-  }
-
   @Test
   void manyDeletionsAreSweptAFewEntriesAtATime() {
-    raise();
     SessionCommand[] commands = new SessionCommand[2 * 200];
     for (int entry = 0; entry < 4; entry++) {
       for (int i = 0; i < commands.length; i += 2) {
@@ -275,10 +227,6 @@ class HistoryTest {
     replica.apply(new byte[0]);
     assertThat(records(StoreKeys.HISTORY)).isZero();
     assertThat(records(StoreKeys.KEYS)).isZero();
-  }
-
-  private void raise() {
-    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
   }
 
   private static Command compact(long revision) {

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
 import synod.model.Command.Condition;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
@@ -19,6 +18,8 @@ import synod.model.SessionId;
 import synod.store.Replica;
 
 class KeysTest {
+  private static final int MIB = 1024 * 1024;
+
   private static final Condition NONE = Condition.NONE;
 
   private final Replica replica = new Replica();
@@ -26,19 +27,19 @@ class KeysTest {
 
   @Test
   void aPutMakesTheNextRevisionAndCountsTheVersion() {
-    assertThat(client.put("a", "1")).isEqualTo(applied(1, 1));
-    assertThat(client.put("b", "1")).isEqualTo(applied(2, 1));
-    assertThat(client.put("a", "2")).isEqualTo(applied(3, 2));
+    assertThat(client.put("a", "1")).isEqualTo(applied(2, 1));
+    assertThat(client.put("b", "1")).isEqualTo(applied(3, 1));
+    assertThat(client.put("a", "2")).isEqualTo(applied(4, 2));
 
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 1, 3, 2));
-    assertThat(replica.get("b")).isEqualTo(keyValue("b", "1", 2, 2, 1));
-    assertThat(replica.machine.revision()).isEqualTo(3);
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 2, 4, 2));
+    assertThat(replica.get("b")).isEqualTo(keyValue("b", "1", 3, 3, 1));
+    assertThat(replica.machine.revision()).isEqualTo(4);
   }
 
   /** Each of these versions is found in a record of half a mebibyte. */
   @Test
   void aPageOfThePastEndsWhenItHasReadEnough() {
-    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
+
     String value = "x".repeat(1_000);
     client.applyMany(500, key -> Replica.put("other" + key, value));
     for (int i = 10; i < 30; i++) {
@@ -59,59 +60,59 @@ class KeysTest {
   void aDeletedKeyBeginsAnew() {
     client.put("a", "1");
     client.put("a", "2");
-    assertThat(client.delete("a")).isEqualTo(applied(3, 0));
+    assertThat(client.delete("a")).isEqualTo(applied(4, 0));
     assertThat(replica.get("a")).isNull();
 
     client.put("a", "3");
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "3", 4, 4, 1));
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "3", 5, 5, 1));
   }
 
   @Test
   void aDeleteOfNothingMakesNoRevision() {
     client.put("b", "1");
     assertThat(client.delete("a")).isEqualTo(new Result.NotFound());
-    assertThat(client.put("b", "2")).isEqualTo(applied(2, 2));
+    assertThat(client.put("b", "2")).isEqualTo(applied(3, 2));
   }
 
   @Test
   void aFailedConditionTellsTheModRevisionAndChangesNothing() {
     client.put("a", "1");
     client.put("a", "2");
-    for (Condition condition : List.of(new Condition.ModRevision(1), Condition.ABSENT)) {
+    for (Condition condition : List.of(new Condition.ModRevision(2), Condition.ABSENT)) {
       assertThat(client.apply(new Command.Put(bytes("a"), bytes("x"), condition, true)))
-          .isEqualTo(new Result.ConditionFailed(2));
+          .isEqualTo(new Result.ConditionFailed(3));
       assertThat(client.apply(new Command.Delete(bytes("a"), condition, true)))
-          .isEqualTo(new Result.ConditionFailed(2));
+          .isEqualTo(new Result.ConditionFailed(3));
     }
-    for (Condition condition : List.of(new Condition.ModRevision(1), Condition.PRESENT)) {
+    for (Condition condition : List.of(new Condition.ModRevision(2), Condition.PRESENT)) {
       assertThat(client.apply(new Command.Put(bytes("none"), bytes("x"), condition, true)))
           .isEqualTo(new Result.ConditionFailed(0));
       assertThat(client.apply(new Command.Delete(bytes("none"), condition, true)))
           .isEqualTo(new Result.ConditionFailed(0));
     }
-    assertThat(replica.keys()).containsExactly(keyValue("a", "2", 1, 2, 2));
-    assertThat(replica.machine.revision()).isEqualTo(2);
+    assertThat(replica.keys()).containsExactly(keyValue("a", "2", 2, 3, 2));
+    assertThat(replica.machine.revision()).isEqualTo(3);
   }
 
   @Test
   void aConditionThatHoldsLetsTheWritePass() {
-    assertThat(putIf(Condition.ABSENT, "1")).isEqualTo(applied(1, 1));
-    assertThat(putIf(new Condition.ModRevision(1), "2")).isEqualTo(applied(2, 2));
-    assertThat(putIf(Condition.PRESENT, "3")).isEqualTo(applied(3, 3));
-    assertThat(client.apply(new Command.Delete(bytes("a"), new Condition.ModRevision(3), false)))
-        .isEqualTo(applied(4, 0));
-    assertThat(putIf(new Condition.ModRevision(0), "4")).isEqualTo(applied(5, 1));
+    assertThat(putIf(Condition.ABSENT, "1")).isEqualTo(applied(2, 1));
+    assertThat(putIf(new Condition.ModRevision(2), "2")).isEqualTo(applied(3, 2));
+    assertThat(putIf(Condition.PRESENT, "3")).isEqualTo(applied(4, 3));
+    assertThat(client.apply(new Command.Delete(bytes("a"), new Condition.ModRevision(4), false)))
+        .isEqualTo(applied(5, 0));
+    assertThat(putIf(new Condition.ModRevision(0), "4")).isEqualTo(applied(6, 1));
   }
 
   @Test
   void thePreviousValueComesOnlyIfItIsAskedForAndThere() {
     assertThat(client.apply(new Command.Put(bytes("a"), bytes("1"), NONE, true)))
-        .isEqualTo(applied(1, 1));
+        .isEqualTo(applied(2, 1));
     assertThat(client.apply(new Command.Put(bytes("a"), bytes("2"), NONE, true)))
-        .isEqualTo(new Result.Applied(2, 2, keyValue("a", "1", 1, 1, 1)));
-    assertThat(client.put("a", "3")).isEqualTo(applied(3, 3));
+        .isEqualTo(new Result.Applied(3, 2, keyValue("a", "1", 2, 2, 1)));
+    assertThat(client.put("a", "3")).isEqualTo(applied(4, 3));
     assertThat(client.apply(new Command.Delete(bytes("a"), NONE, true)))
-        .isEqualTo(new Result.Applied(4, 0, keyValue("a", "3", 1, 3, 3)));
+        .isEqualTo(new Result.Applied(5, 0, keyValue("a", "3", 2, 4, 3)));
   }
 
   @Test
@@ -127,17 +128,17 @@ class KeysTest {
 
     assertThat(results)
         .containsExactly(
-            applied(1, 1),
-            new Result.Applied(2, 0, keyValue("a", "1", 1, 1, 1)),
+            applied(2, 1),
+            new Result.Applied(3, 0, keyValue("a", "1", 2, 2, 1)),
             new Result.NotFound(),
-            applied(3, 1));
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 3, 3, 1));
+            applied(4, 1));
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "2", 4, 4, 1));
   }
 
   @Test
   void anEmptyValueIsAValue() {
     client.put("a", "");
-    assertThat(replica.get("a")).isEqualTo(keyValue("a", "", 1, 1, 1));
+    assertThat(replica.get("a")).isEqualTo(keyValue("a", "", 2, 2, 1));
   }
 
   @Test
@@ -188,7 +189,7 @@ class KeysTest {
   @Test
   void aPageIsBoundedInBytesButNeverEmpty() {
     String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2 - 1);
-    String whole = "x".repeat(KvLimits.OLD_MAX_VALUE_BYTES);
+    String whole = "x".repeat(MIB);
     client.put("a", half);
     client.put("b", half);
     client.put("c", "");
@@ -204,11 +205,11 @@ class KeysTest {
     client.put("a", "1");
     client.put("b", "1");
     assertThat(replica.machine.read(new Query.Get(bytes("none"))))
-        .isEqualTo(new Query.KeyAnswer(null, 2));
+        .isEqualTo(new Query.KeyAnswer(null, 3));
     assertThat(replica.machine.read(new Query.ListKeys(bytes("x"), bytes(""), 1)).revision())
-        .isEqualTo(2);
+        .isEqualTo(3);
     assertThat(replica.machine.read(new Query.ListKeys(bytes(""), bytes(""), 1)).revision())
-        .isEqualTo(2);
+        .isEqualTo(3);
   }
 
   private Result putIf(Condition condition, String value) {

@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
@@ -25,9 +24,7 @@ class RangesTest {
   private final Replica.Client client = replica.client();
 
   @BeforeEach
-  void raise() {
-    client.apply(new Command.RaiseVersion(FormatVersion.LATEST));
-  }
+  void raise() {}
 
   @Test
   void theCompactedRevisionCanBeReadAndNothingBelowIt() {
