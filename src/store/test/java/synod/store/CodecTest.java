@@ -39,7 +39,9 @@ import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
 import synod.model.Transaction;
-import synod.model.request.KvCodec;
+import synod.model.request.KvCommandCodec;
+import synod.model.request.QueryCodec;
+import synod.model.request.ResultCodec;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -157,14 +159,14 @@ class CodecTest {
       @ForAll("queries") Query query,
       @ForAll("answers") Query.Answer answer) {
     ByteWriter to = new ByteWriter();
-    KvCodec.writeResult(to, result);
-    KvCodec.writeQuery(to, query);
-    KvCodec.writeAnswer(to, answer);
+    ResultCodec.writeResult(to, result);
+    QueryCodec.writeQuery(to, query);
+    QueryCodec.writeAnswer(to, answer);
     ByteReader from = new ByteReader(to.toBytes());
 
-    assertThat(KvCodec.readResult(from)).isEqualTo(result);
-    assertThat(KvCodec.readQuery(from)).usingRecursiveComparison().isEqualTo(query);
-    assertThat(KvCodec.readAnswer(from)).usingRecursiveComparison().isEqualTo(answer);
+    assertThat(ResultCodec.readResult(from)).isEqualTo(result);
+    assertThat(QueryCodec.readQuery(from)).usingRecursiveComparison().isEqualTo(query);
+    assertThat(QueryCodec.readAnswer(from)).usingRecursiveComparison().isEqualTo(answer);
     from.end();
   }
 
@@ -179,14 +181,14 @@ class CodecTest {
     KeyValue entry = new KeyValue(key, value, 1, Long.MAX_VALUE, Long.MAX_VALUE);
     Result result = new Result.Applied(Long.MAX_VALUE, Long.MAX_VALUE, entry);
     ByteWriter to = new ByteWriter();
-    KvCodec.writeResult(to, result);
+    ResultCodec.writeResult(to, result);
 
     byte[] batch = CommandCodec.encode(Long.MIN_VALUE, "n", List.of(sent));
     assertThat(batch.length).isLessThan(key.length + value.length + 64);
     Command decoded = CommandCodec.decode(batch).commands().get(0).command();
     assertThat(((Command.Put) decoded).key()).isEqualTo(key);
     assertThat(((Command.Put) decoded).value()).isEqualTo(value);
-    assertThat(KvCodec.readResult(new ByteReader(to.toBytes()))).isEqualTo(result);
+    assertThat(ResultCodec.readResult(new ByteReader(to.toBytes()))).isEqualTo(result);
   }
 
   @Property(tries = 500)
@@ -228,15 +230,15 @@ class CodecTest {
       @ForAll("answers") Query.Answer answer,
       @ForAll("damages") Damage damage) {
     ByteWriter to = new ByteWriter();
-    KvCodec.writeResult(to, result);
-    KvCodec.writeQuery(to, query);
-    KvCodec.writeAnswer(to, answer);
+    ResultCodec.writeResult(to, result);
+    QueryCodec.writeQuery(to, query);
+    QueryCodec.writeAnswer(to, answer);
     ByteReader from = new ByteReader(damage.applyTo(to.toBytes()));
     readsOrRefuses(
         () -> {
-          KvCodec.readResult(from);
-          KvCodec.readQuery(from);
-          KvCodec.readAnswer(from);
+          ResultCodec.readResult(from);
+          QueryCodec.readQuery(from);
+          QueryCodec.readAnswer(from);
           from.end();
         });
   }
@@ -245,10 +247,10 @@ class CodecTest {
   void noiseIsReportedByOneExceptionOnly(@ForAll byte[] noise) {
     readsOrRefuses(() -> EntryCodec.decode(noise));
     readsOrRefuses(() -> CommandCodec.decode(noise));
-    readsOrRefuses(() -> KvCodec.readCommand(new ByteReader(noise)));
-    readsOrRefuses(() -> KvCodec.readResult(new ByteReader(noise)));
-    readsOrRefuses(() -> KvCodec.readQuery(new ByteReader(noise)));
-    readsOrRefuses(() -> KvCodec.readAnswer(new ByteReader(noise)));
+    readsOrRefuses(() -> KvCommandCodec.readCommand(new ByteReader(noise)));
+    readsOrRefuses(() -> ResultCodec.readResult(new ByteReader(noise)));
+    readsOrRefuses(() -> QueryCodec.readQuery(new ByteReader(noise)));
+    readsOrRefuses(() -> QueryCodec.readAnswer(new ByteReader(noise)));
   }
 
   @Property(tries = 50)
@@ -276,7 +278,7 @@ class CodecTest {
     batch[0] = 3;
     assertThatThrownBy(() -> CommandCodec.decode(batch))
         .hasMessage("a batch of commands has format version 3; this program reads versions 1 to 2");
-    assertThatThrownBy(() -> KvCodec.readCommand(new ByteReader(new byte[] {99})))
+    assertThatThrownBy(() -> KvCommandCodec.readCommand(new ByteReader(new byte[] {99})))
         .hasMessage("malformed bytes, at 1 of 1: no command of kind 99 is known");
   }
 

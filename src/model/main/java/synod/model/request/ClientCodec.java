@@ -10,10 +10,9 @@ import synod.model.KeyRange;
 import synod.model.Query;
 
 /**
- * The binary form of the messages between a client and a gateway: a list of requests, and a list of
- * replies. Strict: bytes that are not exactly such a list are refused with a {@link
- * synod.bytes.CodecException} and nothing else. The gateway checks whether a request is within the
- * store's limits.
+ * Encodes the messages between a client and a gateway: lists of requests and lists of replies.
+ * Malformed input causes a {@link synod.bytes.CodecException} and no other exception. The store's
+ * limits are checked by the gateway, not here.
  */
 public final class ClientCodec {
   /** Limit on the requests in a list. */
@@ -147,21 +146,21 @@ public final class ClientCodec {
   }
 
   private static void writeStamp(ByteWriter to, Request.Stamp stamp) {
-    KvCodec.writeSessionId(to, stamp.session());
+    FieldCodec.writeSessionId(to, stamp.session());
     to.varint(stamp.sequence()).varint(stamp.acknowledged());
   }
 
   private static Request.Stamp readStamp(ByteReader from) {
-    return new Request.Stamp(KvCodec.readSessionId(from), from.varint(), from.varint());
+    return new Request.Stamp(FieldCodec.readSessionId(from), from.varint(), from.varint());
   }
 
   private static void writeOperation(ByteWriter to, Operation operation) {
     if (operation instanceof Operation.Write write) {
-      KvCodec.writeCommand(to.oneByte(WRITE), write.command());
+      KvCommandCodec.writeCommand(to.oneByte(WRITE), write.command());
     } else if (operation instanceof Operation.LinearizableRead read) {
-      KvCodec.writeQuery(to.oneByte(LINEARIZABLE_READ), read.query());
+      QueryCodec.writeQuery(to.oneByte(LINEARIZABLE_READ), read.query());
     } else if (operation instanceof Operation.StaleRead read) {
-      KvCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
+      QueryCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
     } else {
       throw unknown(operation);
     }
@@ -171,12 +170,12 @@ public final class ClientCodec {
     int kind = from.oneByte();
     switch (kind) {
       case WRITE:
-        return new Operation.Write(KvCodec.readCommand(from));
+        return new Operation.Write(KvCommandCodec.readCommand(from));
       case LINEARIZABLE_READ:
-        return new Operation.LinearizableRead(KvCodec.readQuery(from));
+        return new Operation.LinearizableRead(QueryCodec.readQuery(from));
       case STALE_READ:
         long minRevision = from.varint();
-        return new Operation.StaleRead(KvCodec.readQuery(from), minRevision);
+        return new Operation.StaleRead(QueryCodec.readQuery(from), minRevision);
       default:
         throw from.malformed("no operation of kind " + kind + " is known");
     }
@@ -186,10 +185,10 @@ public final class ClientCodec {
     to.varint(reply.id());
     Outcome outcome = reply.outcome();
     if (outcome instanceof Outcome.Written written) {
-      KvCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
+      ResultCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
     } else if (outcome instanceof Outcome.Answered answered) {
       to.oneByte(ANSWERED).varint(answered.appliedSlot());
-      KvCodec.writeAnswer(to, answered.answer());
+      QueryCodec.writeAnswer(to, answered.answer());
     } else if (outcome instanceof Outcome.Refused refused) {
       to.oneByte(REFUSED).oneByte(number(refused.reason())).string(refused.detail());
     } else if (outcome instanceof Outcome.Unknown unknown) {
@@ -208,10 +207,10 @@ public final class ClientCodec {
     switch (kind) {
       case WRITTEN:
         long slot = from.varint();
-        return new Outcome.Written(KvCodec.readResult(from), slot);
+        return new Outcome.Written(ResultCodec.readResult(from), slot);
       case ANSWERED:
         long appliedSlot = from.varint();
-        return new Outcome.Answered(KvCodec.readAnswer(from), appliedSlot);
+        return new Outcome.Answered(QueryCodec.readAnswer(from), appliedSlot);
       case REFUSED:
         return new Outcome.Refused(readReason(from), from.string());
       case UNKNOWN:

@@ -15,16 +15,16 @@ import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
-import synod.model.request.KvCodec;
+import synod.model.request.ResultCodec;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * The table of open sessions, which makes retries idempotent: a retry of an applied command is
- * answered from here instead of being applied again, while its session is open and hasn't
- * acknowledged it. In memory are the sessions and which results they keep; the results are in the
- * store.
+ * The table of open sessions, which makes retries idempotent. A retry of an applied command is
+ * answered from this table instead of being applied again, as long as its session is open and has
+ * not acknowledged it. The sessions and an index of their results are in memory; the results are in
+ * the store.
  */
 public final class Sessions {
 
@@ -32,8 +32,8 @@ public final class Sessions {
   public static final int MAX_OPEN = 10_000;
 
   /**
-   * This many of them are reserved for gateways, which need one each to serve clients without a
-   * session.
+   * The number of sessions reserved for gateways, each of which needs one to serve clients that
+   * have no session.
    */
   public static final int RESERVED = 1_000;
 
@@ -41,8 +41,8 @@ public final class Sessions {
   public static final int MAX_OF_CLIENT = 2_000;
 
   /**
-   * Approximate limit on the size of a record with several results, which is read as a whole for a
-   * retry of one of them.
+   * Approximate limit on the size of a record with several results, because a retry reads the whole
+   * record.
    */
   static final int RECORD_BYTES = 16 * 1024;
 
@@ -111,7 +111,9 @@ public final class Sessions {
     return new Result.SessionOpened(id, ttl);
   }
 
-  /** Why users and roles don't let a client open a session; null if they do. */
+  /**
+   * Returns a refusal if access control does not let this client open a session; otherwise null.
+   */
   public Result refusal(Principal client, AccessControl access) {
     AccessControl.Verdict verdict = access.judge(client);
     if (verdict != AccessControl.Verdict.ALLOWED) {
@@ -146,9 +148,9 @@ public final class Sessions {
   }
 
   /**
-   * A page of the open sessions, in the order of their ids. A limit out of bounds is clamped.
+   * Returns a page of the open sessions, ordered by id. An out-of-range limit is clamped.
    *
-   * @param revision the store's, for the answer
+   * @param revision the store's revision, to include in the answer
    */
   public Query.SessionsAnswer list(Query.ListSessions query, long logTime, long revision) {
     int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
@@ -166,7 +168,7 @@ public final class Sessions {
     return new Query.SessionsAnswer(more ? page.subList(0, limit) : page, more, revision);
   }
 
-  /** Null if it is unknown or expired. */
+  /** Returns the session, or null if it is unknown or has expired. */
   public Session get(SessionId id) {
     return open.get(id);
   }
@@ -207,7 +209,7 @@ public final class Sessions {
     ByteReader from = new ByteReader(records.get(StoreKeys.result(session.id(), last)));
     List<Result> results = new ArrayList<>();
     for (int left = beginResults(from); left > 0; left--) {
-      results.add(KvCodec.readResult(from));
+      results.add(ResultCodec.readResult(from));
     }
     from.end();
     return results.get(results.size() - 1 - (int) (last - sequence));
@@ -221,7 +223,7 @@ public final class Sessions {
 
   // For BlockingPredictor
 
-  /** Whether a session expires before this moment of the log's time. */
+  /** Whether any session expires before this log time. */
   public boolean expireBefore(long logTime) {
     return !byDeadline.isEmpty() && byDeadline.first().deadline() < logTime;
   }
@@ -237,7 +239,10 @@ public final class Sessions {
     return session != null && session.keeps(sequence);
   }
 
-  /** Whether the results are in memory that an acknowledgement up to a sequence deletes. */
+  /**
+   * Whether all results that an acknowledgement up to this sequence number would delete are in
+   * memory.
+   */
   public boolean areResultsInMemory(SessionId id, long upTo, OrderedStore store) {
     Session session = open.get(id);
     if (session == null) {
@@ -254,7 +259,7 @@ public final class Sessions {
     return true;
   }
 
-  /** Keeps a command's result for its repeats. */
+  /** Retains a command's result for retries. */
   public void record(Session session, long sequence, Result result) {
     int bytes = expectedSize(result);
     if (!session.joins(sequence, bytes)) {
@@ -270,7 +275,7 @@ public final class Sessions {
       return;
     }
     ByteWriter to = new ByteWriter(session.freshBytes()).oneByte(VERSION).varint(results.size());
-    results.forEach(result -> KvCodec.writeResult(to, result));
+    results.forEach(result -> ResultCodec.writeResult(to, result));
     byte[] record = to.toBytes();
     records.put(StoreKeys.result(session.id(), session.freshLast()), null, record);
     forgotten.added(record.length);
@@ -278,7 +283,7 @@ public final class Sessions {
     session.clearFresh();
   }
 
-  /** Ends a session at once, and forgets its results. */
+  /** Closes a session immediately and discards its results. */
   public void close(Session session) {
     forgetResults(session, session.windowEnd());
     byDeadline.remove(session);
@@ -294,8 +299,8 @@ public final class Sessions {
   }
 
   /**
-   * Stores each session that the entry used once, however often it did, with its results, and
-   * deletes some of the forgotten results.
+   * Stores each session that the entry used, once, together with its new results, and deletes some
+   * obsolete results.
    */
   public void endEntry() {
     for (Session session : unsaved) {

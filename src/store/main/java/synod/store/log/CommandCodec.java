@@ -8,20 +8,23 @@ import synod.bytes.CodecException;
 import synod.model.Command;
 import synod.model.FormatVersion;
 import synod.model.SessionId;
-import synod.model.request.KvCodec;
+import synod.model.request.FieldCodec;
+import synod.model.request.KvCommandCodec;
 
 /**
- * The binary form of a batch, the commands that a gateway submits to the log together. Between the
- * gateway and the state machines a batch is opaque: it is encoded once and decoded where it is
- * applied.
+ * Encodes a batch: the commands that a gateway submits to the log together. A batch is opaque
+ * between the gateway and the state machines; it is encoded once, and decoded where it is applied.
  */
 public final class CommandCodec {
   private static final int VERSION = 1;
 
-  /** Of a batch with a {@link Command.Configure}, so that one byte tells. */
+  /**
+   * The version of a batch that contains a {@link Command.Configure}, so that the first byte
+   * identifies such a batch.
+   */
   private static final int VERSION_WITH_CHANGE = 2;
 
-  // A command's session: none, one that is written out, or its predecessor's.
+  // How a command's session is encoded: absent, explicit, or the same as the previous command's.
   private static final int NO_SESSION = 0;
   private static final int SESSION = 1;
   private static final int SAME_SESSION = 2;
@@ -41,7 +44,7 @@ public final class CommandCodec {
     }
   }
 
-  /** The bytes of a {@link Batch}. */
+  /** Encodes a {@link Batch}. */
   public static byte[] encode(long incarnation, String origin, List<SessionCommand> commands) {
     ByteWriter to = new ByteWriter(expectedSize(commands));
     to.oneByte(hasChange(commands) ? VERSION_WITH_CHANGE : VERSION);
@@ -55,7 +58,7 @@ public final class CommandCodec {
   }
 
   /**
-   * @throws CodecException if the bytes are not those of a batch
+   * @throws CodecException if the bytes are not a valid batch
    */
   public static Batch decode(byte[] bytes) {
     return read(new ByteReader(bytes));
@@ -97,11 +100,11 @@ public final class CommandCodec {
       to.oneByte(SAME_SESSION);
     } else {
       to.oneByte(SESSION);
-      KvCodec.writeSessionId(to, command.session());
+      FieldCodec.writeSessionId(to, command.session());
     }
-    // The difference is a small number, the acknowledged sequence itself needn't be.
+    // The difference is always small, while the acknowledged sequence number may be large.
     to.varint(command.sequence()).varint(command.sequence() - command.acknowledged());
-    KvCodec.writeCommand(to, command.command());
+    KvCommandCodec.writeCommand(to, command.command());
   }
 
   private static SessionCommand read(ByteReader from, SessionId last) {
@@ -109,7 +112,7 @@ public final class CommandCodec {
     SessionId session = readSession(from, last);
     long sequence = from.varint();
     long acknowledged = sequence - from.varint();
-    Command command = KvCodec.readCommand(from);
+    Command command = KvCommandCodec.readCommand(from);
     if (!SessionCommand.fit(session, command)) {
       throw from.malformed("a command without its session, or a session where there is none yet");
     }
@@ -119,7 +122,7 @@ public final class CommandCodec {
   private static SessionId readSession(ByteReader from, SessionId last) {
     int kind = from.oneByte();
     if (kind == SESSION) {
-      return KvCodec.readSessionId(from);
+      return FieldCodec.readSessionId(from);
     }
     if (kind > SAME_SESSION || (kind == SAME_SESSION && last == null)) {
       throw from.malformed("no session is meant by " + kind + " here");
@@ -136,10 +139,10 @@ public final class CommandCodec {
   }
 
   /**
-   * Checks that replicas which know format versions up to this one can apply a batch of commands,
-   * so that it may be proposed: one that they can't apply stops them all.
+   * Checks that replicas which support format versions up to {@code known} can apply a batch. Call
+   * this before proposing the batch, because one that cannot be applied stops all replicas.
    *
-   * @throws CodecException that says why they can't
+   * @throws CodecException if they cannot apply it
    */
   public static void requireApplicable(byte[] batch, int known) {
     for (SessionCommand sent : decode(batch).commands()) {

@@ -9,7 +9,7 @@ import synod.model.AccessControl;
 import synod.model.FormatVersion;
 import synod.model.SessionId;
 import synod.model.request.ClientCodec;
-import synod.model.request.KvCodec;
+import synod.model.request.ResultCodec;
 import synod.store.Restores;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -31,7 +31,7 @@ public final class StoreFuzzTargets {
           record -> Session.decode(new SessionId(1, 0), record),
           record -> LeaseRecord.decode(1, record),
           record -> Restores.Restore.decode(1, record),
-          record -> KvCodec.readResult(new ByteReader(record)),
+          record -> ResultCodec.readResult(new ByteReader(record)),
           record -> AccessControl.read(new ByteReader(record)));
 
   public static final List<FuzzTarget> ALL =

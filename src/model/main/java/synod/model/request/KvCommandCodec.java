@@ -1,0 +1,279 @@
+package synod.model.request;
+
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.Command.Condition;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Transaction;
+
+/**
+ * Encodes and decodes a {@link Command}. The encoding has no version byte; the enclosing record or
+ * message provides one. Malformed input causes a {@link CodecException} and no other exception.
+ */
+public final class KvCommandCodec {
+  // The numbers are part of the format: never give one a new meaning.
+  private static final int PUT = 1;
+  private static final int DELETE = 2;
+  private static final int OPEN_SESSION = 3;
+  private static final int KEEP_ALIVE = 4;
+  private static final int CLOSE_SESSION = 5;
+  private static final int RAISE_VERSION = 6;
+  private static final int COMPACT = 7;
+  private static final int REPORT_STATE = 8;
+  private static final int OPEN_CLIENTS_SESSION = 9;
+  private static final int TRANSACT = 10;
+  private static final int GRANT_LEASE = 11;
+  private static final int RENEW_LEASES = 12;
+  private static final int REVOKE_LEASE = 13;
+  private static final int TICK = 14;
+  private static final int SET_ACCESS = 15;
+  private static final int AUTHORIZED = 16;
+  private static final int CONFIGURE = 17;
+
+  private static final int STEP_PUT = 1;
+  private static final int STEP_DELETE = 2;
+  private static final int STEP_READ = 3;
+  private static final int STEP_NESTED = 4;
+
+  private static final int ALWAYS = 0;
+  private static final int MOD_REVISION = 1;
+  private static final int ABSENT = 2;
+  private static final int PRESENT = 3;
+
+  private static final Transaction.Target[] TARGETS = Transaction.Target.values();
+  private static final Transaction.Relation[] RELATIONS = Transaction.Relation.values();
+
+  private KvCommandCodec() {}
+
+  public static void writeCommand(ByteWriter to, Command command) {
+    command.accept(new CommandWriter(to));
+  }
+
+  private record CommandWriter(ByteWriter to) implements Command.Visitor<ByteWriter> {
+    @Override
+    public ByteWriter put(Command.Put put) {
+      to.oneByte(PUT).bytes(put.key()).bytes(put.value());
+      writeCondition(to, put.condition());
+      return to.bool(put.wantPrevious());
+    }
+
+    @Override
+    public ByteWriter delete(Command.Delete delete) {
+      to.oneByte(DELETE).bytes(delete.key());
+      writeCondition(to, delete.condition());
+      return to.bool(delete.wantPrevious());
+    }
+
+    @Override
+    public ByteWriter transact(Command.Transact transact) {
+      writeTransaction(to.oneByte(TRANSACT), transact.transaction());
+      return to;
+    }
+
+    @Override
+    public ByteWriter openSession(Command.OpenSession open) {
+      return open.client().isEmpty()
+          ? to.oneByte(OPEN_SESSION).varint(open.ttlMillis())
+          : to.oneByte(OPEN_CLIENTS_SESSION).varint(open.ttlMillis()).string(open.client());
+    }
+
+    @Override
+    public ByteWriter keepAlive() {
+      return to.oneByte(KEEP_ALIVE);
+    }
+
+    @Override
+    public ByteWriter closeSession() {
+      return to.oneByte(CLOSE_SESSION);
+    }
+
+    @Override
+    public ByteWriter compact(Command.Compact compact) {
+      return to.oneByte(COMPACT).varint(compact.revision());
+    }
+
+    @Override
+    public ByteWriter grantLease(Command.GrantLease grant) {
+      return to.oneByte(GRANT_LEASE)
+          .varint(grant.id())
+          .varint(grant.ttlMillis())
+          .string(grant.client());
+    }
+
+    @Override
+    public ByteWriter renewLeases(Command.RenewLeases renewal) {
+      return to.oneByte(RENEW_LEASES).list(renewal.ids(), ByteWriter::varint);
+    }
+
+    @Override
+    public ByteWriter revokeLease(Command.RevokeLease revocation) {
+      return to.oneByte(REVOKE_LEASE).varint(revocation.id());
+    }
+
+    @Override
+    public ByteWriter raiseVersion(Command.RaiseVersion raise) {
+      return to.oneByte(RAISE_VERSION).varint(raise.version());
+    }
+
+    @Override
+    public ByteWriter reportState(Command.ReportState report) {
+      return to.oneByte(REPORT_STATE).varint(report.slot()).varint(report.fingerprint());
+    }
+
+    @Override
+    public ByteWriter tick() {
+      return to.oneByte(TICK);
+    }
+
+    @Override
+    public ByteWriter setAccess(Command.SetAccess change) {
+      change.access().write(to.oneByte(SET_ACCESS));
+      return to;
+    }
+
+    @Override
+    public ByteWriter authorized(Command.Authorized authorized) {
+      Principal principal = authorized.principal();
+      to.oneByte(AUTHORIZED).string(principal.user()).varint(principal.since());
+      to.bool(authorized.choosesSession());
+      return authorized.command().accept(this);
+    }
+
+    @Override
+    public ByteWriter configure(Command.Configure change) {
+      return to.oneByte(CONFIGURE).varint(change.from()).bytes(change.members());
+    }
+  }
+
+  public static Command readCommand(ByteReader from) {
+    int kind = from.oneByte();
+    return switch (kind) {
+      case PUT -> new Command.Put(from.bytes(), from.bytes(), readCondition(from), from.bool());
+      case DELETE -> new Command.Delete(from.bytes(), readCondition(from), from.bool());
+      case OPEN_SESSION -> new Command.OpenSession(from.varint());
+      case KEEP_ALIVE -> new Command.KeepAlive();
+      case CLOSE_SESSION -> new Command.CloseSession();
+      case RAISE_VERSION -> new Command.RaiseVersion(from.intVarint());
+      case COMPACT -> new Command.Compact(from.varint());
+      case REPORT_STATE -> new Command.ReportState(from.varint(), from.varint());
+      case OPEN_CLIENTS_SESSION -> new Command.OpenSession(from.varint(), from.string());
+      case TRANSACT -> new Command.Transact(readTransaction(from, 1));
+      case GRANT_LEASE -> new Command.GrantLease(from.varint(), from.varint(), from.string());
+      case RENEW_LEASES -> new Command.RenewLeases(from.list(ByteReader::varint));
+      case REVOKE_LEASE -> new Command.RevokeLease(from.varint());
+      case TICK -> new Command.Tick();
+      case SET_ACCESS -> new Command.SetAccess(AccessControl.read(from));
+      case AUTHORIZED -> readAuthorized(from);
+      case CONFIGURE -> new Command.Configure(from.varint(), from.bytes());
+      default -> throw from.malformed("no command of kind " + kind + " is known");
+    };
+  }
+
+  private static Command readAuthorized(ByteReader from) {
+    Principal principal = new Principal(from.string(), from.varint());
+    boolean choosesSession = from.bool();
+    // Many within each other would use up the stack.
+    Command command = from.next() == AUTHORIZED ? null : readCommand(from);
+    if (command == null || command instanceof Command.Internal) {
+      throw from.malformed("it doesn't matter who sends this command");
+    }
+    return new Command.Authorized(principal, choosesSession, command);
+  }
+
+  private static void writeTransaction(ByteWriter to, Transaction transaction) {
+    to.list(transaction.comparisons(), KvCommandCodec::writeComparison);
+    to.list(transaction.success(), KvCommandCodec::writeStep);
+    to.list(transaction.failure(), KvCommandCodec::writeStep);
+  }
+
+  /**
+   * @param depth 1 for a transaction that isn't nested in another one
+   */
+  private static Transaction readTransaction(ByteReader from, int depth) {
+    if (depth > KvLimits.MAX_TRANSACTION_STEPS + 1) {
+      throw from.malformed("too many nested transactions");
+    }
+    return new Transaction(
+        from.list(KvCommandCodec::readComparison),
+        from.list(reader -> readStep(reader, depth)),
+        from.list(reader -> readStep(reader, depth)));
+  }
+
+  private static void writeComparison(ByteWriter to, Transaction.Comparison comparison) {
+    FieldCodec.writeRange(to, comparison.range());
+    to.oneByte(comparison.target().ordinal()).oneByte(comparison.relation().ordinal());
+    to.varint(comparison.number()).bytes(comparison.value());
+  }
+
+  private static Transaction.Comparison readComparison(ByteReader from) {
+    return new Transaction.Comparison(
+        FieldCodec.readRange(from),
+        FieldCodec.readOne(from, TARGETS),
+        FieldCodec.readOne(from, RELATIONS),
+        from.varint(),
+        from.bytes());
+  }
+
+  private static void writeStep(ByteWriter to, Transaction.Step step) {
+    if (step instanceof Transaction.Put put) {
+      to.oneByte(STEP_PUT).bytes(put.key()).optional(put.value(), ByteWriter::bytes);
+      // One byte if there is none, or the present one is kept.
+      to.varint(put.lease() - Transaction.Put.PRESENT_LEASE).bool(put.wantPrevious());
+    } else if (step instanceof Transaction.Delete delete) {
+      FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());
+      to.bool(delete.wantPrevious());
+    } else if (step instanceof Transaction.Read read) {
+      FieldCodec.writeSelection(to.oneByte(STEP_READ), read.selection());
+      to.varint(read.revision());
+    } else if (step instanceof Transaction.Nested nested) {
+      writeTransaction(to.oneByte(STEP_NESTED), nested.transaction());
+    } else {
+      throw FieldCodec.unknown(step);
+    }
+  }
+
+  private static Transaction.Step readStep(ByteReader from, int depth) {
+    int kind = from.oneByte();
+    return switch (kind) {
+      case STEP_PUT ->
+          new Transaction.Put(
+              from.bytes(),
+              from.optional(ByteReader::bytes),
+              from.varint() + Transaction.Put.PRESENT_LEASE,
+              from.bool());
+      case STEP_DELETE -> new Transaction.Delete(FieldCodec.readRange(from), from.bool());
+      case STEP_READ -> new Transaction.Read(FieldCodec.readSelection(from), from.varint());
+      case STEP_NESTED -> new Transaction.Nested(readTransaction(from, depth + 1));
+      default -> throw from.malformed("no step of kind " + kind + " is known");
+    };
+  }
+
+  private static void writeCondition(ByteWriter to, Condition condition) {
+    if (condition instanceof Condition.None) {
+      to.oneByte(ALWAYS);
+    } else if (condition instanceof Condition.ModRevision expected) {
+      to.oneByte(MOD_REVISION).varint(expected.revision());
+    } else if (condition instanceof Condition.Absent) {
+      to.oneByte(ABSENT);
+    } else if (condition instanceof Condition.Present) {
+      to.oneByte(PRESENT);
+    } else {
+      throw FieldCodec.unknown(condition);
+    }
+  }
+
+  private static Condition readCondition(ByteReader from) {
+    int kind = from.oneByte();
+    return switch (kind) {
+      case ALWAYS -> Condition.NONE;
+      case MOD_REVISION -> new Condition.ModRevision(from.varint());
+      case ABSENT -> Condition.ABSENT;
+      case PRESENT -> Condition.PRESENT;
+      default -> throw from.malformed("no condition of kind " + kind + " is known");
+    };
+  }
+}

@@ -1,0 +1,191 @@
+package synod.model.request;
+
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+import synod.model.KeyChange;
+import synod.model.Query;
+
+/**
+ * Encodes and decodes a {@link Query} and its answer. The encoding has no version byte; the
+ * enclosing record or message provides one. Malformed input causes a {@link CodecException} and no
+ * other exception.
+ */
+public final class QueryCodec {
+  // The numbers are part of the format: never give one a new meaning.
+  private static final int GET = 1;
+  private static final int LIST_KEYS = 2;
+  private static final int LIST_CHANGES = 3;
+  private static final int LIST_SESSIONS = 4;
+  private static final int RANGE = 5;
+  private static final int GET_LEASE = 6;
+  private static final int LIST_LEASES = 7;
+
+  private static final int KEY = 1;
+  private static final int PAGE = 2;
+  private static final int CHANGES = 3;
+  private static final int SESSIONS = 4;
+  private static final int PART_OF_RANGE = 5;
+  private static final int UNREADABLE = 6;
+  private static final int LEASE = 7;
+  private static final int LEASES = 8;
+
+  /** {@link #KEY} and {@link #PAGE} with leases, used only if a key has one. */
+  private static final int LEASED_KEY = 9;
+
+  private static final int PAGE_WITH_LEASES = 10;
+
+  private QueryCodec() {}
+
+  public static void writeQuery(ByteWriter to, Query query) {
+    if (query instanceof Query.Get get) {
+      to.oneByte(GET).bytes(get.key());
+    } else if (query instanceof Query.ListKeys list) {
+      to.oneByte(LIST_KEYS).bytes(list.prefix()).bytes(list.after()).varint(list.limit());
+    } else if (query instanceof Query.ListChanges list) {
+      to.oneByte(LIST_CHANGES).bytes(list.prefix()).varint(list.from()).varint(list.limit());
+    } else if (query instanceof Query.ListSessions list) {
+      to.oneByte(LIST_SESSIONS).string(list.client());
+      to.optional(list.after(), FieldCodec::writeSessionId).varint(list.limit());
+    } else if (query instanceof Query.Range range) {
+      FieldCodec.writeSelection(to.oneByte(RANGE), range.selection());
+      to.varint(range.revision() + 1).varint(range.changes());
+    } else if (query instanceof Query.GetLease get) {
+      to.oneByte(GET_LEASE).varint(get.id()).bytes(get.after()).varint(get.limit());
+    } else if (query instanceof Query.ListLeases list) {
+      to.oneByte(LIST_LEASES).varint(list.after()).varint(list.limit());
+    } else {
+      throw FieldCodec.unknown(query);
+    }
+  }
+
+  public static Query readQuery(ByteReader from) {
+    int kind = from.oneByte();
+    return switch (kind) {
+      case GET -> new Query.Get(from.bytes());
+      case LIST_KEYS -> new Query.ListKeys(from.bytes(), from.bytes(), FieldCodec.readInt(from));
+      case LIST_CHANGES ->
+          new Query.ListChanges(from.bytes(), from.varint(), FieldCodec.readInt(from));
+      case LIST_SESSIONS ->
+          new Query.ListSessions(
+              from.string(), from.optional(FieldCodec::readSessionId), FieldCodec.readInt(from));
+      case RANGE ->
+          new Query.Range(
+              FieldCodec.readSelection(from), from.varint() - 1, FieldCodec.readInt(from));
+      case GET_LEASE -> new Query.GetLease(from.varint(), from.bytes(), FieldCodec.readInt(from));
+      case LIST_LEASES -> new Query.ListLeases(from.varint(), FieldCodec.readInt(from));
+      default -> throw from.malformed("no query of kind " + kind + " is known");
+    };
+  }
+
+  public static void writeAnswer(ByteWriter to, Query.Answer answer) {
+    if (answer instanceof Query.KeyAnswer key) {
+      if (key.found() != null && key.found().lease() != 0) {
+        FieldCodec.writeKeyValue(to.oneByte(LEASED_KEY), key.found());
+      } else {
+        to.oneByte(KEY).optional(key.found(), FieldCodec::writeWithoutLease);
+      }
+      to.varint(key.revision());
+    } else if (answer instanceof Query.PageAnswer page) {
+      if (page.entries().stream().anyMatch(entry -> entry.lease() != 0)) {
+        to.oneByte(PAGE_WITH_LEASES).list(page.entries(), FieldCodec::writeKeyValue);
+      } else {
+        to.oneByte(PAGE).list(page.entries(), FieldCodec::writeWithoutLease);
+      }
+      to.bool(page.more()).varint(page.revision());
+    } else if (answer instanceof Query.ChangesAnswer page) {
+      to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
+      to.varint(page.next()).varint(page.compacted()).varint(page.revision());
+    } else if (answer instanceof Query.SessionsAnswer page) {
+      to.oneByte(SESSIONS).list(page.sessions(), QueryCodec::writeOpenSession);
+      to.bool(page.more()).varint(page.revision());
+    } else if (answer instanceof Query.RangeAnswer part) {
+      to.oneByte(PART_OF_RANGE).list(part.entries(), FieldCodec::writeKeyValue);
+      to.bool(part.more()).varint(part.count()).optional(part.next(), ByteWriter::bytes);
+      to.varint(part.readAt()).varint(part.revision());
+    } else if (answer instanceof Query.Unreadable unreadable) {
+      to.oneByte(UNREADABLE).varint(unreadable.oldest()).varint(unreadable.revision());
+    } else if (answer instanceof Query.LeaseAnswer lease) {
+      to.oneByte(LEASE).optional(lease.found(), QueryCodec::writeOpenLease);
+      to.list(lease.keys(), ByteWriter::bytes).bool(lease.more()).varint(lease.revision());
+    } else if (answer instanceof Query.LeasesAnswer page) {
+      to.oneByte(LEASES).list(page.leases(), QueryCodec::writeOpenLease);
+      to.bool(page.more()).varint(page.revision());
+    } else {
+      throw FieldCodec.unknown(answer);
+    }
+  }
+
+  public static Query.Answer readAnswer(ByteReader from) {
+    int kind = from.oneByte();
+    return switch (kind) {
+      case KEY -> new Query.KeyAnswer(from.optional(FieldCodec::readWithoutLease), from.varint());
+      case LEASED_KEY -> new Query.KeyAnswer(FieldCodec.readKeyValue(from), from.varint());
+      case PAGE ->
+          new Query.PageAnswer(from.list(FieldCodec::readWithoutLease), from.bool(), from.varint());
+      case PAGE_WITH_LEASES ->
+          new Query.PageAnswer(from.list(FieldCodec::readKeyValue), from.bool(), from.varint());
+      case CHANGES ->
+          new Query.ChangesAnswer(
+              from.list(QueryCodec::readChange), from.varint(), from.varint(), from.varint());
+      case SESSIONS ->
+          new Query.SessionsAnswer(
+              from.list(QueryCodec::readOpenSession), from.bool(), from.varint());
+      case PART_OF_RANGE ->
+          new Query.RangeAnswer(
+              from.list(FieldCodec::readKeyValue),
+              from.bool(),
+              from.varint(),
+              from.optional(ByteReader::bytes),
+              from.varint(),
+              from.varint());
+      case UNREADABLE -> new Query.Unreadable(from.varint(), from.varint());
+      case LEASE ->
+          new Query.LeaseAnswer(
+              from.optional(QueryCodec::readOpenLease),
+              from.list(ByteReader::bytes),
+              from.bool(),
+              from.varint());
+      case LEASES ->
+          new Query.LeasesAnswer(from.list(QueryCodec::readOpenLease), from.bool(), from.varint());
+      default -> throw from.malformed("no answer of kind " + kind + " is known");
+    };
+  }
+
+  private static void writeOpenSession(ByteWriter to, Query.OpenSession session) {
+    FieldCodec.writeSessionId(to, session.id());
+    to.string(session.client()).string(session.node());
+    to.varint(session.ttlMillis()).varint(session.idleMillis());
+  }
+
+  private static Query.OpenSession readOpenSession(ByteReader from) {
+    return new Query.OpenSession(
+        FieldCodec.readSessionId(from), from.string(), from.string(), from.varint(), from.varint());
+  }
+
+  private static void writeOpenLease(ByteWriter to, Query.OpenLease lease) {
+    to.varint(lease.id()).varint(lease.ttlMillis()).varint(lease.remainingMillis());
+  }
+
+  private static Query.OpenLease readOpenLease(ByteReader from) {
+    return new Query.OpenLease(from.varint(), from.varint(), from.varint());
+  }
+
+  private static void writeChange(ByteWriter to, KeyChange change) {
+    to.varint(change.revision()).varint(change.lease());
+    to.bool(change.isDelete()).bytes(change.key());
+    if (!change.isDelete()) {
+      to.bytes(change.value()).varint(change.createRevision()).varint(change.version());
+    }
+  }
+
+  private static KeyChange readChange(ByteReader from) {
+    long revision = from.varint();
+    long lease = from.varint();
+    boolean isDelete = from.bool();
+    byte[] key = from.bytes();
+    return isDelete
+        ? new KeyChange(revision, key, null, 0, 0, lease)
+        : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint(), lease);
+  }
+}
