@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads what {@link ByteWriter} wrote. Strict: every method throws a {@link CodecException} if the
- * bytes are not what it expects, and nothing else; and it never allocates more than a small
- * multiple of the input's size. For one thread.
+ * Reads the encoding that {@link ByteWriter} produces. Malformed input causes a {@link
+ * CodecException} and no other exception, and memory use is limited to a small multiple of the
+ * input's size. Not thread-safe.
  */
 public final class ByteReader {
   private final byte[] bytes;
@@ -23,8 +23,8 @@ public final class ByteReader {
   }
 
   /**
-   * @param maxElements limit on the elements of all lists together, nested lists included; each
-   *     {@link #part} has the limit for itself
+   * @param maxElements the maximum total number of elements in all lists, including nested ones;
+   *     each {@link #part} has its own limit of this size
    */
   public ByteReader(byte[] bytes, int maxElements) {
     this(bytes, 0, bytes.length, maxElements);
@@ -43,10 +43,10 @@ public final class ByteReader {
   }
 
   /**
-   * Reads the format version, the first byte of everything that is stored or sent.
+   * Reads and checks the format version, the first byte of every stored record and message.
    *
-   * @param known the only format version that the caller can read
-   * @param what names the thing in the error
+   * @param known the only version that the caller can read
+   * @param what describes the data in the error message
    */
   public void version(int known, String what) {
     int found = oneByte();
@@ -57,9 +57,9 @@ public final class ByteReader {
   }
 
   /**
-   * The same where the caller can read all versions from one to another.
+   * Reads the format version and checks that it is in the given inclusive range.
    *
-   * @return the one that was found
+   * @return the version that was read
    */
   public int version(int older, int newer, String what) {
     int found = oneByte();
@@ -76,7 +76,7 @@ public final class ByteReader {
     return found;
   }
 
-  /** 0..255. */
+  /** Reads an unsigned byte. */
   public int oneByte() {
     if (position == end) {
       throw malformed("the bytes end too early");
@@ -84,7 +84,7 @@ public final class ByteReader {
     return bytes[position++] & 0xff;
   }
 
-  /** The next byte, which is still to be read; -1 at the end. */
+  /** Returns the next byte without consuming it, or -1 at the end of the input. */
   public int next() {
     return position == end ? -1 : bytes[position] & 0xff;
   }
@@ -97,7 +97,7 @@ public final class ByteReader {
     return value == 1;
   }
 
-  /** Any long. */
+  /** Reads a variable-length long, which may be negative. */
   public long varint() {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
@@ -114,7 +114,7 @@ public final class ByteReader {
     }
   }
 
-  /** A number from 0 to the largest int. */
+  /** Reads a variable-length, non-negative int. */
   public int intVarint() {
     long value = varint();
     if (value < 0 || value > Integer.MAX_VALUE) {
@@ -123,21 +123,21 @@ public final class ByteReader {
     return (int) value;
   }
 
-  /** Length-prefixed bytes; a copy. */
+  /** Reads length-prefixed bytes into a new array. */
   public byte[] bytes() {
     int length = length();
     position += length;
     return Arrays.copyOfRange(bytes, position - length, position);
   }
 
-  /** Length-prefixed bytes, to be read in place. */
+  /** Returns a reader for the next length-prefixed bytes, without copying them. */
   public ByteReader part() {
     int length = length();
     position += length;
     return new ByteReader(bytes, position - length, position, maxElements);
   }
 
-  /** The remaining bytes; a copy. */
+  /** Reads the remaining bytes into a new array. */
   public byte[] rest() {
     int from = position;
     position = end;
@@ -147,20 +147,20 @@ public final class ByteReader {
   public String string() {
     byte[] utf8 = bytes();
     String text = new String(utf8, StandardCharsets.UTF_8);
-    // Decoding replaces invalid sequences, so only valid bytes are encoded to the same again.
+    // Decoding replaces invalid sequences, so only valid UTF-8 survives a round trip.
     if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8)) {
       throw malformed("not UTF-8");
     }
     return text;
   }
 
-  /** Null if there is no value. */
+  /** Reads an optional value; returns null if it is absent. */
   public <T> T optional(Function<ByteReader, ? extends T> read) {
     return bool() ? read.apply(this) : null;
   }
 
   /**
-   * @param read reads at least one byte
+   * @param read reads one element, and must consume at least one byte
    */
   public <T> List<T> list(Function<ByteReader, ? extends T> read) {
     int size = length();
@@ -168,7 +168,7 @@ public final class ByteReader {
     if (elements > maxElements) {
       throw malformed("its lists have more than " + maxElements + " elements together");
     }
-    // The list grows with what is read: nested lists can each announce all the remaining bytes.
+    // Not presized, because each nested list could claim to fill all remaining bytes.
     List<T> values = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       values.add(read.apply(this));
@@ -183,12 +183,12 @@ public final class ByteReader {
     }
   }
 
-  /** An exception that says where in the bytes it went wrong. */
+  /** Creates an exception that reports the current position in the input. */
   public CodecException malformed(String problem) {
     return new CodecException("malformed bytes, at " + position + " of " + end + ": " + problem);
   }
 
-  /** A number of bytes or of elements, each of which takes at least one byte. */
+  /** Reads a count of bytes, or of elements that take at least one byte each. */
   private int length() {
     int length = intVarint();
     if (length > remaining()) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Writes the compact binary form that {@link ByteReader} reads. Every value has exactly one form.
- * For one thread; of no use after {@link #toBytes()}.
+ * Writes the compact binary encoding that {@link ByteReader} reads. Every value has exactly one
+ * encoding. Not thread-safe, and must not be used after {@link #toBytes()}.
  */
 public final class ByteWriter {
   private byte[] buffer;
@@ -18,13 +18,13 @@ public final class ByteWriter {
   }
 
   /**
-   * @param expectedBytes if it is exact, the bytes are not copied again
+   * @param expectedBytes the initial capacity; if it is exact, {@link #toBytes()} does not copy
    */
   public ByteWriter(int expectedBytes) {
     buffer = new byte[Math.max(1, expectedBytes)];
   }
 
-  /** The lowest eight bits. */
+  /** Writes the lowest eight bits of the value. */
   public ByteWriter oneByte(int value) {
     reserve(1);
     buffer[length++] = (byte) value;
@@ -35,7 +35,10 @@ public final class ByteWriter {
     return oneByte(value ? 1 : 0);
   }
 
-  /** Any long, in one byte if it is in 0..127, in nine or ten if it is huge or negative. */
+  /**
+   * Writes a variable-length long: one byte for 0 to 127, and up to ten for large or negative
+   * values.
+   */
   public ByteWriter varint(long value) {
     reserve(10);
     long rest = value;
@@ -47,12 +50,12 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Length-prefixed bytes. */
+  /** Writes length-prefixed bytes. */
   public ByteWriter bytes(byte[] value) {
     return varint(value.length).raw(value);
   }
 
-  /** Bytes without a length: the reader knows it, or reads to the end. */
+  /** Writes bytes without a length prefix. The reader must know the length or read to the end. */
   public ByteWriter raw(byte[] value) {
     reserve(value.length);
     System.arraycopy(value, 0, buffer, length, value.length);

@@ -1,8 +1,8 @@
 package synod.bytes;
 
 /**
- * Bytes that can't be read: cut off, damaged, or written in a format that this program doesn't
- * know. The one exception that decoding throws, whatever the bytes.
+ * Thrown if input is truncated, corrupt or in an unsupported format. Decoders throw no other
+ * exception, whatever the input.
  */
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1L;

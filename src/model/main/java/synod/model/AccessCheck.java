@@ -2,7 +2,10 @@ package synod.model;
 
 import java.util.List;
 
-/** Finds out which keys a command or a query has to do with, and whether a user may use them. */
+/**
+ * Determines which keys a command or query accesses, and whether a user is permitted to access
+ * them.
+ */
 record AccessCheck(AccessControl access, AccessControl.User user)
     implements Command.Visitor<Boolean> {
   private boolean mayRead(KeyRange range) {
@@ -13,7 +16,10 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return access.covers(user, range, true);
   }
 
-  /** Needs the right to read as well, since a condition tells something about its key. */
+  /**
+   * A conditional write also requires read permission, because its outcome reveals information
+   * about the key.
+   */
   private boolean mayWrite(byte[] key, Command.Condition condition, boolean wantPrevious) {
     KeyRange range = KeyRange.of(key);
     boolean reads = wantPrevious || !(condition instanceof Command.Condition.None);
@@ -30,7 +36,9 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return mayWrite(delete.key(), delete.condition(), delete.wantPrevious());
   }
 
-  /** Both branches count, as with etcd: which one is taken tells something too. */
+  /**
+   * Both branches are checked, as in etcd, because the choice of branch also reveals information.
+   */
   @Override
   public Boolean transact(Command.Transact transact) {
     return mayDo(transact.transaction());
@@ -60,7 +68,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return mayDo(((Transaction.Nested) step).transaction());
   }
 
-  // For every user
+  // Permitted for every user
 
   @Override
   public Boolean compact(Command.Compact compact) {
@@ -97,7 +105,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return true;
   }
 
-  // For nodes alone
+  // Permitted only for nodes
 
   @Override
   public Boolean setAccess(Command.SetAccess change) {

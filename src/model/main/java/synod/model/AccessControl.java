@@ -13,16 +13,18 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /**
- * The users and roles, and what they may do with keys. Part of the replicated state, which is
- * changed by replacing all of it: see {@link Command.SetAccess}. Immutable.
+ * The users, the roles and their permissions on keys. This is part of the replicated state, and
+ * {@link Command.SetAccess} replaces it as a whole. Immutable.
  *
- * <p>Invariant: while it is enabled, a client's command changes keys or leases only if its {@link
- * Principal} may do so by the users and roles as of that command's place in the log. Gateways check
- * too, but may be behind: they only spare the log what will be refused.
+ * <p>Invariant: while access control is enabled, a client's command changes keys or leases only if
+ * its {@link Principal} has the permission at the command's position in the log. Gateways also
+ * check permissions, but their state may be stale; their check only keeps commands that would be
+ * refused out of the log.
  *
  * @param revision the number of changes so far
- * @param isEnabled while it isn't, everybody may do everything
- * @param tokenKey signs the tokens that users get for their passwords; empty before it was enabled
+ * @param isEnabled if false, everything is permitted
+ * @param tokenKey the key that signs users' login tokens; empty until access control is first
+ *     enabled
  */
 public record AccessControl(
     long revision,
@@ -30,17 +32,20 @@ public record AccessControl(
     byte[] tokenKey,
     SortedMap<String, User> users,
     SortedMap<String, Role> roles) {
-  /** The role that may do everything, and the user who must have it while this is enabled. */
+  /**
+   * The name of the role with all permissions, and of the user who must have that role while access
+   * control is enabled.
+   */
   public static final String ROOT = "root";
 
-  /** That of a store that never had users. */
+  /** The initial state, without users or roles. */
   public static final AccessControl NONE =
       new AccessControl(0, false, new byte[0], new TreeMap<>(), new TreeMap<>());
 
-  /** Limit on all users and roles together, in their binary form. */
+  /** Maximum encoded size of all users and roles, in bytes. */
   public static final int MAX_BYTES = 1024 * 1024;
 
-  /** Limit on the length of the name of a user or a role. */
+  /** Maximum length of a user name or role name. */
   public static final int MAX_NAME_LENGTH = 256;
 
   /** Maximum number of sessions, and of leases, for a user who may not write any key. */
@@ -49,8 +54,8 @@ public record AccessControl(
   private static final int VERSION = 1;
 
   /**
-   * @throws IllegalArgumentException if it is enabled and nobody may change it, or if a user has a
-   *     role that isn't there
+   * @throws IllegalArgumentException if access control is enabled and no user could change it, or
+   *     if a user has a role that does not exist
    */
   public AccessControl {
     Objects.requireNonNull(tokenKey, "tokenKey");
@@ -69,9 +74,9 @@ public record AccessControl(
   }
 
   /**
-   * @param passwordHash by bcrypt; empty if the user has no password
-   * @param since the revision that brought the user or the present password. Whoever proved to be
-   *     the user before proves nothing any more
+   * @param passwordHash the bcrypt hash; empty if the user has no password
+   * @param since the revision at which the user was created or the password last changed; earlier
+   *     logins are no longer valid
    */
   public record User(String passwordHash, long since, SortedSet<String> roles) {
     public User {
@@ -81,10 +86,10 @@ public record AccessControl(
   }
 
   /**
-   * A right to the keys of a range.
+   * A permission on a range of keys.
    *
-   * @param range not from the empty key on, which no key has, and which with an end of none would
-   *     be taken for all keys
+   * @param range must not start at the empty key, which is not a valid key and, with an empty end,
+   *     could be mistaken for all keys
    */
   public record Grant(KeyRange range, boolean mayRead, boolean mayWrite) {
     public Grant {
@@ -95,7 +100,8 @@ public record AccessControl(
   }
 
   /**
-   * @param readable all keys that it may read; like the next, it follows from the grants
+   * @param readable the keys that the role may read, derived from the grants
+   * @param writable the keys that the role may write, derived from the grants
    */
   public record Role(List<Grant> grants, KeyRangeSet readable, KeyRangeSet writable) {
     public Role(List<Grant> grants) {
@@ -106,38 +112,38 @@ public record AccessControl(
     }
   }
 
-  /** Whether a principal may do something, and why not. Stored by its place here. */
+  /** The result of a permission check. The ordinals are part of the binary format. */
   public enum Verdict {
     ALLOWED,
     DENIED,
-    /** Only users may do it, and this is none. */
+    /** The request requires an authenticated user, but has none. */
     NO_USER,
-    /** The user is gone, or has another password. */
+    /** The user has been deleted, or the password has changed. */
     OUTDATED
   }
 
-  /** Whether somebody may do what all users may. */
+  /** Checks whether a principal may perform operations that are open to all users. */
   public Verdict judge(Principal principal) {
     return judge(principal, user -> true);
   }
 
-  /** Whether somebody may do everything. */
+  /** Whether a principal has all permissions. */
   public boolean isUnrestricted(Principal principal) {
     return judge(principal, user -> false) == Verdict.ALLOWED;
   }
 
   /**
-   * Whether somebody may read or write all keys of a range.
+   * Checks whether a principal may read or write all keys in a range.
    *
-   * @param writes false to read
+   * @param writes true to check for writing, false for reading
    */
   public Verdict judge(Principal principal, KeyRange range, boolean writes) {
     return judge(principal, user -> covers(user, range, writes));
   }
 
   /**
-   * Whether somebody may send a command. To end a lease he must also be allowed to write each key
-   * that it has then.
+   * Checks whether a principal may send a command. Revoking a lease additionally requires write
+   * permission on each of its keys, which is not checked here.
    */
   public Verdict judge(Principal principal, Command command) {
     return concernsKeys(command)
@@ -145,7 +151,7 @@ public record AccessControl(
         : Verdict.ALLOWED;
   }
 
-  /** Whether a command is neither upkeep nor about sessions: see {@code Session.admits}. */
+  /** Whether a command is neither internal nor a session command: see {@code Session.admits}. */
   private static boolean concernsKeys(Command command) {
     return !(command instanceof Command.Internal
         || command instanceof Command.OpenSession
@@ -153,7 +159,10 @@ public record AccessControl(
         || command instanceof Command.CloseSession);
   }
 
-  /** Whether somebody may send a query. He must also be allowed to read what a lease names. */
+  /**
+   * Checks whether a principal may send a query. Listing a lease's keys additionally requires read
+   * permission on them, which is not checked here.
+   */
   public Verdict judge(Principal principal, Query query) {
     return judge(principal, user -> new AccessCheck(this, user).mayAsk(query));
   }
@@ -186,7 +195,7 @@ public record AccessControl(
     return held < free && (writes || held < MAX_HELD_BY_READER);
   }
 
-  /** Whether the roles of a user together have all keys of a range. */
+  /** Whether the combined roles of a user cover all keys in a range. */
   boolean covers(User user, KeyRange range, boolean writes) {
     KeyRange wanted = KeyRangeSet.withEnd(range);
     byte[] from = wanted.key();
@@ -210,7 +219,7 @@ public record AccessControl(
   }
 
   /**
-   * The command as it must stand in the log for this principal.
+   * Returns the command in the form in which it is written to the log for this principal.
    *
    * @param choosesSession see {@link Command.Authorized}
    */
@@ -220,7 +229,7 @@ public record AccessControl(
         : command;
   }
 
-  // Binary form
+  // Binary encoding
 
   public void write(ByteWriter to) {
     to.oneByte(VERSION).varint(revision).bool(isEnabled).bytes(tokenKey);
@@ -289,7 +298,7 @@ public record AccessControl(
     return access;
   }
 
-  /** Tells no hash and no key. */
+  /** Omits the password hashes and the token key. */
   @Override
   public String toString() {
     return "AccessControl[revision=" + revision + ", isEnabled=" + isEnabled + "]";

@@ -4,27 +4,29 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A command to the replicated state machine. Keys and values are shared bytes: nobody writes to
- * them.
+ * A command to the replicated state machine. Key and value arrays are shared, not copied, and must
+ * not be modified. {@link KvLimits} defines the valid sizes and ranges.
  */
 public sealed interface Command {
 
-  /** At least the bytes of what it carries that may be long, such as a key and a value. */
+  /**
+   * An upper bound, in bytes, on the size of the command's large fields, such as keys and values.
+   */
   default int payloadBytes() {
     return 0;
   }
 
-  /** The command without the one who sends it: see {@link Authorized}. */
+  /** Returns the command without its {@link Authorized} wrapper, if it has one. */
   default Command bare() {
     return this;
   }
 
-  /** Calls the method for its kind. */
+  /** Calls the visitor's method for this kind of command. */
   <R> R accept(Visitor<R> visitor);
 
   /**
-   * Handles each kind of command. All code that depends on the kind is a visitor, so that a new
-   * kind doesn't compile until every one of them handles it.
+   * Handles each kind of command. Code that depends on the kind uses a visitor, so that the
+   * compiler reports every place that a new kind affects.
    */
   interface Visitor<R> {
     R put(Put put);
@@ -80,7 +82,7 @@ public sealed interface Command {
     }
   }
 
-  /** Deletes a key. Deleting nothing changes nothing and makes no revision. */
+  /** Deletes a key. If the key does not exist, nothing changes and no revision is created. */
   record Delete(byte[] key, Condition condition, boolean wantPrevious) implements Command {
     public Delete {
       Objects.requireNonNull(key, "key");
@@ -98,7 +100,7 @@ public sealed interface Command {
     }
   }
 
-  /** Takes several steps in one revision. */
+  /** Applies several steps atomically, in one revision. */
   record Transact(Transaction transaction) implements Command {
     public Transact {
       Objects.requireNonNull(transaction, "transaction");
@@ -116,9 +118,12 @@ public sealed interface Command {
   }
 
   /**
-   * Opens a session; its id is this command's position in the log. Carried without a session.
+   * Opens a session, whose id is this command's position in the log. This is the only command that
+   * is sent without a session.
    *
-   * @param client the client's address as its node sees it; empty for a gateway's own session
+   * @param ttlMillis how long the session stays open while unused, from {@link
+   *     KvLimits#MIN_TTL_MILLIS} to {@link KvLimits#MAX_TTL_MILLIS}
+   * @param client the client's address as seen by its node; empty for a gateway's own session
    */
   record OpenSession(long ttlMillis, String client) implements Command {
     public OpenSession {
@@ -135,7 +140,7 @@ public sealed interface Command {
     }
   }
 
-  /** Keeps a session from expiring; every other command of the session does so too. */
+  /** Renews a session. Every other command in the session also renews it. */
   record KeepAlive() implements Command {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -143,7 +148,7 @@ public sealed interface Command {
     }
   }
 
-  /** Ends a session and forgets its results. */
+  /** Closes a session and discards its stored results. */
   record CloseSession() implements Command {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -152,8 +157,8 @@ public sealed interface Command {
   }
 
   /**
-   * Forgets the changes up to a revision, so that they can't be watched any more. Keys keep their
-   * values.
+   * Discards the history up to and including a revision, so that those changes can no longer be
+   * watched. Current values are not affected.
    */
   record Compact(long revision) implements Command {
 
@@ -164,11 +169,12 @@ public sealed interface Command {
   }
 
   /**
-   * Grants a lease. Keys that are put with it are deleted when nobody has renewed it for its ttl.
+   * Grants a lease. Keys attached to the lease are deleted if it is not renewed within its TTL.
    *
-   * @param id 0 to have one chosen
-   * @param client the client's address as its node sees it, by which leases are counted; empty if
-   *     it isn't known
+   * @param id the lease's id, or 0 to let the store choose one
+   * @param ttlMillis from {@link KvLimits#MIN_TTL_MILLIS} to {@link KvLimits#MAX_LEASE_TTL_MILLIS}
+   * @param client the client's address as seen by its node, used to limit leases per client; empty
+   *     if unknown
    */
   record GrantLease(long id, long ttlMillis, String client) implements Command {
     public GrantLease {
@@ -181,7 +187,7 @@ public sealed interface Command {
     }
   }
 
-  /** Begins the ttl of each of these leases anew, unless it has ended. */
+  /** Restarts the TTL of each of these leases that has not expired. */
   record RenewLeases(List<Long> ids) implements Command {
     private static final int MAX_ID_BYTES = 10;
 
@@ -200,7 +206,7 @@ public sealed interface Command {
     }
   }
 
-  /** Ends a lease at once, and deletes its keys. */
+  /** Revokes a lease immediately and deletes its keys. */
   record RevokeLease(long id) implements Command {
 
     @Override
@@ -209,7 +215,7 @@ public sealed interface Command {
     }
   }
 
-  /** A command that only nodes may send, most of them for the upkeep of the whole cluster. */
+  /** A command that only nodes may send. Most of these are for cluster maintenance. */
   sealed interface Internal extends Command {}
 
   /**
@@ -223,10 +229,10 @@ public sealed interface Command {
   }
 
   /**
-   * The state of the sending node's replica right after a slot, for the others to compare. Changes
-   * nothing.
+   * Reports the state of the sender's replica immediately after a slot, so that other replicas can
+   * compare it with theirs. Changes nothing.
    *
-   * @param fingerprint see {@code Agreement}
+   * @param fingerprint a hash of the state: see {@code ReplicaComparison}
    */
   record ReportState(long slot, long fingerprint) implements Internal {
 
@@ -236,7 +242,7 @@ public sealed interface Command {
     }
   }
 
-  /** Changes nothing but the log's time, so that leases end though nobody writes. */
+  /** Only advances the log's time, so that leases expire even if there are no writes. */
   record Tick() implements Internal {
 
     @Override
@@ -246,8 +252,8 @@ public sealed interface Command {
   }
 
   /**
-   * Replaces the users and roles, if nobody has changed them since: {@link AccessControl#revision}
-   * must be the one behind the present one.
+   * Replaces the users and roles, unless they were changed concurrently: the new {@link
+   * AccessControl#revision} must be the current one plus 1.
    */
   record SetAccess(AccessControl access) implements Internal {
     public SetAccess {
@@ -266,12 +272,12 @@ public sealed interface Command {
   }
 
   /**
-   * A client's command, with the one who sends it: see {@link AccessControl}. The node has found
-   * out who that is.
+   * A client's command together with its sender, whom the node has authenticated. See {@link
+   * AccessControl}.
    *
-   * @param choosesSession whether the client has named the command's session; if not, it is the
-   *     gateway's own, which clients may not name
-   * @param command none of {@link Internal}
+   * @param choosesSession true if the client specified the session; false if the command uses the
+   *     gateway's session, which clients may not specify
+   * @param command must not be {@link Internal}
    */
   record Authorized(Principal principal, boolean choosesSession, Command command)
       implements Internal {
@@ -303,11 +309,11 @@ public sealed interface Command {
   }
 
   /**
-   * Replaces the members of the cluster, all at once. The entry that holds it ends its epoch, even
-   * if the command itself has no effect: see {@code EntryCodec.endsEpoch}.
+   * Replaces all members of the cluster atomically. The entry that contains this command ends the
+   * epoch, even if the command itself has no effect: see {@code EntryCodec.endsEpoch}.
    *
-   * @param from the epoch whose members it replaces; in any other one it changes nothing
-   * @param members opaque here
+   * @param from the epoch whose members are replaced; in any other epoch the command has no effect
+   * @param members the encoded members, opaque to the store
    */
   record Configure(long from, byte[] members) implements Internal {
     public Configure {
@@ -326,20 +332,22 @@ public sealed interface Command {
   }
 
   /**
-   * The condition of a write. If it doesn't hold, the write changes nothing and is answered {@link
-   * Result.ConditionFailed}.
+   * The condition of a write. If it does not hold, the write changes nothing and its result is
+   * {@link Result.ConditionFailed}.
    */
   sealed interface Condition {
-    /** Always. */
+    /** Always holds. */
     record None() implements Condition {}
 
-    /** Only if the key's mod revision is this one. */
+    /**
+     * Holds if the key's mod revision equals {@code revision}; 0 matches a key that does not exist.
+     */
     record ModRevision(long revision) implements Condition {}
 
-    /** Only if the key doesn't exist. */
+    /** Holds if the key does not exist. */
     record Absent() implements Condition {}
 
-    /** Only if the key exists. */
+    /** Holds if the key exists. */
     record Present() implements Condition {}
 
     Condition NONE = new None();

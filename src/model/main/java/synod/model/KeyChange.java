@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * One change of a key. The changes of a transaction have one revision in common, in which a key
- * changes at most once. Keys and values are shared bytes: nobody writes to them.
+ * One change to a key. All changes made by a transaction share one revision, and a key changes at
+ * most once per revision. Key and value arrays are shared and must not be modified.
  *
  * @param value null if the key was deleted
  * @param createRevision the revision that created the key; 0 if it was deleted
- * @param version the key's version after it; 0 if it was deleted
- * @param lease the lease that the key belongs to after it; 0 for none
+ * @param version the key's version after the change; 0 if it was deleted
+ * @param lease the key's lease after the change; 0 for none
  */
 public record KeyChange(
     long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
@@ -18,7 +18,7 @@ public record KeyChange(
     Objects.requireNonNull(key, "key");
   }
 
-  /** One after which the key belongs to no lease. */
+  /** Creates a change that leaves the key without a lease. */
   public KeyChange(long revision, byte[] key, byte[] value, long createRevision, long version) {
     this(revision, key, value, createRevision, version, 0);
   }

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Keys that lie side by side in the order of their bytes, named as etcd names them. The bytes are
- * shared: nobody writes to them.
+ * A contiguous range of keys in unsigned byte order, specified as in etcd. The arrays are shared
+ * and must not be modified.
  *
- * @param key the first one
- * @param end the first key behind them; empty for {@code key} alone, a single zero byte for all
- *     keys from {@code key} on. A range that ends before it begins has no keys
+ * @param key the start of the range, inclusive
+ * @param end the end of the range, exclusive; empty for only {@code key}, or a single zero byte for
+ *     all keys from {@code key} on. A range that ends before it starts is empty
  */
 public record KeyRange(byte[] key, byte[] end) {
   private static final byte[] ONLY_KEY = {};
@@ -23,7 +23,7 @@ public record KeyRange(byte[] key, byte[] end) {
     Objects.requireNonNull(end, "end");
   }
 
-  /** One key alone. */
+  /** Returns the range that contains only this key. */
   public static KeyRange of(byte[] key) {
     return new KeyRange(key, ONLY_KEY);
   }
@@ -43,17 +43,17 @@ public record KeyRange(byte[] key, byte[] end) {
     return new KeyRange(first, end);
   }
 
-  /** Whether it has one key, whatever the store holds. */
+  /** Whether the range specifies a single key, whether or not that key exists. */
   public boolean isOneKey() {
     return end.length == 0;
   }
 
-  /** Whether it has all keys from the first on. */
+  /** Whether the range has no upper bound. */
   public boolean isOpen() {
     return Arrays.equals(end, NO_END);
   }
 
-  /** Whether it has no keys, whatever the store holds. */
+  /** Whether the range cannot contain any key. */
   public boolean isEmpty() {
     return !isOneKey() && !isOpen() && Arrays.compareUnsigned(end, key) <= 0;
   }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A set of keys, as the fewest ranges that have all of them. They are in order, apart from each
- * other, and none is {@link KeyRange#isOneKey}.
+ * A set of keys, represented by the smallest possible number of ranges. The ranges are sorted and
+ * disjoint, and none is {@link KeyRange#isOneKey}.
  */
 record KeyRangeSet(List<KeyRange> ranges) {
   private static final KeyRangeSet NONE = new KeyRangeSet(List.of());
@@ -16,7 +16,8 @@ record KeyRangeSet(List<KeyRange> ranges) {
   /** The set of all keys that the selected grants cover. */
   static KeyRangeSet of(
       List<AccessControl.Grant> grants, Predicate<AccessControl.Grant> isSelected) {
-    // Runs for each role that is decoded, where streams would allocate far more than its bytes.
+    // Avoids streams: this runs for each decoded role, and they would allocate far more than its
+    // size.
     List<KeyRange> sorted = new ArrayList<>();
     for (AccessControl.Grant grant : grants) {
       if (isSelected.test(grant) && !grant.range().isEmpty()) {
@@ -39,7 +40,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
     return new KeyRangeSet(List.copyOf(merged));
   }
 
-  /** The same range, named by the first key behind it though it may have only one key. */
+  /** Returns the same range with an explicit end, even if it contains only one key. */
   static KeyRange withEnd(KeyRange range) {
     return range.isOneKey()
         ? new KeyRange(range.key(), Arrays.copyOf(range.key(), range.key().length + 1))
@@ -50,7 +51,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
     return isOpen(end) || Arrays.compareUnsigned(end, key) >= 0;
   }
 
-  /** Whether a range with the first end has keys behind one with the second. */
+  /** Whether the first range end is greater than the second. */
   static boolean isBehind(byte[] end, byte[] other) {
     return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
   }
@@ -59,7 +60,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
     return end.length == 1 && end[0] == 0;
   }
 
-  /** The end of the range that has a key; null if none has it. */
+  /** Returns the end of the range that contains a key, or null if no range does. */
   byte[] endFrom(byte[] key) {
     int low = 0;
     int high = ranges.size();

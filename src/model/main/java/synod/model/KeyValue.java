@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A key with its value and metadata, as etcd has them.
+ * A key with its value and metadata, as in etcd.
  *
  * @param createRevision the revision that created the key
- * @param modRevision the revision of its latest change
- * @param version the number of changes since its creation, from 1
- * @param lease the lease that it belongs to; 0 for none
+ * @param modRevision the revision of the key's latest change
+ * @param version 1 when the key is created, and incremented by each change
+ * @param lease the id of the key's lease; 0 for none
  */
 public record KeyValue(
     byte[] key, byte[] value, long createRevision, long modRevision, long version, long lease) {
@@ -19,12 +19,12 @@ public record KeyValue(
     Objects.requireNonNull(value, "value");
   }
 
-  /** One without a lease. */
+  /** Creates an entry without a lease. */
   public KeyValue(byte[] key, byte[] value, long createRevision, long modRevision, long version) {
     this(key, value, createRevision, modRevision, version, 0);
   }
 
-  /** The value as text in UTF-8. */
+  /** Returns the value decoded as UTF-8. */
   public String text() {
     return new String(value, StandardCharsets.UTF_8);
   }

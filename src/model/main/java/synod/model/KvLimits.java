@@ -4,66 +4,73 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The limits of keys, values, lists, leases and sessions. A gateway checks every request against
- * them before it does anything else; each check returns the problem in one clear sentence, or
- * nothing. May be called from anywhere.
+ * The limits on keys, values, lists, leases and sessions. A gateway checks every request against
+ * them first. Each check returns a one-sentence description of the violation, or empty if there is
+ * none. Thread-safe.
  */
 public final class KvLimits {
-  /** A key has at least one byte and at most this many. */
+  /** Maximum size of a key in bytes. A key must not be empty. */
   public static final int MAX_KEY_BYTES = 4 * 1024;
 
-  /** A value has at most this many bytes; it may have none. */
+  /** Maximum size of a value in bytes. A value may be empty. */
   public static final int MAX_VALUE_BYTES = 3 * 512 * 1024;
 
-  /** The most keys in one page of a list; the least is one. */
+  /** Maximum number of entries in one page of a list. The minimum is 1. */
   public static final int MAX_LIST_LIMIT = 1_000;
 
-  /** A page ends before its keys and values exceed this many bytes, but not without an entry. */
+  /**
+   * Maximum total size of a page's keys and values in bytes, except that the first entry is always
+   * included.
+   */
   public static final int MAX_PAGE_BYTES = 1024 * 1024;
 
   /**
-   * The most comparisons, and the most steps of either kind, with those that they are nested in.
+   * Maximum number of comparisons, and of steps in either branch, counting those of enclosing
+   * transactions.
    */
   public static final int MAX_TRANSACTION_STEPS = 128;
 
-  /** A transaction with all that are nested in it has at most this many comparisons and steps. */
+  /**
+   * Maximum total number of comparisons and steps in a transaction, including nested transactions.
+   */
   public static final int MAX_NESTED_STEPS = 1_000;
 
-  /** The keys and values of a transaction have at most this many bytes together. */
+  /** Maximum total size of a transaction's keys and values in bytes. */
   public static final int MAX_TRANSACTION_BYTES = MAX_VALUE_BYTES;
 
-  /** The ranges that a transaction compares or deletes have at most this many keys. */
+  /** Maximum number of keys in the ranges that a transaction compares or deletes. */
   public static final int MAX_TRANSACTION_KEYS = 10_000;
 
-  /** Approximate limit on the bytes that are read for them. */
+  /** Approximate limit on the bytes read for the ranges that a transaction compares or deletes. */
   public static final int MAX_TRANSACTION_RANGE_BYTES = 16 * 1024 * 1024;
 
-  /** The shortest ttl of a session: the time that it stays open unused. */
+  /** Minimum TTL of a session or lease. A session's TTL is how long it stays open while unused. */
   public static final long MIN_TTL_MILLIS = 1_000;
 
-  /** The longest ttl of a session: a day. */
+  /** Maximum TTL of a session: one day. */
   public static final long MAX_TTL_MILLIS = 24 * 60 * 60 * 1_000;
 
-  /** The longest ttl of a lease: etcd's, some 285 years. The shortest is that of a session. */
+  /** Maximum TTL of a lease: about 285 years, as in etcd. */
   public static final long MAX_LEASE_TTL_MILLIS = 9_000_000_000_000L;
 
   /**
-   * A lease of this size takes no more keys. A key has its own bytes and 1 KiB for its record, so
-   * that some 10,000 fit. They are deleted with one entry, for which everybody waits, as in a
-   * transaction with {@link #MAX_TRANSACTION_KEYS}.
+   * The size in bytes at which a lease accepts no more keys. Each key counts as its length plus 1
+   * KiB for its record, so about 10,000 keys fit. The limit exists because a single log entry
+   * deletes all of a lease's keys, and blocks other commands meanwhile; compare {@link
+   * #MAX_TRANSACTION_KEYS}.
    */
   public static final int MAX_LEASE_SIZE = 10 * 1024 * 1024;
 
-  /** The longest address of a client, which is kept in memory with its leases. */
+  /** Maximum length of a client's address, which is kept in memory with its leases. */
   private static final int MAX_ADDRESS_LENGTH = 64;
 
-  /** The most leases that one command renews; the least is one. */
+  /** Maximum number of leases that one command renews. The minimum is 1. */
   public static final int MAX_RENEWALS = 1_000;
 
-  /** The list of members, with their addresses. */
+  /** Maximum encoded size of the list of members, including their addresses. */
   public static final int MAX_MEMBERS_BYTES = 64 * 1024;
 
-  /** A command's sequence number is at most this far above the one that it acknowledges. */
+  /** Maximum difference between a command's sequence number and the one that it acknowledges. */
   public static final int SESSION_WINDOW = 1024;
 
   /** Values up to this size are stored in their key's record, and count towards a lease's size. */
@@ -71,7 +78,7 @@ public final class KvLimits {
 
   private KvLimits() {}
 
-  /** The problem with a command, if there is one. */
+  /** Describes why a command is invalid; empty if it is valid. */
   public static Optional<String> check(Command command) {
     return command.accept(PROBLEM);
   }
@@ -188,7 +195,7 @@ public final class KvLimits {
         }
       };
 
-  /** The problem with a query, if there is one. */
+  /** Describes why a query is invalid; empty if it is valid. */
   public static Optional<String> check(Query query) {
     if (query instanceof Query.Get get) {
       return checkKey(get.key());
@@ -224,8 +231,8 @@ public final class KvLimits {
   }
 
   /**
-   * The problem with a command's sequence in its session, if there is one. The log refuses such
-   * commands too, with {@link Result.OutsideWindow}.
+   * Describes why a command's sequence numbers are invalid; empty if they are valid. The state
+   * machine also refuses such commands, with {@link Result.OutsideWindow}.
    */
   public static Optional<String> checkPlace(long sequence, long acknowledged) {
     if (inWindow(sequence, acknowledged)) {
@@ -277,8 +284,9 @@ public final class KvLimits {
   }
 
   /**
-   * Whether a command's numbers fit each other. It depends on nothing else, so that all copies of a
-   * command are judged alike wherever they stand in the log.
+   * Whether a command's sequence number is within the window after the one that it acknowledges.
+   * This depends on no state, so all copies of a command get the same answer wherever they are in
+   * the log.
    */
   public static boolean inWindow(long sequence, long acknowledged) {
     return acknowledged >= 0

@@ -3,17 +3,20 @@ package synod.model;
 import java.util.Objects;
 
 /**
- * The user in whose name a request is made: see {@link AccessControl}.
+ * The user on whose behalf a request is made: see {@link AccessControl}.
  *
- * @param user empty for {@link #NODE} and {@link #NOBODY}
- * @param since the {@link AccessControl.User#since} of the user that has shown a password. Whoever
- *     has the name later is somebody else
+ * @param user the user's name; empty for {@link #NODE} and {@link #NOBODY}
+ * @param since the user's {@link AccessControl.User#since} at login, which distinguishes the user
+ *     from a later one with the same name
  */
 public record Principal(String user, long since) {
-  /** A node, or whoever shows one of its own tokens. Users and roles don't restrict it. */
+  /**
+   * A node, or a client that presents one of the node's configured tokens. Roles do not restrict
+   * it.
+   */
   public static final Principal NODE = new Principal("", 0);
 
-  /** A client that has shown nothing. */
+  /** A client without credentials. */
   public static final Principal NOBODY = new Principal("", -1);
 
   public Principal {

@@ -9,10 +9,10 @@ import java.util.Objects;
 /** A read by a client. Reads don't go through the log. */
 public sealed interface Query {
   /**
-   * One key.
+   * Reads one key.
    *
-   * @param maxValueBytes a larger value isn't given, but answered with {@link LargeValue}; for
-   *     queries within a node alone, and no part of what is sent to another
+   * @param maxValueBytes if the value is larger, the answer is {@link LargeValue}; used only within
+   *     a node and not encoded
    */
   record Get(byte[] key, int maxValueBytes) implements Query {
     public Get {
@@ -25,15 +25,15 @@ public sealed interface Query {
   }
 
   /**
-   * The keys that begin with a prefix, in order of their bytes.
+   * Lists the keys with a prefix, in byte order. The fields {@code revision}, {@code keysOnly} and
+   * {@code within} are used only within a node and are not encoded.
    *
    * @param prefix empty for all keys
-   * @param after only keys behind this one; empty for no such bound
-   * @param limit at most this many, at least 1
-   * @param revision as of which, or {@link Range#PRESENT}; like the next, for queries within a node
-   *     alone, and no part of what is sent to another
-   * @param keysOnly whether to leave out the values, which are empty then
-   * @param within only keys of this range; like the two before, for queries within a node alone
+   * @param after an exclusive lower bound; empty for none
+   * @param limit the maximum number of keys, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
+   * @param revision the revision to read, or {@link Range#PRESENT}
+   * @param keysOnly whether to return empty values
+   * @param within restricts the keys to this range
    */
   record ListKeys(
       byte[] prefix, byte[] after, int limit, long revision, boolean keysOnly, KeyRange within)
@@ -50,15 +50,14 @@ public sealed interface Query {
   }
 
   /**
-   * The keys of a range as of a revision, with etcd's options. An answer is bounded in bytes and in
-   * the keys that it looks at: {@link RangeAnswer#next} tells how to go on.
+   * Reads a range of keys at a revision, with etcd's options. Each answer is limited in size and in
+   * the number of keys scanned; continue from {@link RangeAnswer#next}.
    *
-   * @param revision {@link #PRESENT}, or the one to read; 0 is that of a store before its first
-   *     change
-   * @param changes {@link #ALL_CHANGES}, or the number of this revision's first changes that are
-   *     seen: what a transaction saw in its middle
-   * @param maxBytes a larger part isn't given, but answered with {@link LargeValue}; for queries
-   *     within a node alone, and no part of what is sent to another
+   * @param revision the revision to read, or {@link #PRESENT}
+   * @param changes {@link #ALL_CHANGES}, or how many of that revision's changes are visible, to
+   *     reproduce what a step in a transaction saw
+   * @param maxBytes if the part is larger, the answer is {@link LargeValue}; used only within a
+   *     node and not encoded
    */
   record Range(Selection selection, long revision, int changes, int maxBytes) implements Query {
     public static final long PRESENT = -1;
@@ -78,13 +77,14 @@ public sealed interface Query {
   }
 
   /**
-   * The changes of keys that begin with a prefix, in the order of their revisions.
+   * Lists the changes to keys with a prefix, in revision order.
    *
    * @param prefix empty for all keys
-   * @param from only changes of this revision or later ones
-   * @param limit at most this many, at least 1
-   * @param withPrevious whether to tell the versions that the changes have ended; for queries
-   *     within a node alone, and no part of what is sent to another
+   * @param from the first revision to include, at least 1
+   * @param limit the maximum number of changes, from 1 to {@link KvLimits#MAX_LIST_LIMIT}; a
+   *     revision is never split
+   * @param withPrevious whether to return each key's previous version; used only within a node and
+   *     not encoded
    */
   record ListChanges(byte[] prefix, long from, int limit, boolean withPrevious) implements Query {
     public ListChanges {
@@ -97,11 +97,11 @@ public sealed interface Query {
   }
 
   /**
-   * The open sessions, in the order of their ids.
+   * Lists the open sessions, ordered by id.
    *
-   * @param client only those of this client; empty for all
-   * @param after only sessions behind this one; null for no such bound
-   * @param limit at most this many, at least 1
+   * @param client the address of the client whose sessions are listed; empty for all
+   * @param after an exclusive lower bound; null for none
+   * @param limit the maximum number of sessions, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
    */
   record ListSessions(String client, SessionId after, int limit) implements Query {
     public ListSessions {
@@ -110,10 +110,10 @@ public sealed interface Query {
   }
 
   /**
-   * A lease, with some of its keys in the order of their bytes.
+   * Reads a lease and a page of its keys, in byte order.
    *
-   * @param after only keys behind this one; empty for no such bound
-   * @param limit at most this many keys; 0 for none
+   * @param after an exclusive lower bound on the keys; empty for none
+   * @param limit the maximum number of keys, from 0 to {@link KvLimits#MAX_LIST_LIMIT}
    */
   record GetLease(long id, byte[] after, int limit) implements Query {
     public GetLease {
@@ -122,16 +122,16 @@ public sealed interface Query {
   }
 
   /**
-   * The open leases, in the order of their ids.
+   * Lists the open leases, ordered by id.
    *
-   * @param after only leases with a higher id; 0 for all
-   * @param limit at most this many, at least 1
+   * @param after an exclusive lower bound on the id; 0 for all
+   * @param limit the maximum number of leases, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
    */
   record ListLeases(long after, int limit) implements Query {}
 
-  /** An answer, as of one state of the store. */
+  /** The answer to a query, read from one consistent state of the store. */
   sealed interface Answer {
-    /** The store's revision that was seen. */
+    /** The store's revision when the query was answered. */
     long revision();
   }
 
@@ -141,14 +141,14 @@ public sealed interface Query {
   record KeyAnswer(KeyValue found, long revision) implements Answer {}
 
   /**
-   * A part of a range. All parts together have the first keys in the selection's order, with their
-   * own first ones.
+   * One part of a range. To get the first keys of the whole range, merge the entries of all parts
+   * in the selection's order.
    *
    * @param entries the first keys of this part, in the selection's order
-   * @param more whether the limit has cut keys off; never if only their number was asked for
-   * @param count the number of all keys in this part, whatever the limit and the bounds
-   * @param next the key from which the next part begins; null if this is the last one
-   * @param readAt the revision that was read, for the other parts
+   * @param more whether the limit excluded any keys; always false if only the count was requested
+   * @param count the number of keys in this part, regardless of the limit and the revision bounds
+   * @param next the key at which the next part starts; null if this is the last part
+   * @param readAt the revision that was read, at which the remaining parts must be read
    */
   record RangeAnswer(
       List<KeyValue> entries, boolean more, long count, byte[] next, long readAt, long revision)
@@ -175,23 +175,24 @@ public sealed interface Query {
   }
 
   /**
-   * The revision can't be read: it is compacted if it is below the oldest one, else it is in the
-   * future.
+   * The requested revision cannot be read. It has been compacted if it is below {@code oldest};
+   * otherwise it is in the future.
    *
-   * @param oldest the oldest revision that can be read
+   * @param oldest the oldest readable revision
    */
   record Unreadable(long oldest, long revision) implements Answer {}
 
-  /** The key's value, or the part of the range, is larger than was asked for. */
+  /** The value, or the part of the range, exceeds the size limit given in the query. */
   record LargeValue(long revision) implements Answer {}
 
   /**
-   * @param changes all that match from the revision asked for up to the one before {@code next}
-   * @param previous if asked for, the version that each of them has ended; null where there was
-   *     none, or where they would be too large
+   * @param changes all matching changes from the requested revision up to, but excluding, {@code
+   *     next}
+   * @param previous if requested, the key's previous version for each change; an element is null if
+   *     there was none or if the answer would be too large
    * @param next the revision to continue from
-   * @param compacted changes up to this revision are compacted; if the requested one is among them,
-   *     this holds no changes
+   * @param compacted the latest compacted revision; if the requested revision is not above it,
+   *     {@code changes} is empty
    */
   record ChangesAnswer(
       List<KeyChange> changes, List<KeyValue> previous, long next, long compacted, long revision)
@@ -209,9 +210,9 @@ public sealed interface Query {
   /**
    * An open session.
    *
-   * @param client the holder's address; empty for a gateway, or if it isn't known
-   * @param node the node whose gateway opened it; empty if it isn't known
-   * @param idleMillis the time since its last use, by the log's time
+   * @param client the holder's address; empty for a gateway's own session
+   * @param node the node whose gateway opened the session
+   * @param idleMillis the time since the session's last use, measured in log time
    */
   record OpenSession(SessionId id, String client, String node, long ttlMillis, long idleMillis) {}
 
@@ -227,7 +228,8 @@ public sealed interface Query {
   /**
    * An open lease.
    *
-   * @param remainingMillis the time until it ends unless it is renewed, by the log's time
+   * @param remainingMillis the time until the lease expires unless it is renewed, measured in log
+   *     time
    */
   record OpenLease(long id, long ttlMillis, long remainingMillis) {}
 
@@ -261,7 +263,7 @@ public sealed interface Query {
       entries = List.copyOf(entries);
     }
 
-    /** A page of the present revision. */
+    /** Creates a page that was read at the current revision. */
     public PageAnswer(List<KeyValue> entries, boolean more, long revision) {
       this(entries, more, revision, revision);
     }

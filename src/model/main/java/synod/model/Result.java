@@ -5,37 +5,38 @@ import java.util.List;
 /** The result of a command. Kept in the session table and returned to every retry. */
 public sealed interface Result {
   /**
-   * The write took place.
+   * The write was applied.
    *
-   * @param revision the store's revision that it made
-   * @param version the key's version after it; 0 after a delete
-   * @param previous the key's previous value, if it was requested and there was one; null otherwise
+   * @param revision the revision that the write created
+   * @param version the key's version after the write; 0 after a delete
+   * @param previous the key's previous value if it was requested and existed; otherwise null
    */
   record Applied(long revision, long version, KeyValue previous) implements Result {}
 
   /**
-   * There was nothing to delete, or a transaction was to keep the value or the lease of a key that
-   * doesn't exist; nothing changed.
+   * The key to delete does not exist, or a transaction tried to keep the value or lease of a key
+   * that does not exist. Nothing changed.
    */
   record NotFound() implements Result {}
 
   /**
-   * The condition didn't hold; nothing changed.
+   * The condition did not hold. Nothing changed.
    *
-   * @param modRevision the key's mod revision, 0 if it doesn't exist; for {@link Command.SetAccess}
-   *     the present {@link AccessControl#revision}
+   * @param modRevision the key's mod revision, or 0 if it does not exist; for {@link
+   *     Command.SetAccess}, the current {@link AccessControl#revision}
    */
   record ConditionFailed(long modRevision) implements Result {}
 
   /**
-   * A transaction's outcome. What it read isn't in it: {@link Transaction#reads} tells how to read
-   * it, for a retry as well.
+   * The outcome of a transaction. It does not contain the data that the transaction read; {@link
+   * Transaction#reads} returns the queries for that data, also after a retry.
    *
-   * @param revision the one that it made; the store's if it changed nothing
-   * @param changes the number of keys that it changed
-   * @param succeeded whether the comparisons held, for it and each nested transaction that was
-   *     reached, in their order
-   * @param deleted the number of keys that each {@link Transaction.Delete} deleted, in their order
+   * @param revision the revision that the transaction created, or the store's revision if it
+   *     changed nothing
+   * @param changes the number of keys changed
+   * @param succeeded whether the comparisons held, for the transaction and then for each nested
+   *     transaction that was reached, in order
+   * @param deleted the number of keys deleted by each {@link Transaction.Delete}, in order
    */
   record Transacted(long revision, int changes, List<Boolean> succeeded, List<Integer> deleted)
       implements Result {
@@ -46,10 +47,10 @@ public sealed interface Result {
   }
 
   /**
-   * A transaction was to read a revision that can't be read. Nothing changed.
+   * A transaction tried to read a compacted or future revision. Nothing changed.
    *
-   * @param oldest the oldest revision that could be read: older ones are compacted
-   * @param revision the store's: higher ones are in the future
+   * @param oldest the oldest readable revision
+   * @param revision the store's current revision
    */
   record Unreadable(long oldest, long revision) implements Result {}
 
@@ -61,19 +62,19 @@ public sealed interface Result {
   record RangeTooLarge() implements Result {}
 
   /**
-   * @param ttlMillis the ttl that the lease has
+   * @param ttlMillis the TTL that was granted
    */
   record LeaseGranted(long id, long ttlMillis) implements Result {}
 
-  /** There is a lease with this id already. Nothing changed. */
+  /** A lease with this id already exists. Nothing changed. */
   record LeaseExists() implements Result {}
 
   /** A limit on open leases is reached. Nothing changed. */
   record TooManyLeases() implements Result {}
 
   /**
-   * @param ttlsMillis for each lease that was to be renewed its ttl; 0 if it is unknown or has
-   *     ended
+   * @param ttlsMillis the TTL of each lease in the command, in order; 0 for a lease that is unknown
+   *     or has ended
    */
   record LeasesRenewed(List<Long> ttlsMillis) implements Result {
     public LeasesRenewed {
@@ -82,7 +83,8 @@ public sealed interface Result {
   }
 
   /**
-   * @param revision the one that deleted the lease's keys; the store's if it had none
+   * @param revision the revision that deleted the lease's keys, or the store's revision if it had
+   *     none
    */
   record LeaseRevoked(long revision) implements Result {}
 
@@ -90,14 +92,17 @@ public sealed interface Result {
   record LeaseNotFound() implements Result {}
 
   /**
-   * The lease has as many keys as can be deleted together: see {@link KvLimits#MAX_LEASE_SIZE}.
-   * Nothing changed.
+   * The lease has reached {@link KvLimits#MAX_LEASE_SIZE} and accepts no more keys. Nothing
+   * changed.
    */
   record LeaseFull() implements Result {}
 
   record SessionOpened(SessionId session, long ttlMillis) implements Result {}
 
-  /** {@link Command.KeepAlive} and {@link Command.CloseSession} are done. */
+  /**
+   * A command without any other result succeeded, such as {@link Command.KeepAlive} or {@link
+   * Command.CloseSession}.
+   */
   record Done() implements Result {}
 
   /**
@@ -116,40 +121,40 @@ public sealed interface Result {
   record TooManySessions() implements Result {}
 
   /**
-   * {@link Command.Compact} is done.
+   * {@link Command.Compact} succeeded.
    *
-   * @param compacted changes up to this revision can't be read any more
+   * @param compacted changes up to this revision can no longer be read
    */
   record Compacted(long compacted) implements Result {}
 
-  /** There is no such revision yet to compact. Nothing changed. */
+  /** The revision to compact is above the store's current {@code revision}. Nothing changed. */
   record FutureRevision(long revision) implements Result {}
 
   /**
-   * {@link Command.Configure} is done.
+   * {@link Command.Configure} succeeded.
    *
-   * @param epoch the one that begins behind it
+   * @param epoch the epoch that starts after the command's entry
    */
   record Configured(long epoch) implements Result {}
 
   /**
-   * The members were to be replaced in another epoch than the present one. Nothing changed.
+   * {@link Command.Configure} named an epoch other than the current one. Nothing changed.
    *
-   * @param epoch the one behind this command
+   * @param epoch the epoch after this command
    */
   record OtherEpoch(long epoch) implements Result {}
 
   /**
-   * The command's sequence isn't one of the {@link KvLimits#SESSION_WINDOW} after the acknowledged
-   * one that it carries. It changed nothing, and no retry of it ever will. Gateways refuse such
-   * commands before they are proposed.
+   * The command's sequence number is not within {@link KvLimits#SESSION_WINDOW} after the one that
+   * it acknowledges. Nothing changed, and a retry has the same result. Gateways refuse such
+   * commands before proposing them.
    */
   record OutsideWindow() implements Result {}
 
   /**
-   * Users and roles don't allow it. Nothing changed.
+   * The sender lacks permission. Nothing changed.
    *
-   * @param verdict why, as of the command's place in the log
+   * @param verdict the reason, as of the command's position in the log
    */
   record NotPermitted(AccessControl.Verdict verdict) implements Result {}
 }

@@ -7,10 +7,10 @@ import java.util.Objects;
 /**
  * A selection of keys from a range, with etcd's options.
  *
- * @param limit at most this many keys, the first ones in the order; 0 for no limit
+ * @param limit the maximum number of keys, taken from the start of the order; 0 for no limit
  * @param descending whether the order is reversed
- * @param modified only keys with such a mod revision
- * @param created only keys with such a create revision
+ * @param modified bounds on the keys' mod revisions
+ * @param created bounds on the keys' create revisions
  */
 public record Selection(
     KeyRange range,
@@ -28,14 +28,13 @@ public record Selection(
     Objects.requireNonNull(content, "content");
   }
 
-  /** All of a range, in the order of its keys. */
+  /** Selects a whole range, in key order. */
   public static Selection all(KeyRange range) {
     return new Selection(range, 0, Order.KEY, false, Bounds.NONE, Bounds.NONE, Content.ALL);
   }
 
   /**
-   * The order of the keys; those that are equal in it are in the order of their bytes. Stored by
-   * its place here.
+   * The sort order; ties are broken by the keys' bytes. The ordinals are part of the binary format.
    */
   public enum Order {
     KEY,
@@ -45,20 +44,20 @@ public record Selection(
     VALUE
   }
 
-  /** The parts of each key that an answer has. Stored by its place here. */
+  /** What an answer contains for each key. The ordinals are part of the binary format. */
   public enum Content {
     ALL,
     /**
-     * Everything but the values, which are empty. If they are what the keys are sorted by, they are
-     * there: without them the parts of a range couldn't be put in order.
+     * Keys and metadata, with empty values. Values are still returned when sorting by value,
+     * because they are needed to merge the parts of a range.
      */
     KEYS,
-    /** Only how many there are. */
+    /** Only the number of keys. */
     COUNT
   }
 
   /**
-   * Bounds of a revision, which may be equal to them.
+   * Inclusive bounds on a revision.
    *
    * @param min 0 for none
    * @param max 0 for none
@@ -71,7 +70,7 @@ public record Selection(
     }
   }
 
-  /** The order of the keys. */
+  /** Returns a comparator for this selection's sort order. */
   public Comparator<KeyValue> comparator() {
     Comparator<KeyValue> byKey = Comparator.comparing(KeyValue::key, Arrays::compareUnsigned);
     Comparator<KeyValue> first =

@@ -1,11 +1,11 @@
 package synod.model;
 
 /**
- * A session's id: the position in the log of the command that opened it, so that it is unique
+ * A session's id. It is the log position of the command that opened the session, so it is unique
  * without coordination.
  *
- * @param slot the slot of the log entry; in a store that was restored from a backup the slots go on
- *     from another number there: see {@code Renumbering}
+ * @param slot the slot of the log entry; in a store restored from a backup, an offset is added: see
+ *     {@code Renumbering}
  * @param index the command's position in that entry, from 0
  */
 public record SessionId(long slot, int index) implements Comparable<SessionId> {

@@ -9,14 +9,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Several steps that take place in one revision, or not at all, as in etcd. Which ones do is
- * decided by comparisons. Keys and values are shared bytes: nobody writes to them.
+ * A list of steps that are applied atomically in one revision, as in etcd. Comparisons decide which
+ * of two branches is taken. Key and value arrays are shared and must not be modified.
  *
- * <p>All comparisons, those of nested transactions too, are made before any step. The steps follow
- * in their order, and later ones see what earlier ones changed.
+ * <p>All comparisons, including those of nested transactions, are evaluated before any step. The
+ * steps are then applied in order, and each sees the changes of earlier steps.
  *
- * @param success the steps if all comparisons hold
- * @param failure the steps otherwise
+ * @param success the steps to apply if all comparisons hold
+ * @param failure the steps to apply otherwise
  */
 public record Transaction(List<Comparison> comparisons, List<Step> success, List<Step> failure) {
   public Transaction {
@@ -25,17 +25,20 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     failure = List.copyOf(failure);
   }
 
-  /** The part of a key that is compared. Stored by its place here. */
+  /** The field of a key that is compared. The ordinals are part of the binary format. */
   public enum Target {
     VERSION,
     CREATE_REVISION,
     MOD_REVISION,
     VALUE,
-    /** The key's lease, 0 for none. One that has ended is none, though its keys may still exist. */
+    /**
+     * The key's lease, or 0 for none. An expired lease counts as none, even if its keys still
+     * exist.
+     */
     LEASE
   }
 
-  /** The relation that a key's part must have to the given one. Stored by its place here. */
+  /** The comparison operator. The ordinals are part of the binary format. */
   public enum Relation {
     EQUAL,
     GREATER,
@@ -53,11 +56,11 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   }
 
   /**
-   * A comparison, which must hold for every key of its range. Of a missing key, and of a range
-   * without any, numbers are 0, and nothing holds for the value.
+   * A comparison that must hold for every key in its range. For a missing key or an empty range,
+   * numeric fields are 0 and value comparisons fail.
    *
-   * @param number what is compared, unless it is the value
-   * @param value what is compared if it is the value; else empty
+   * @param number the operand, unless the target is the value
+   * @param value the operand if the target is the value; otherwise empty
    */
   public record Comparison(
       KeyRange range, Target target, Relation relation, long number, byte[] value) {
@@ -84,14 +87,15 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     }
   }
 
-  /** A part of a transaction. */
+  /** One operation in a transaction. */
   public sealed interface Step {}
 
   /**
-   * Sets a key's value and lease. To keep either, the key must exist before the transaction.
+   * Sets a key's value and lease. To keep either unchanged, the key must exist before the
+   * transaction.
    *
-   * @param value null to keep the present one
-   * @param lease 0 for none; {@link #PRESENT_LEASE} to keep the present one
+   * @param value null to keep the current value
+   * @param lease 0 for none, or {@link #PRESENT_LEASE} to keep the current lease
    */
   public record Put(byte[] key, byte[] value, long lease, boolean wantPrevious) implements Step {
     public static final long PRESENT_LEASE = -1;
@@ -100,7 +104,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
       Objects.requireNonNull(key, "key");
     }
 
-    /** One after which the key belongs to no lease. */
+    /** Creates a put that leaves the key without a lease. */
     public Put(byte[] key, byte[] value, boolean wantPrevious) {
       this(key, value, 0, wantPrevious);
     }
@@ -142,14 +146,14 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     }
   }
 
-  /** Decides between further steps. */
+  /** A nested transaction. */
   public record Nested(Transaction transaction) implements Step {
     public Nested {
       Objects.requireNonNull(transaction, "transaction");
     }
   }
 
-  /** The number of its comparisons and steps, with those that are nested in it. */
+  /** The number of comparisons and steps, including nested ones. */
   public int size() {
     int size = comparisons.size() + success.size() + failure.size();
     for (List<Step> steps : List.of(success, failure)) {
@@ -160,7 +164,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     return size;
   }
 
-  /** The bytes of all its keys and values. */
+  /** The total size of all keys and values in bytes. */
   int payloadBytes() {
     int bytes = 0;
     for (Comparison comparison : comparisons) {
@@ -189,17 +193,17 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     return range.key().length + range.end().length;
   }
 
-  /** Whether it may put a key. */
+  /** Whether any branch puts a key. */
   public boolean mayPut() {
     return mayTake(Put.class::isInstance);
   }
 
-  /** Whether it may add a key to a lease. */
+  /** Whether any branch may attach a key to a lease. */
   public boolean mayJoinLease() {
     return mayTake(step -> step instanceof Put put && put.lease() > 0);
   }
 
-  /** Whether some way through it changes a key twice, for which it is refused. */
+  /** Whether any path through the transaction changes a key twice, which makes it invalid. */
   public boolean changesKeyTwice() {
     return TransactionCheck.changesKeyTwice(this);
   }
@@ -214,11 +218,11 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   }
 
   /**
-   * The queries that give what the steps have read, in their order: what was asked for with {@link
-   * Read}, and the previous versions of keys that were put or deleted. They can be answered as long
-   * as the revision isn't compacted, so that no answer is kept for retries.
+   * Returns the queries for the data that the steps read, in step order: the {@link Read} steps,
+   * and the previous versions requested by puts and deletes. The queries can be answered until the
+   * revision is compacted, so the data does not have to be stored for retries.
    *
-   * @param outcome this transaction's
+   * @param outcome the result of this transaction
    */
   public List<Query.Range> reads(Result.Transacted outcome) {
     List<Query.Range> queries = new ArrayList<>();
@@ -226,7 +230,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     return queries;
   }
 
-  /** Goes the way that a transaction has taken, and counts its changes. */
+  /** Follows the branches that a transaction took, and counts its changes. */
   private static final class Reads {
     private final Result.Transacted outcome;
     private final List<Query.Range> queries;

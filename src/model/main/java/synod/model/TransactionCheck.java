@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import synod.model.Transaction.Step;
 
 /**
- * The rules that a transaction keeps whatever the store holds. The one that matters to the state:
- * no way through a transaction puts a key twice, or puts and deletes it, so that a key changes at
- * most once in a revision. Deletes may overlap.
+ * Validates a transaction independently of the store's contents. The state machine relies on one of
+ * the rules: no path through a transaction puts a key twice, or both puts and deletes it, so a key
+ * changes at most once per revision. Deletes may overlap.
  */
 final class TransactionCheck {
   private TransactionCheck() {}
 
-  /** The problem with a transaction, if there is one. */
+  /** Describes why a transaction is invalid; empty if it is valid. */
   static Optional<String> check(Transaction transaction) {
     if (transaction.size() > KvLimits.MAX_NESTED_STEPS) {
       return Optional.of(
@@ -81,12 +81,12 @@ final class TransactionCheck {
     return checkSteps(((Transaction.Nested) step).transaction(), maxNested);
   }
 
-  /** The possible changes of one way's steps. */
+  /** The keys that the steps of one branch may change. */
   private static final class Touched {
     private final Set<ByteBuffer> puts = new HashSet<>();
     private final Set<KeyRange> deletes = new HashSet<>();
 
-    /** Whether no key of these steps is changed twice, together with those added before. */
+    /** Adds steps; returns false if they change a key twice, counting the steps added earlier. */
     boolean add(List<Step> steps) {
       for (Step step : steps) {
         Touched touched = new Touched();
@@ -95,7 +95,7 @@ final class TransactionCheck {
         } else if (step instanceof Transaction.Delete delete) {
           touched.deletes.add(delete.range());
         } else if (step instanceof Transaction.Nested nested) {
-          // Only one of both ways is taken, so they may have keys in common.
+          // Only one of the two branches is taken, so they may share keys.
           Touched other = new Touched();
           if (!touched.add(nested.transaction().success())
               || !other.add(nested.transaction().failure())) {
@@ -113,7 +113,7 @@ final class TransactionCheck {
       return true;
     }
 
-    /** Whether one of these changes has a key that others put. */
+    /** Whether any of these changes affects a key that {@code others} puts. */
     private boolean touches(Touched others) {
       return others.puts.stream()
           .anyMatch(

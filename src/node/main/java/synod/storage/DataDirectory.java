@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
 
   static final String ACCEPTOR = "acceptor";
 
-  /** Standings in which a missing acceptor's log can't have been lost. */
+  /** The standings in which a missing acceptor log does not indicate data loss. */
   private static final Set<Standing> MAY_LACK_LOG =
       EnumSet.of(Standing.UNFORMED, Standing.FORGOTTEN, Standing.LEARNER);
 
@@ -55,10 +55,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates the parent of the nodes' data directories; not the directories above it, which may be a
-   * mount point.
+   * Creates the parent of the nodes' data directories. Directories above it are not created,
+   * because they may be a mount point.
    *
-   * @throws StorageRefusedException if it can't be made
+   * @throws StorageRefusedException if it cannot be created
    */
   public static void makeParent(Path dataDirectory) {
     Path parent = dataDirectory.getParent();
@@ -153,10 +153,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the acceptor's log, once per process; the caller closes it before this directory. To be
-   * opened before the node's standing advances, so that a log that is missing is known as lost.
+   * Opens the acceptor's log, once per process. The caller must close it before this directory.
+   * Call this before the node's standing advances, so that a missing log is recognized as lost.
    *
-   * @throws StorageRefusedException if it is damaged or has lost writes
+   * @throws StorageRefusedException if the log is corrupt or has lost writes
    */
   public AcceptorStorage openAcceptor() {
     Path log = path.resolve(ACCEPTOR);
@@ -174,10 +174,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the learner's state; if the installation of a snapshot was interrupted, finishes it
-   * first. Once at a time; the caller closes it before this directory.
+   * Opens the learner's state, first completing an interrupted snapshot installation. Only one may
+   * be open at a time, and the caller must close it before this directory.
    *
-   * @throws StorageRefusedException if it is damaged or has lost what was flushed
+   * @throws StorageRefusedException if the state is corrupt or has lost flushed data
    */
   public StateStorage openState() {
     NativeLibrary.load(path);
@@ -216,7 +216,7 @@ public final class DataDirectory implements AutoCloseable {
    * Opens the state of a stopped node for reading. The directory is locked until the result is
    * closed.
    *
-   * @throws StorageRefusedException if the node runs, or there is no state to read
+   * @throws StorageRefusedException if the node is running, or there is no readable state
    */
   public static StateStorage openStateReadOnly(Path path) {
     Path database = path.resolve(StateStorage.DIRECTORY);

@@ -33,7 +33,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     /** The last slot applied. */
     long applied();
 
-    /** Closes the state, runs a task, and opens the state that is there then. */
+    /** Closes the state, runs a task, and then opens whichever state is on disk. */
     void replace(Runnable meanwhile);
   }
 
@@ -44,7 +44,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   /** Used by the worker thread only. */
   private final RateLimiter rate;
 
-  /** Guarded by itself: its calls belong to one thread at a time. */
+  /** Guarded by its own monitor, because it is not thread-safe. */
   private final IncomingSnapshot incoming;
 
   private final ExecutorService worker;
@@ -53,9 +53,10 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   private volatile boolean taking;
 
   /**
-   * @param afterBytes of the log, applied since the last snapshot, make the next one due
-   * @param rate limit on the rate at which parts of a fetched snapshot are written; the learner
-   *     requests no more until they are
+   * @param afterBytes the number of log bytes applied since the last snapshot at which the next one
+   *     is due
+   * @param rate limits how fast parts of a fetched snapshot are written; the learner requests more
+   *     only after they have been written
    */
   DiskSnapshots(
       String node,

@@ -33,8 +33,8 @@ public final class DiskStorage implements NodeStorage {
   private final long commitBytes;
 
   /**
-   * Replaced with each installed snapshot, and after a write that failed for want of a resource.
-   * Used by the learner only. Null while its files can't be opened.
+   * Replaced when a snapshot is installed, and after a write has failed for lack of a resource.
+   * Used only by the learner. Null while its files cannot be opened.
    */
   private OpenState state;
 
@@ -44,10 +44,10 @@ public final class DiskStorage implements NodeStorage {
   private volatile AcceptorLogWriter.Listener onWrite = (writes, records, nanos) -> {};
 
   /**
-   * Blocks.
+   * Opens the configured data directory. Blocks.
    *
    * @throws synod.storage.file.StorageRefusedException if the directory belongs to another node or
-   *     cluster, is in use, or can't be read
+   *     cluster, is in use, or cannot be read
    */
   public DiskStorage(NodeConfig config) {
     directory =
@@ -109,8 +109,7 @@ public final class DiskStorage implements NodeStorage {
   }
 
   /**
-   * @param listener called once, on another thread, when a write has failed: no later one will be
-   *     made
+   * @param listener called once, on another thread, when a write fails; no further writes are made
    */
   public void onFailure(Consumer<Throwable> listener) {
     onFailure = listener;
@@ -224,7 +223,7 @@ public final class DiskStorage implements NodeStorage {
     return space.measure();
   }
 
-  /** Writes that wait for the disk. Any thread may ask. */
+  /** The number of queued writes. Thread-safe. */
   public int writesQueued() {
     return writer.depth();
   }

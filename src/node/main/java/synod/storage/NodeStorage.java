@@ -24,7 +24,7 @@ public interface NodeStorage {
    */
   String disk();
 
-  /** The acceptor's log. To be read by that role only, after a {@link #barrier}. */
+  /** The acceptor's log. Only the acceptor may read it, and only after a {@link #barrier}. */
   AcceptorLog acceptorLog();
 
   /** The highest round that this node's proposer has used. */
@@ -34,10 +34,10 @@ public interface NodeStorage {
   Map<String, DiskHistory> histories();
 
   /**
-   * Writes records as one atomic batch, after all earlier ones. Doesn't block.
+   * Writes records as one atomic batch, after all earlier writes. Does not block.
    *
-   * @param onDurable called on another thread when they are on disk; never, if this or an earlier
-   *     write failed
+   * @param onDurable called on another thread once the records are on disk; not called if this or
+   *     an earlier write fails
    */
   void write(List<DurableRecord> records, Runnable onDurable);
 
@@ -47,19 +47,20 @@ public interface NodeStorage {
   void barrier(Runnable onEnd);
 
   /**
-   * The learner's state. To be used by its actor only, which calls this again after a {@link
-   * synod.storage.file.TransientStorageFailure} and after {@link SnapshotStore#install}, which
-   * replaces the state. After a failure the state may lack the latest commits, as after a crash of
-   * the process: nothing that was read from it before may be used with it. May block.
+   * The learner's state, for use by the learner's actor only. The actor must call this again after
+   * {@link SnapshotStore#install}, which replaces the state, and after a {@link
+   * synod.storage.file.TransientStorageFailure}. After a failure the state may lack the latest
+   * commits, as after a process crash, so anything read from it earlier must be discarded. May
+   * block.
    *
-   * @throws synod.storage.file.TransientStorageFailure if its files can't be opened now
+   * @throws synod.storage.file.TransientStorageFailure if its files cannot be opened at present
    */
   OrderedStore state();
 
   /** The snapshots of {@link #state}. To be used by the learner's actor only. */
   SnapshotStore snapshots();
 
-  /** The free space on the disk, and the node's own use of it. Blocks. */
+  /** Measures the free disk space and the space that this node uses. Blocks. */
   DiskUse diskUse();
 
   /** Writes all buffered data and releases the data directory. Blocks. */

@@ -7,48 +7,48 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.WriteBuffer;
 
 /**
- * The learner's state while its database is open: the database, with a write buffer and a read
- * cache in front of it.
+ * The learner's open database, with a write buffer and a read cache in front of it.
  *
- * <p>Invariant: all that is in memory of the state was read from the database since it was opened,
- * or is to be written to it. A database may hold less when it is opened anew than it had taken
- * before. So the three are opened together and thrown away together, and after a failed write none
- * of them is used again.
+ * <p>Invariant: all state in memory was either read from the database since it was opened, or is
+ * waiting to be written to it. A reopened database may have lost writes that it had accepted, so
+ * the database, buffer and cache are opened and discarded together, and none is used after a failed
+ * write.
  *
- * <p>Belongs to the learner.
+ * <p>Used only by the learner.
  */
 final class OpenState implements AutoCloseable {
-  /** Heap for the read cache: some 40,000 records with small values. */
+  /** The heap size of the read cache: about 40,000 records with small values. */
   private static final int CACHE_BYTES = 8 << 20;
 
   private final StateStorage database;
   private final WriteBuffer buffer;
 
   /**
-   * @param database closed with this
-   * @param commitBytes size of the write buffer
+   * @param database closed when this object is closed
+   * @param commitBytes the size of the write buffer
    */
   OpenState(StateStorage database, long commitBytes) {
     this.database = database;
     this.buffer = new WriteBuffer(new CachingStore(database, CACHE_BYTES), commitBytes);
   }
 
-  /** The state, with commits that aren't written yet. Not to be used once this is closed. */
+  /** The state, including buffered commits. Must not be used after this object is closed. */
   OrderedStore store() {
     return buffer;
   }
 
   /**
-   * Whether a write failed for want of a resource: the state has to be opened anew, and may then
-   * lack the latest commits, as after a crash of the process.
+   * Whether a write failed for lack of a resource. The state must then be reopened and may lack the
+   * latest commits, as after a process crash.
    *
-   * @throws synod.storage.file.StorageFailure if a write failed otherwise, which is final
+   * @throws synod.storage.file.StorageFailure if a write failed for another reason, which is
+   *     permanent
    */
   boolean hasFailed() {
     return database.hasFailed() || buffer.hasFailed();
   }
 
-  /** Pins the files that hold every commit up to now, which is durable. */
+  /** Makes all commits durable and pins the files that contain them. */
   PinnedFiles pin() {
     buffer.flush();
     return database.pin();
@@ -60,7 +60,7 @@ final class OpenState implements AutoCloseable {
     database.dropDeleted();
   }
 
-  /** Closes it after a failed write, without another one. */
+  /** Closes the state after a failed write, without attempting another write. */
   void discard() {
     database.close();
   }

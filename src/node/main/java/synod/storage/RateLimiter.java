@@ -1,8 +1,8 @@
 package synod.storage;
 
-/** Limits the rate of some work: tells how long to pause after each piece. */
+/** Limits throughput by computing how long to pause after each unit of work. */
 final class RateLimiter {
-  /** The time that may be caught up, so that a late wake-up doesn't lower the rate. */
+  /** How much lost time may be made up, so that a late wake-up does not lower the rate. */
   private static final long SLACK_NANOS = 50_000_000;
 
   private final long bytesPerSecond;
@@ -15,9 +15,9 @@ final class RateLimiter {
   }
 
   /**
-   * @param bytes that were processed
-   * @param now in nanoseconds
-   * @return the pause in nanoseconds; none if 0 or less
+   * @param bytes the number of bytes just processed
+   * @param now the current time in nanoseconds
+   * @return the pause in nanoseconds; 0 or less for none
    */
   long pause(int bytes, long now) {
     dueAt = Math.max(dueAt, now - SLACK_NANOS) + bytes * 1_000_000_000L / bytesPerSecond;

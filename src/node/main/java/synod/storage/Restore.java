@@ -32,7 +32,7 @@ import synod.store.Renumbering;
 public final class Restore {
   private static final String MARKER = "RESTORING";
 
-  /** Files that don't mean that a node has run here. */
+  /** Files whose presence does not imply that a node has run in the directory. */
   private static final Set<String> HARMLESS =
       Set.of("LOCK", MARKER + ".tmp", "native", "lost+found");
 
@@ -76,7 +76,7 @@ public final class Restore {
   }
 
   /**
-   * @param step called before each step with its name; for tests, which throw there
+   * @param step called with each step's name before it runs, so that tests can inject failures
    */
   static void into(
       Path data,

@@ -27,12 +27,15 @@ import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Serves clients at one node: batches their requests for the leader, retries them across leader
- * changes with the same session and sequence, and answers with results from its own node's learner.
+ * Serves the clients of one node. It batches their requests for the leader, retries them across
+ * leader changes with the same session and sequence number, and answers with results from the local
+ * learner.
  *
- * <p>Guarantees: each request is answered once, within its timeout; {@link Outcome.Refused} only if
- * the request was never sent; a retried write is applied at most once. Deterministic, and belongs
- * to one thread; time is passed in, as nanoseconds of any monotonic clock.
+ * <p>Each request is answered exactly once, within its timeout. The answer is {@link
+ * Outcome.Refused} only if the request was never sent, and a retried write is applied at most once.
+ *
+ * <p>Deterministic and not thread-safe. The caller passes in the time, in nanoseconds of any
+ * monotonic clock.
  */
 public final class Gateway {
   /**
@@ -44,10 +47,10 @@ public final class Gateway {
   /** Limit on rounds of linearizable reads in flight to the leader. */
   static final int MAX_READ_ROUNDS = 2;
 
-  /** Limit on the timeout of a request; longer ones are cut. */
+  /** Maximum timeout of a request; longer timeouts are reduced to this. */
   static final long MAX_TIMEOUT_MILLIS = 3_600_000;
 
-  /** The ttl of the session for clients without one, by the log's time. */
+  /** The TTL, in log time, of the gateway's own session, which serves clients that have none. */
   static final long SESSION_TTL_MILLIS = 600_000;
 
   /** Receives a gateway's messages and replies. */
@@ -59,7 +62,7 @@ public final class Gateway {
     void read(LocalRead read);
 
     /**
-     * @param handle as given with the request
+     * @param handle the handle that was passed with the request
      */
     void reply(long handle, Outcome outcome);
 
@@ -71,13 +74,13 @@ public final class Gateway {
   }
 
   /**
-   * Queries for this node's learner, which answers them together.
+   * Queries that the local learner answers together.
    *
-   * @param id increases within a gateway's incarnation; a retry carries the same one and replaces
-   *     the first
-   * @param minSlot answer once this slot is applied
-   * @param minRevision answer once the store has reached this revision
-   * @param deadline the time, by the gateway's clock, from which nobody waits for the answer
+   * @param id increases within a gateway's incarnation; a retry has the same id and replaces the
+   *     earlier attempt
+   * @param minSlot the slot that must be applied before answering
+   * @param minRevision the revision that the store must reach before answering
+   * @param deadline the time, on the gateway's clock, after which the answer is no longer needed
    */
   public record LocalRead(
       long incarnation,
@@ -126,10 +129,10 @@ public final class Gateway {
 
   private final TreeMap<Long, ReadRound> readRounds = new TreeMap<>();
 
-  /** Nodes whose disk quota is used up; while there are any, puts are refused. */
+  /** The nodes that have exceeded their disk quota. Puts are refused while there are any. */
   private Set<String> overQuota = Set.of();
 
-  /** The session for clients without one; null while it is not open. */
+  /** The gateway's own session, for clients that have none; null while it is not open. */
   private SessionId session;
 
   private boolean opening;
@@ -173,7 +176,10 @@ public final class Gateway {
   private static final class Write extends Pending {
     final Command command;
 
-    /** The client's, or the gateway's once it is submitted. */
+    /**
+     * The position in the client's session, or in the gateway's session once the write is
+     * submitted.
+     */
     Request.Stamp stamp;
 
     final boolean inOwnSession;
@@ -237,7 +243,7 @@ public final class Gateway {
     final long id;
     final byte[] commands;
 
-    /** Tags of its commands that are neither answered nor given up. */
+    /** The tags of this submission's commands that have been neither answered nor abandoned. */
     final TreeSet<Long> tags;
 
     Submission(long id, byte[] commands, TreeSet<Long> tags, PaxosSettings settings, long now) {
@@ -284,9 +290,9 @@ public final class Gateway {
   }
 
   /**
-   * Takes a request. Call {@link #flush} when no more are at hand.
+   * Accepts a request. Call {@link #flush} after the last request that is currently available.
    *
-   * @param handle returned with the one reply; not negative, and never used twice
+   * @param handle returned with the reply; must be unique and not negative
    */
   public void request(long handle, Request request, long now) {
     Optional<String> problem = problemWith(request);
@@ -332,12 +338,17 @@ public final class Gateway {
     }
   }
 
-  /** Names the nodes whose disk quota is used up, in the order in which they are shown. */
+  /**
+   * Sets the nodes that have exceeded their disk quota, in the order in which refusals list them.
+   */
   public void overQuota(Set<String> nodes) {
     overQuota = nodes;
   }
 
-  /** Whether an operation makes the store larger for good; log entries are trimmed again. */
+  /**
+   * Whether an operation grows the store permanently. Log entries do not count, because they are
+   * trimmed.
+   */
   private static boolean adds(Operation operation) {
     return operation instanceof Operation.Write write && adds(write.command());
   }
@@ -489,7 +500,7 @@ public final class Gateway {
     }
   }
 
-  /** The learner will never be able to answer one {@link LocalRead}. */
+  /** Handles the learner's report that it can never answer a {@link LocalRead}. */
   public void readRefused(long id, String reason) {
     ReadRound round = readRounds.remove(id);
     if (round != null) {
@@ -499,14 +510,14 @@ public final class Gateway {
   }
 
   /**
-   * This gateway has missed results: it submits its commands again, and gets the results from their
-   * sessions.
+   * Handles the loss of results by resubmitting the commands, whose sessions still store the
+   * results.
    */
   public void resultsLost() {
     submissions.values().forEach(this::submit);
   }
 
-  /** The learner has also lost its queries. */
+  /** Handles a restart of the learner, which loses pending queries as well as results. */
   public void learnerRestarted() {
     resultsLost();
     readRounds.values().stream()
@@ -523,7 +534,7 @@ public final class Gateway {
     pending.done = true;
   }
 
-  /** A write's result is known, or nobody waits for it any more. */
+  /** Stops tracking a write whose result is known or no longer needed. */
   private void forget(long tag, Write write) {
     sent.remove(tag);
     write.submission.tags.remove(tag);
@@ -548,7 +559,10 @@ public final class Gateway {
         || (!arrivedReads.isEmpty() && mayAskLeader());
   }
 
-  /** Reads that already wait for the replica, some of them for long, don't count. */
+  /**
+   * Reads that are already waiting for the replica, possibly for a long time, do not count towards
+   * the limit.
+   */
   private boolean mayAskLeader() {
     return readRounds.values().stream().filter(round -> round.local == null).count()
         < MAX_READ_ROUNDS;
@@ -615,7 +629,10 @@ public final class Gateway {
     return true;
   }
 
-  /** The next write that may be sent, with its place in a session; null if there is none. */
+  /**
+   * Returns the next write that may be sent, with its session and sequence number; null if there is
+   * none.
+   */
   private Write nextWrite(long now) {
     Write write = stamped.poll();
     if (write != null || unstamped.isEmpty() || session == null) {
@@ -631,7 +648,7 @@ public final class Gateway {
     return write;
   }
 
-  /** Whether the gateway's session may number one more write. */
+  /** Whether the window of the gateway's session has room for another write. */
   private boolean hasRoom() {
     return outstanding.isEmpty()
         || lastSequence + 1 - outstanding.first() < KvLimits.SESSION_WINDOW;

@@ -22,11 +22,11 @@ import synod.store.mvcc.History;
 import synod.store.mvcc.KeyRecord;
 
 /**
- * Foretells whether the state machine may have to wait for the disk, so that its owner can have
- * that done on another thread. May say so without need, but never the other way round.
+ * Predicts whether the state machine may block on the disk, so that the caller can move the work to
+ * another thread. It may give false positives, but never false negatives.
  */
 final class BlockingPredictor {
-  /** Entries above this many bytes keep a thread busy for as long as a short wait would. */
+  /** Entries larger than this many bytes take as long to apply as a short disk access. */
   private static final long MAX_BYTES = 64 << 10;
 
   private final OrderedStore store;
@@ -72,7 +72,7 @@ final class BlockingPredictor {
   }
 
   /**
-   * @param entries that would be applied next
+   * @param entries the next entries to apply
    */
   boolean mayBlock(List<byte[]> entries) {
     long bytes = 0;
@@ -98,9 +98,10 @@ final class BlockingPredictor {
   }
 
   /**
-   * Whether an entry with this time may end a lease.
+   * Whether an entry with this timestamp may expire a lease.
    *
-   * @param withOthers others come with it, which may grant that lease
+   * @param withOthers whether the entry is applied together with other entries, which may grant
+   *     that lease
    */
   private boolean endsLeases(long timestamp, boolean withOthers) {
     long last = leases.logTime();
@@ -134,7 +135,7 @@ final class BlockingPredictor {
     return false;
   }
 
-  /** Whether a command may read records from the disk, besides those of its session. */
+  /** Determines whether a command may read records from disk, other than its session's records. */
   private final class Reads implements Command.Visitor<Boolean> {
     @Override
     public Boolean put(Command.Put put) {
@@ -229,7 +230,7 @@ final class BlockingPredictor {
 
     @Override
     public Boolean authorized(Command.Authorized authorized) {
-      // Renewing a lease or adding a key to it takes rights to the keys that it has already.
+      // Renewing a lease or attaching a key to it requires permission on its existing keys.
       boolean readsLease =
           !authorized.principal().equals(Principal.NODE)
               && (authorized.command() instanceof Command.RenewLeases

@@ -8,20 +8,20 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * The mark in a replica's store that its state is damaged, with the reason: after a restart it must
- * not be served either. Not part of the replicated state, so a state fetched from another node
- * comes without it.
+ * A record in a replica's store that marks its state as corrupt and gives the reason, so that the
+ * state is not served after a restart either. It is not replicated, so a state fetched from another
+ * node does not contain it.
  */
 public final class DamageMark {
   private DamageMark() {}
 
-  /** Why the state must not be served, if it must not. */
+  /** Returns why the state must not be served; empty if it is not marked. */
   public static Optional<String> read(OrderedStore store) {
     return Optional.ofNullable(store.get(StoreKeys.damage()))
         .map(reason -> new String(reason, UTF_8));
   }
 
-  /** Durable on return. */
+  /** Marks the state. The mark is durable when this method returns. */
   public static void write(OrderedStore store, String reason) {
     store.commit(List.of(new OrderedStore.Change(StoreKeys.damage(), reason.getBytes(UTF_8))));
     store.flush();

@@ -8,12 +8,12 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * The members that decide on the slots from one on: {@link Command.Configure} begins the next
+ * A set of members and the first slot that they decide. {@link Command.Configure} starts the next
  * epoch.
  *
- * @param number 0 while the members are those that the cluster was formed with
- * @param from the first slot that they decide on
- * @param members opaque here; empty in epoch 0
+ * @param number 0 for the members that formed the cluster
+ * @param from the epoch's first slot
+ * @param members the encoded members, opaque to the store; empty in epoch 0
  */
 public record Epoch(long number, long from, byte[] members) {
   private static final int VERSION = 1;

@@ -36,36 +36,35 @@ import synod.store.mvcc.Ranges;
 import synod.store.mvcc.RunningTransaction;
 
 /**
- * The replicated state machine: applies the log's entries in order, each once, to the keys, leases
- * and sessions in a store. Its state is a function of the entries alone, so that all replicas have
- * the same state after the same slot, however the entries were grouped and however often a replica
- * restarted.
+ * The replicated state machine. It applies each log entry once, in order, to the keys, leases and
+ * sessions in a store. The state depends only on the entries, so all replicas have the same state
+ * after the same slot, regardless of how the entries were grouped or how often a replica restarted.
  *
- * <p>Revisions are etcd's: each command that changes keys makes the next one; a failed condition or
- * the delete of nothing makes none.
+ * <p>Revisions work as in etcd: each command that changes keys creates the next revision. A failed
+ * condition or the deletion of a missing key creates none.
  *
- * <p>Sessions: a retry of an applied command is not applied again; it gets the first attempt's
- * result. A command of a session that is unknown, expired or closed is never applied. Sessions
- * expire by the log's time, which entries carry and which goes up by at most {@link
- * LogClock#MAX_STEP_MILLIS} with each; a no-op doesn't move it. Closing a session deletes its
- * results, including that of the close: a retry of {@link Command.CloseSession} is answered {@link
- * Result.SessionExpired}, which to its client is as good as {@link Result.Done}.
+ * <p>A retry of an applied command is not applied again; it gets the result of the first attempt. A
+ * command whose session is unknown, expired or closed is never applied. Sessions expire in log
+ * time, which is carried by the entries and advances by at most {@link LogClock#MAX_STEP_MILLIS}
+ * per entry; a no-op does not advance it. Closing a session deletes its results, including the
+ * result of closing it, so a retry of {@link Command.CloseSession} gets {@link
+ * Result.SessionExpired}, which the client treats like {@link Result.Done}.
  *
- * <p>For one thread at a time; calls block on the store unless {@link #mayBlock} says otherwise.
- * Once a method that changes the state has thrown (but for a wrong first slot), the object can't be
- * used any more; a new one on the same store continues from the last commit.
- *
- * <p>The {@link FormatVersion} determines which commands the log may hold.
+ * <p>Not thread-safe. Calls may block on the store unless {@link #mayBlock} returns false. After a
+ * method that changes the state has thrown (except for a wrong first slot), the instance is
+ * unusable; a new instance on the same store continues from the last commit.
  */
 public final class KvStateMachine {
 
-  /** From here on the changes of a run of entries are committed before it ends. */
+  /**
+   * Once uncommitted changes exceed this size, they are committed before the next entry is applied.
+   */
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
 
   /**
-   * The number of a lease's keys that a client must be allowed to write to renew it or to add
-   * another key. Whoever can't end a lease mustn't fill it, either; that some of its keys are
-   * looked at is enough, since each of them was added in this way.
+   * The number of a lease's keys for which write permission is checked when a client renews the
+   * lease or attaches a key to it. A client that may not revoke a lease must not fill it either.
+   * Checking some keys is enough, because each key passed the same check when it was attached.
    */
   private static final int JOINED = 16;
 
@@ -92,7 +91,7 @@ public final class KvStateMachine {
   private final Command.Visitor<Result> effect = new Effect();
   private AccessControl access;
 
-  /** The one whose command is being applied. */
+  /** The sender of the command being applied. */
   private Principal principal = Principal.NODE;
 
   private long applied;
@@ -101,7 +100,7 @@ public final class KvStateMachine {
   private int version;
   private Epoch epoch;
 
-  /** Those of the next epoch, if the entry being applied has replaced them; null otherwise. */
+  /** The members of the next epoch if the current entry has replaced them; otherwise null. */
   private byte[] nextMembers;
 
   /** The bytes of results that the current call of {@link #apply} may still return. */
@@ -110,9 +109,9 @@ public final class KvStateMachine {
   private boolean failed;
 
   /**
-   * Loads what the store holds; a new store is at slot 0 and revision 1.
+   * Loads the state from a store. A new store is at slot 0 and revision 1.
    *
-   * @throws CodecException if the store holds something else, or in a format that isn't known here
+   * @throws CodecException if the stored state is malformed or has an unsupported format
    */
   public KvStateMachine(OrderedStore store) {
     this(store, FormatVersion.LATEST);
@@ -147,16 +146,17 @@ public final class KvStateMachine {
   }
 
   /**
-   * Applies chosen entries and commits their changes atomically, with the entries themselves and
-   * the applied slot; if they are many, in several commits between entries. A commit needn't be
-   * durable before {@link OrderedStore#flush()}.
+   * Applies chosen entries, and commits their changes atomically together with the entries and the
+   * applied slot. Large runs are split into several commits at entry boundaries. A commit may not
+   * be durable until {@link OrderedStore#flush()}.
    *
-   * @param firstSlot the first entry's slot, the one after {@link #applied()}
-   * @param entries of consecutive slots, as made by {@link EntryCodec}; shared, never written to
-   * @return the results of all commands, in the log's order
-   * @throws IllegalStateException if {@code firstSlot} isn't the next one; nothing changed
-   * @throws CodecException if an entry can't be read. All replicas see the same bytes, so none can
-   *     go on: skipping it would split those that can read it from those that can't
+   * @param firstSlot the first entry's slot, which must be {@link #applied()} + 1
+   * @param entries the entries of consecutive slots, encoded by {@link EntryCodec}; shared and
+   *     never modified
+   * @return the results of all commands, in log order
+   * @throws IllegalStateException if {@code firstSlot} is not the next slot; nothing has changed
+   * @throws CodecException if an entry cannot be decoded. It must not be skipped, because replicas
+   *     that can decode it would diverge from those that cannot
    */
   public List<AppliedCommand> apply(long firstSlot, List<byte[]> entries) {
     return apply(firstSlot, entries, origin -> true, Long.MAX_VALUE);
@@ -205,10 +205,9 @@ public final class KvStateMachine {
   }
 
   /**
-   * Whether {@link #apply} may block on the disk for these entries, or take long. If not, it is as
-   * quick as memory.
+   * Whether {@link #apply} may block on the disk or take long for these entries.
    *
-   * @param entries those behind {@link #applied()}
+   * @param entries the entries after {@link #applied()}
    */
   public boolean mayBlock(List<byte[]> entries) {
     return forecast.mayBlock(entries);
@@ -241,22 +240,22 @@ public final class KvStateMachine {
   }
 
   /**
-   * The log's time in milliseconds, by which sessions and leases end; below 0 before the first
-   * entry.
+   * The log time in milliseconds, which determines when sessions and leases expire; negative before
+   * the first entry.
    */
   public long logTime() {
     return logTime;
   }
 
   /**
-   * The log's time after which the next lease ends, unless it is renewed; the greatest number if
-   * there is no lease.
+   * The log time after which the next lease expires unless it is renewed; {@link Long#MAX_VALUE} if
+   * there are no leases.
    */
   public long nextLeaseEnd() {
     return leases.nextEnd();
   }
 
-  /** The format version that the log was raised to: see {@link FormatVersion}. */
+  /** The cluster's current {@link FormatVersion}. */
   public int version() {
     return version;
   }
@@ -297,10 +296,10 @@ public final class KvStateMachine {
   }
 
   /**
-   * Continues a scrub by about this many bytes: it verifies that the store holds exactly the state
-   * that the log produced.
+   * Scans about this many more bytes of a scrub, which verifies that the store contains exactly the
+   * state that the log produced.
    *
-   * @return empty while it is in progress; at the end, whether the store is sound
+   * @return empty while the scrub is in progress; then whether the store is intact
    */
   public Optional<Boolean> scrub(long maxBytes) {
     requireUsable();
@@ -308,12 +307,12 @@ public final class KvStateMachine {
   }
 
   /**
-   * The answer that a retry of a session's command would get if it were applied now: its result if
-   * it was applied, {@link Result.SessionExpired} or {@link Result.AlreadyAcknowledged}. These are
-   * final, except that a result may later be acknowledged or expire.
+   * Returns the answer that a retry of a command would get now: its result if it was applied,
+   * {@link Result.SessionExpired} or {@link Result.AlreadyAcknowledged}. These answers are final,
+   * except that a result may later be acknowledged or expire.
    *
-   * @return empty if the command wasn't applied up to here, so that it may still be; also if this
-   *     replica hasn't reached the slot that opens the session
+   * @return empty if the command has not been applied yet, or if this replica has not reached the
+   *     slot that opens the session
    */
   public Optional<Result> lookup(SessionId id, long sequence) {
     requireUsable();
@@ -327,15 +326,15 @@ public final class KvStateMachine {
   }
 
   /**
-   * Whether the store never had a revision, although its latest is higher. A client that names it
-   * has it from the cluster that a backup came from, and may have seen changes there that are
-   * missing here. See {@link Renumbering}.
+   * Whether a revision below the current one never existed in this store. A client can only have
+   * obtained such a revision from the cluster that a backup came from, and may have seen changes
+   * there that are missing here. See {@link Renumbering}.
    */
   public boolean neverHad(long aRevision) {
     return restores.leftOut(aRevision);
   }
 
-  /** Answers a query, which must be within {@link KvLimits}, on the state as it is now. */
+  /** Answers a query from the current state. The query must be within {@link KvLimits}. */
   public Query.Answer read(Query query) {
     requireUsable();
     if (query instanceof Query.Get get) {
@@ -363,12 +362,12 @@ public final class KvStateMachine {
   }
 
   /**
-   * The chosen entries of consecutive slots, as they were applied.
+   * Returns the applied entries of consecutive slots.
    *
-   * @param from the first one's slot
-   * @param maxBytes stop before the entries, each counted with {@link #LOG_OVERHEAD_BYTES} more,
-   *     come to more than this, but not before the first
-   * @return empty if the entry of that slot isn't here
+   * @param from the first slot
+   * @param maxBytes the maximum total size, counting {@link #LOG_OVERHEAD_BYTES} extra per entry;
+   *     the first entry is always returned
+   * @return empty if the entry for {@code from} is not stored
    */
   public List<byte[]> log(long from, int maxBytes) {
     requireUsable();
@@ -392,10 +391,10 @@ public final class KvStateMachine {
   }
 
   /**
-   * Forgets the chosen entries below a slot.
+   * Deletes the chosen entries below a slot.
    *
-   * @param below at most the slot behind the last one that a {@linkplain OrderedStore#flush()
-   *     flush} has made durable
+   * @param below at most one more than the last slot that a {@linkplain OrderedStore#flush() flush}
+   *     has made durable
    */
   public void trimLog(long below) {
     requireUsable();
@@ -405,17 +404,16 @@ public final class KvStateMachine {
     store.deleteRange(StoreKeys.log(0), StoreKeys.log(below));
   }
 
-  /**
-   * The SHA-256 of everything that replicas hold in common at this slot: keys with their metadata
-   * and history, leases, sessions with their results, users, revision, log time, versions and the
-   * slot. The chosen log is not in it. Reads the whole store.
-   */
+  /** Returns the {@link StateDigest} of the current state. Reads the whole store. */
   public byte[] digest() {
     requireUsable();
     return StateDigest.of(store);
   }
 
-  /** The same in steps, of the state as it is now; to be closed by the caller. */
+  /**
+   * Starts computing the digest of the current state incrementally. The caller must close the
+   * result.
+   */
   public StateDigest beginDigest() {
     requireUsable();
     return new StateDigest(store);
@@ -479,7 +477,7 @@ public final class KvStateMachine {
     }
   }
 
-  /** A change without effect begins a new epoch too, with the same members. */
+  /** A membership change that had no effect also starts a new epoch, with the same members. */
   private void beginEpoch() {
     byte[] members = nextMembers == null ? epoch.members() : nextMembers;
     nextMembers = null;
@@ -606,7 +604,7 @@ public final class KvStateMachine {
 
     @Override
     public Result grantLease(Command.GrantLease grant) {
-      // A user's leases are counted together, from whichever addresses they are requested.
+      // A user's leases are counted together, regardless of the client's address.
       String client = isLimited() ? "user " + principal.user() : grant.client();
       if (isLimited() && !access.mayHoldMore(principal, leases.heldBy(client), leases.free())) {
         return new Result.TooManyLeases();
@@ -699,7 +697,10 @@ public final class KvStateMachine {
     return !access.isUnrestricted(principal);
   }
 
-  /** Why the present principal may not write the first keys of a lease; null if it may. */
+  /**
+   * Returns a refusal if the current principal may not write the first {@code limit} keys of a
+   * lease; otherwise null.
+   */
   private Result whyNotWrite(long lease, int limit) {
     if (access.isUnrestricted(principal)) {
       return null;

@@ -9,27 +9,28 @@ import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
 
 /**
- * Gives a store that was restored from a backup numbers of its own, so that no number that a client
- * still has from the backup's cluster means something else here: a session's id, a revision as a
- * condition, as a place in a watch or as the least one to read at.
+ * Assigns new revisions and session ids to a store that was restored from a backup. This prevents a
+ * number that a client obtained from the old cluster from meaning something else in the new one,
+ * whether it is used as a session id, in a condition, as a watch position or as a minimum revision.
  *
- * <p>The old cluster may have gone on for any time after the backup, and may have been restored
- * from one itself. So revisions and sessions' ids go on from the time at which the new cluster
- * formed, in microseconds since 1970. This is above every number that the old one has used, as long
- * as it made less than a million revisions, and filled less than a million slots, a second: its
- * numbers began at 0, or at the microsecond of its own forming, and grew more slowly than time
- * since. Two clusters from the same backup differ for the same reason. Numbers stay below 2^53, so
- * that every JSON parser reads them, until the year 2255.
+ * <p>The old cluster may have run for any length of time after the backup, and may itself have been
+ * restored. Numbering therefore continues from the time at which the new cluster formed, in
+ * microseconds since 1970. This exceeds every number of the old cluster as long as it created fewer
+ * than a million revisions and slots per second, because its numbers started at 0 or at its own
+ * formation time and then grew more slowly than the clock. Two clusters restored from the same
+ * backup differ for the same reason. Until the year 2255 the numbers stay below 2^53, so every JSON
+ * parser can read them.
  *
- * <p>If the clock was behind the last restore, numbers go on {@link #LEAST_GAP} above the backup's.
+ * <p>If the clock is not ahead of the backup's numbers, numbering continues {@link #LEAST_GAP}
+ * above them.
  *
- * <p>All replicas must be renumbered alike. So it isn't done by the restore, which happens at each
- * node for itself: that only {@linkplain #require marks} the state. It is {@linkplain #carryOut
- * carried out} with the time that the nodes agreed upon when they formed the cluster, before
- * anything is applied or served.
+ * <p>All replicas must be renumbered identically, but each node restores on its own. The restore
+ * therefore only {@linkplain #require marks} the state. Renumbering is {@linkplain #carryOut
+ * carried out} before anything is applied or served, using the formation time that the nodes agreed
+ * on.
  */
 public final class Renumbering {
-  /** The least increase of the numbers. */
+  /** The increase of the numbers if the clock cannot be used. */
   static final long LEAST_GAP = 1_000_000_000;
 
   private static final byte[] REQUIRED = {1};
@@ -42,9 +43,10 @@ public final class Renumbering {
   }
 
   /**
-   * Renumbers the state atomically if it is marked; else does nothing.
+   * Renumbers the state atomically if it is marked; otherwise does nothing.
    *
-   * @param formedAtMillis when the cluster formed, since 1970; the same at all nodes
+   * @param formedAtMillis when the cluster formed, in milliseconds since 1970; the same on all
+   *     nodes
    */
   public static void carryOut(OrderedStore store, long formedAtMillis) {
     if (store.get(StoreKeys.renumbering()) == null) {

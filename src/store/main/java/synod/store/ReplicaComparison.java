@@ -9,13 +9,13 @@ import java.util.TreeSet;
 import synod.model.Command;
 
 /**
- * Compares this replica with the others by the fingerprints of their whole state right after a
- * slot, which they report through the log. If two replicas differ, that doesn't tell which is
- * wrong; so each takes its latest comparison with every other one, and considers itself wrong if it
- * differs from at least half of all.
+ * Compares this replica with the others, using the state fingerprints that they report through the
+ * log. A difference between two replicas does not show which one is wrong. Each replica therefore
+ * keeps its latest comparison with every other replica, and considers itself wrong if it differs
+ * from at least half of all replicas.
  *
- * <p>Local to a replica and in memory only: nothing in the state depends on it. Reports of slots
- * that aren't remembered any more, or were applied before a restart, are ignored.
+ * <p>This data is local and kept only in memory; the replicated state does not depend on it.
+ * Reports for slots that are too old, or were applied before a restart, are ignored.
  */
 public final class ReplicaComparison {
   /** The number of latest slots whose fingerprints are remembered. */
@@ -50,16 +50,16 @@ public final class ReplicaComparison {
     }
   }
 
-  /** The nodes whose latest report that could be compared differs. */
+  /** The nodes whose latest comparable report differed from this replica. */
   public Set<String> differing() {
     return differing;
   }
 
   /**
-   * The reason to consider this replica wrong, if there is one.
+   * Returns the reason to consider this replica wrong, if there is one.
    *
-   * @param replicas the names of all replicas in the cluster, including this one. What a node said
-   *     that has left it doesn't count any more
+   * @param replicas the names of all current replicas, including this one; reports from former
+   *     members are ignored
    */
   public Optional<String> verdict(Collection<String> replicas) {
     List<String> others = differing.stream().filter(replicas::contains).toList();

@@ -8,8 +8,8 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * The restores from backups in a store's past: see {@link Renumbering}. Constant during a cluster's
- * lifetime.
+ * The restores from backups that a store has gone through: see {@link Renumbering}. Constant during
+ * a cluster's lifetime.
  */
 public final class Restores {
   private static final int VERSION = 1;
@@ -19,9 +19,9 @@ public final class Restores {
   /**
    * One restore.
    *
-   * @param base the store's revision after the restore, from which its sessions' ids go on too
+   * @param base the store's revision after the restore, from which session ids also continue
    * @param revision the backup's revision
-   * @param slot the last one applied in the backup
+   * @param slot the backup's last applied slot
    */
   public record Restore(long base, long revision, long slot) {
     byte[] encode() {
@@ -50,7 +50,7 @@ public final class Restores {
     return restores;
   }
 
-  /** The first part of the ids of sessions that a slot's entry opens. */
+  /** The first component of the ids of sessions that are opened in this slot. */
   long sessionNumber(long slot) {
     if (all.isEmpty()) {
       return slot;
@@ -60,8 +60,8 @@ public final class Restores {
   }
 
   /**
-   * Whether this store never had a revision, though it is not above the latest: only the cluster
-   * that a backup came from may have had it.
+   * Whether a restore skipped this revision, so that it can only have existed in the cluster that
+   * the backup came from.
    */
   boolean leftOut(long revision) {
     return all.stream()

@@ -11,13 +11,13 @@ import synod.store.backend.StateRecord;
 import synod.store.backend.StoreKeys;
 
 /**
- * The SHA-256 of everything that replicas hold in common at a slot: keys with their metadata, their
- * history, leases, sessions with their results, users, the members, restores and the {@link
- * StateRecord}. Not of the chosen log, which replicas may have trimmed differently. Replicas at the
- * same slot have the same digest, or one of them is damaged.
+ * The SHA-256 of the replicated state at a slot: keys with their metadata and history, leases,
+ * sessions with their results, users, members, restores and the {@link StateRecord}. The chosen log
+ * is excluded, because replicas may have trimmed it differently. Replicas at the same slot have the
+ * same digest unless one is corrupt.
  *
- * <p>It is computed in steps, between which the state may change: all of them read it as it was at
- * the beginning.
+ * <p>The digest is computed in steps. The state may change between steps, but all steps read it as
+ * it was at the start.
  */
 public final class StateDigest implements AutoCloseable {
   private static final byte[] SPACES = {
@@ -34,7 +34,7 @@ public final class StateDigest implements AutoCloseable {
 
   private final MessageDigest sha256 = sha256();
 
-  /** The spaces that haven't been read to the end. */
+  /** Cursors over the key spaces that have not been read completely. */
   private final Deque<OrderedStore.Cursor> left = new ArrayDeque<>();
 
   StateDigest(OrderedStore store) {
@@ -52,9 +52,9 @@ public final class StateDigest implements AutoCloseable {
   }
 
   /**
-   * Continues by about this many bytes, at least by one record.
+   * Reads about this many more bytes, and at least one record.
    *
-   * @return the digest once all is read, which ends this
+   * @return the digest once everything has been read; empty until then
    */
   public Optional<byte[]> step(long maxBytes) {
     long bytes = 0;
@@ -75,7 +75,7 @@ public final class StateDigest implements AutoCloseable {
     return Optional.of(sha256.digest());
   }
 
-  /** With its length, so that no two lists of parts look the same. */
+  /** Includes the length, so that different lists of parts never produce the same input. */
   private void add(byte[] part) {
     sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
     sha256.update(part);
@@ -89,7 +89,7 @@ public final class StateDigest implements AutoCloseable {
     }
   }
 
-  /** Gives the computation up, if it hasn't finished. */
+  /** Abandons the computation if it has not finished. */
   @Override
   public void close() {
     left.forEach(OrderedStore.Cursor::close);

@@ -14,7 +14,7 @@ import synod.store.backend.StateRecord;
  */
 public record StoredPosition(long applied, long revision, int version) {
   /**
-   * @throws CodecException if the store's record of it can't be read
+   * @throws CodecException if the state record cannot be decoded
    */
   public static StoredPosition read(OrderedStore store) {
     StateRecord state = StateRecord.load(store);

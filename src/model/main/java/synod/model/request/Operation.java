@@ -21,9 +21,10 @@ public sealed interface Operation {
   }
 
   /**
-   * A read of this replica's state as it is.
+   * A read of the local replica's current state, which may be out of date.
    *
-   * @param minRevision wait until the replica has reached this revision; 0 not to wait
+   * @param minRevision the revision that the replica must reach before it answers; 0 to answer
+   *     immediately
    */
   record StaleRead(Query query, long minRevision) implements Operation {
     public StaleRead {

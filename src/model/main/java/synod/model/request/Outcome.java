@@ -17,19 +17,21 @@ public sealed interface Outcome {
    */
   record Answered(Query.Answer answer, long appliedSlot) implements Outcome {}
 
-  /** Certainly not applied, now or later. */
+  /** The request was not applied and never will be. */
   record Refused(Reason reason, String detail) implements Outcome {}
 
-  /** A write that may or may not be applied, now or later. */
+  /** The write may have been applied, or may still be applied later. */
   record Unknown(String detail) implements Outcome {}
 
   /** The reason for refusing a request. */
   enum Reason {
-    /** The request itself is wrong: a limit is exceeded, a session's numbers don't fit. */
+    /**
+     * The request is invalid: for example, it exceeds a limit or has inconsistent sequence numbers.
+     */
     INVALID,
     /** The gateway's limit on requests in flight is reached. */
     OVERLOADED,
-    /** It would add to the store, and a node's disk quota is used up. */
+    /** The request would grow the store, and a node has exceeded its disk quota. */
     QUOTA_EXCEEDED,
     /** The gateway is down, there is no leader, or no quorum answers. */
     UNAVAILABLE

@@ -27,11 +27,11 @@ public record Request(long id, Operation operation, Stamp session, long timeoutM
   }
 
   /**
-   * A write's place in its client's session.
+   * A write's position in its client's session.
    *
-   * @param sequence from 1; a retry of the same command carries the same one
-   * @param acknowledged the client has the result of every command up to this sequence; between
-   *     {@code sequence - KvLimits.SESSION_WINDOW} and {@code sequence - 1}
+   * @param sequence starts at 1; a retry of a command uses the same number
+   * @param acknowledged the client has received the results of all commands up to this number;
+   *     between {@code sequence - KvLimits.SESSION_WINDOW} and {@code sequence - 1}
    */
   public record Stamp(SessionId session, long sequence, long acknowledged) {
     public Stamp {

@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * A small file beside a database or a log that tells what must be there at least: the last write
- * that was acknowledged, and the number and length of a file. A log that lost its end, or all of
- * it, looks like one that never had it; this mark tells them apart.
+ * A small file next to a database or log that records what it must contain at a minimum: the last
+ * acknowledged write, and the number and length of one file. Without the mark, a truncated or
+ * deleted log would look like one that was never written.
  *
- * <p>The file is a RocksDB database's manifest, with its length at that time, or the first one of
- * an {@linkplain synod.storage.log.AcceptorStorage acceptor's log}.
+ * <p>For a RocksDB database, the recorded file is the manifest. For an {@linkplain
+ * synod.storage.log.AcceptorStorage acceptor's log}, it is the first segment.
  *
- * <p>The mark is raised only after the write is durable, and is not synced itself: it survives the
- * death of the process, may fall behind in a power cut, and never runs ahead.
+ * <p>The mark is raised only after a write is durable, and is not synced with each write. It
+ * survives a process crash and may fall behind after a power failure, but is never ahead.
  */
 public final class AcknowledgedMark implements AutoCloseable {
   public static final String FILE = "ACKNOWLEDGED";
@@ -37,10 +37,11 @@ public final class AcknowledgedMark implements AutoCloseable {
   }
 
   /**
-   * Opens the mark; if there is none, makes one that asks for nothing, durably.
+   * Opens the mark, or durably creates one that requires nothing.
    *
-   * @param database made if it isn't there, but not the directories above it
-   * @throws StorageRefusedException if the mark is damaged, or missing where there is something
+   * @param database created if it is missing; its parent must exist
+   * @throws StorageRefusedException if the mark is corrupt, or is missing although the directory
+   *     contains data
    */
   public static AcknowledgedMark openOrCreate(Path database) throws IOException {
     if (!exists(database)) {
@@ -112,17 +113,20 @@ public final class AcknowledgedMark implements AutoCloseable {
     return buffer.getLong(0);
   }
 
-  /** The number of the file that must be there, 0 if there was none. */
+  /** The number of the file that must exist; 0 if there is none. */
   public long fileNumber() {
     return buffer.getLong(Long.BYTES);
   }
 
-  /** Its length at that time. */
+  /** That file's length when the mark was raised. */
   public long fileLength() {
     return buffer.getLong(2 * Long.BYTES);
   }
 
-  /** Says that writes up to this one are durable. It survives the process, not yet a power cut. */
+  /**
+   * Records that writes up to this one are durable. The mark survives a process crash, but a power
+   * failure only after {@link #sync}.
+   */
   public void raise(long sequence, long fileNumber, long fileLength) {
     try {
       encode(buffer, sequence, fileNumber, fileLength);

@@ -12,8 +12,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Locks a data directory for one user at a time, by an operating system's lock on the file {@code
- * LOCK}, which also holds the owner's process id. The lock ends with the process, however it ends.
+ * An exclusive lock on a data directory, implemented as an operating system lock on the file {@code
+ * LOCK}, which also contains the owner's process id. The lock is released when the process exits
+ * for any reason.
  */
 public final class DirectoryLock implements AutoCloseable {
   /**

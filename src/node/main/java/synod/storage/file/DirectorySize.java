@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Measures the size of a data directory while others write to it. */
 public final class DirectorySize {
-  /** The part for files in the directory itself. */
+  /** The name under which files directly in the directory are counted. */
   static final String OTHER = "other";
 
   private DirectorySize() {}

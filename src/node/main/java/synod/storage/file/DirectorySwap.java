@@ -7,9 +7,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
 /**
- * Atomically replaces a directory in a data directory, say {@code state/}: a crash at any step
- * leaves the old one or the new one. If {@code state.new/} exists, it is complete and is to become
- * the state; {@code state.old/} can be deleted as soon as there is a state.
+ * Atomically replaces a subdirectory of a data directory, such as {@code state/}. A crash at any
+ * step leaves either the old or the new directory. If {@code state.new/} exists, it is complete and
+ * will become the state; {@code state.old/} can be deleted as soon as {@code state/} exists.
  */
 public final class DirectorySwap {
   private final Path current;
@@ -18,8 +18,8 @@ public final class DirectorySwap {
   private final Consumer<String> step;
 
   /**
-   * @param current the directory that is replaced
-   * @param step called before each step with its name; for tests, which throw there
+   * @param current the directory to replace
+   * @param step called with each step's name before it runs, so that tests can inject failures
    */
   public DirectorySwap(Path current, Consumer<String> step) {
     this.current = current;
@@ -29,9 +29,9 @@ public final class DirectorySwap {
   }
 
   /**
-   * Replaces the directory. Nobody may have a file open in the old or the new one.
+   * Replaces the directory. No file may be open in either the old or the new directory.
    *
-   * @param whole complete, and all of it durable; on the same file system
+   * @param whole the new directory, which must be complete, durable and on the same file system
    */
   public void replace(Path whole) throws IOException {
     move("decide", whole, next);
@@ -39,7 +39,7 @@ public final class DirectorySwap {
     finish();
   }
 
-  /** Whether there is an old or a new one, also if the replacement was interrupted. */
+  /** Whether the old or the new directory exists, even after an interrupted replacement. */
   public boolean exists() {
     return Files.isDirectory(current) || Files.isDirectory(next);
   }

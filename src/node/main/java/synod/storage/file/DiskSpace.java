@@ -8,8 +8,8 @@ import java.util.SortedMap;
 
 /**
  * Monitors the disk space of a data directory, so that writes can be refused before the disk is
- * full. Space is low below a threshold, until it is 10 % above it; the directory is over its quota
- * until it is 10 % below it. Belongs to one thread.
+ * full. Space becomes low below a threshold and stays low until it is 10% above it. Likewise, a
+ * directory stays over its quota until it is 10% below it. Not thread-safe.
  */
 public final class DiskSpace {
   /** Bytes that this process may still write. */
@@ -25,9 +25,9 @@ public final class DiskSpace {
   private boolean overQuota;
 
   /**
-   * @param lowBytes threshold of usable space below which it is low; 0 for never
+   * @param lowBytes the usable space below which space is low; 0 to disable
    * @param quotaBytes limit on the directory's size; 0 for none
-   * @throws StorageRefusedException if the file system doesn't tell its free space
+   * @throws StorageRefusedException if the file system does not report its free space
    */
   public static DiskSpace of(Path directory, long lowBytes, long quotaBytes) {
     try {

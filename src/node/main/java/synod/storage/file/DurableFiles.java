@@ -30,7 +30,8 @@ public final class DurableFiles {
   private DurableFiles() {}
 
   /**
-   * On return the file has this content, durably; a crash before leaves the old content or none.
+   * Replaces a file's content atomically and durably. A crash during the call leaves the old
+   * content, if any.
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -89,7 +90,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Deletes a file, or a directory with all that is in it, if it is there. */
+  /** Recursively deletes a file or directory if it exists. */
   public static void deleteTree(Path path) throws IOException {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -105,7 +106,7 @@ public final class DurableFiles {
     }
   }
 
-  /** On return the files that were created, renamed or deleted in a directory are so durably. */
+  /** Makes the creation, renaming and deletion of files in a directory durable. */
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

@@ -18,10 +18,8 @@ import synod.paxos.Invariant;
 import synod.paxos.acceptor.Formation.Standing;
 
 /**
- * The record in a data directory of the node and cluster that it belongs to, and of the node's
- * {@link Standing} in the cluster. Every change is atomic, and durable on return.
- *
- * <p>May be used by any thread.
+ * The file that records which node and cluster a data directory belongs to, and the node's {@link
+ * Standing} in the cluster. Every change is atomic and is durable on return. Thread-safe.
  */
 public final class Identity {
   /**
@@ -106,9 +104,10 @@ public final class Identity {
   }
 
   /**
-   * Reads a directory's record and checks that it belongs to this node.
+   * Reads a directory's identity and checks that it belongs to this node.
    *
-   * @throws StorageRefusedException if it is damaged, in another format, or another's
+   * @throws StorageRefusedException if the file is corrupt, has another format, or belongs to
+   *     another node or cluster
    */
   public static Identity read(Path directory, String cluster, String node, String fingerprint) {
     Path file = directory.resolve(FILE);
@@ -266,8 +265,8 @@ public final class Identity {
   }
 
   /**
-   * The id of the acceptor's disk: random, and a new one whenever the disk has lost something that
-   * others count on.
+   * The random id of the acceptor's disk. It changes whenever the disk has lost data that other
+   * nodes rely on.
    */
   public synchronized String disk() {
     return disk;
@@ -282,13 +281,14 @@ public final class Identity {
   }
 
   /**
-   * Changes the standing, or adds the cluster's id to the current one. Durable on return.
+   * Changes the standing, or records the cluster's id. Durable on return. If the write fails, this
+   * object is unchanged.
    *
-   * @param id the cluster's id, one line of text; null to leave it as it is
-   * @throws synod.paxos.InvariantViolation if the standing may not follow the current one, the id
-   *     would change, or a member would have none
-   * @throws StorageFailure if it can't be written; nothing has changed then in memory
-   * @throws TransientStorageFailure likewise, if it may be tried again
+   * @param id the cluster's id, one line of text; null to keep the current id
+   * @throws synod.paxos.InvariantViolation if the transition is not allowed, the id would change,
+   *     or a member would have no id
+   * @throws StorageFailure if the file cannot be written
+   * @throws TransientStorageFailure if the write failed but may be retried
    */
   public synchronized void advance(Standing next, String id) {
     if (id != null) {

@@ -25,7 +25,7 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest().digest(content));
   }
 
-  /** Reads the whole file. */
+  /** Hashes a whole file. */
   public static String of(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return of(in, Files.size(file));
@@ -33,9 +33,9 @@ public final class Sha256 {
   }
 
   /**
-   * Reads the next bytes.
+   * Hashes the next {@code bytes} bytes of a stream.
    *
-   * @throws EOFException if there are fewer
+   * @throws EOFException if the stream ends earlier
    */
   public static String of(InputStream in, long bytes) throws IOException {
     MessageDigest digest = digest();

@@ -1,9 +1,8 @@
 package synod.storage.file;
 
 /**
- * Open storage failed: a write, an fsync or a read. It is final: the roles that depend on this
- * storage stop for good, without a retry. A failure that may be retried is a {@link
- * TransientStorageFailure}.
+ * Thrown if a write, fsync or read fails on open storage. The failure is permanent: the roles that
+ * depend on the storage stop and do not retry. Compare {@link TransientStorageFailure}.
  */
 public final class StorageFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,9 +1,9 @@
 package synod.storage.file;
 
 /**
- * A data directory can't be used as it is: wrong, foreign, damaged, in use, or not accessible.
- * Thrown only while opening. The message is complete by itself: it names the directory, what was
- * found and what was expected.
+ * Thrown while opening a data directory that is invalid, corrupt, in use, inaccessible or another
+ * node's. The message is self-contained: it names the directory, what was found and what was
+ * expected.
  */
 public final class StorageRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

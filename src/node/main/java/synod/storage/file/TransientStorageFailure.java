@@ -7,19 +7,18 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Open storage couldn't open or make another file: the process has no file descriptor left, or the
- * machine no memory, or the disk no space. No write to a file in use failed, so durable data is
- * unaffected, and the call may be retried after a while. Every other failure is a {@link
- * StorageFailure}.
+ * Thrown if open storage cannot open or create another file, for lack of file descriptors, memory
+ * or disk space. No write to a file in use has failed, so durable data is unaffected and the call
+ * may be retried later. Every other failure is a {@link StorageFailure}.
  */
 public final class TransientStorageFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * RocksDB's message, in every locale, that it couldn't open a file; a missing one has "No such
-   * file" before it. There is no code for it, and the reason behind it is in the user's language.
-   * That direct I/O isn't supported, which nobody asked for, it says if it could open a file only
-   * the second time.
+   * Matches RocksDB's locale-independent message that it could not open a file; for a missing file,
+   * "No such file" precedes it. There is no status code for this, and the reason that follows is
+   * localized. RocksDB also reports that direct I/O is unsupported, although it was not requested,
+   * if a file opens only on the second attempt.
    */
   private static final Pattern OPENING =
       Pattern.compile(
@@ -30,7 +29,8 @@ public final class TransientStorageFailure extends RuntimeException {
   }
 
   /**
-   * The exception for an error of open storage: a transient one if only opening a file has failed.
+   * Wraps an error on open storage: as a transient failure if only opening a file failed, otherwise
+   * as a {@link StorageFailure}.
    */
   public static RuntimeException or(String message, Exception cause) {
     return isTransient(cause)
@@ -48,8 +48,9 @@ public final class TransientStorageFailure extends RuntimeException {
           && status.getSubCode() == Status.SubCode.None
           && OPENING.matcher(String.valueOf(rocks.getMessage())).find();
     }
-    // The subclasses of the first stand for a file that is missing or not for this user; who opens
-    // a file by the second has seen that it is there. Failed writes and fsyncs throw neither.
+    // Subclasses of FileSystemException mean a missing or forbidden file. Callers that can get a
+    // FileNotFoundException have checked that the file exists. Failed writes and fsyncs throw
+    // neither.
     return error instanceof TransientStorageFailure
         || error instanceof FileNotFoundException
         || (error != null && error.getClass() == FileSystemException.class);

@@ -12,32 +12,33 @@ import synod.paxos.DurableRecord;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * Group commit: one thread takes the writes that were queued while the disk was busy, writes them
- * in one atomic, synced batch, then runs their completions in the order of the writes.
+ * Implements group commit. One thread takes the writes that were queued while the disk was busy,
+ * writes them as one atomic, synced batch, and then runs their callbacks in order.
  *
- * <p>A completion runs only after its records, and those of all earlier writes, are durable. A
- * failure is final: it is reported once, to the callback, and from then on no completion runs and
- * nothing is written. After a {@linkplain TransientStorageFailure transient} one the same batch is
- * retried until it is durable, which looks like a stalled disk to callers. Any thread may write.
- * The queue has no bound of its own, since a role can't wait: while the disk is stalled, the
- * acceptor limits the bytes that it queues ({@link synod.paxos.acceptor.Acceptor}), and the
- * proposer queues one round at a time.
+ * <p>A callback runs only after its records, and those of all earlier writes, are durable. A
+ * failure is permanent: it is reported once, and afterwards no callback runs and nothing is
+ * written. After a {@linkplain TransientStorageFailure transient} failure the same batch is retried
+ * until it is durable, which callers see as a stalled disk.
+ *
+ * <p>Thread-safe. The queue is unbounded, because roles cannot block. While the disk is stalled,
+ * the {@link synod.paxos.acceptor.Acceptor} limits the bytes that it queues, and the proposer
+ * queues one round at a time.
  */
 public final class AcceptorLogWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
 
-  /** Bytes of values after which a batch takes no more writes. */
+  /** The total size of values at which a batch accepts no more writes. */
   private static final int BATCH_BYTES = 4 << 20;
 
-  /** Between two tries to write a batch. */
+  /** The delay between attempts to write a batch. */
   private static final long RETRY_MILLIS = 500;
 
   /** Called by the writing thread for every batch. Must not block. */
   public interface Listener {
     /**
      * @param writes the number of writes in the batch
-     * @param records in them
-     * @param nanos the time that the write and its fsync took
+     * @param records the number of records in those writes
+     * @param nanos the duration of the write and its fsync
      */
     void written(int writes, int records, long nanos);
 
@@ -70,11 +71,11 @@ public final class AcceptorLogWriter implements AutoCloseable {
   private volatile Throwable failure;
 
   /**
-   * Starts the thread.
+   * Starts the writing thread.
    *
-   * @param name the thread's
-   * @param onFailure called once, by the writing thread, with the failure that ended all writing;
-   *     must not throw
+   * @param name the thread's name
+   * @param onFailure called once, by the writing thread, with the failure that stopped it; must not
+   *     throw
    */
   public AcceptorLogWriter(
       String name, DurableLog log, Consumer<Throwable> onFailure, Listener listener) {
@@ -87,11 +88,12 @@ public final class AcceptorLogWriter implements AutoCloseable {
   }
 
   /**
-   * Queues records to be written in one atomic step, and what to do once they are durable. After a
-   * failure or {@link #close()} both are dropped, as in a crash.
+   * Queues records to be written atomically. After a failure or {@link #close()}, the records and
+   * the callback are dropped, as in a crash.
    *
-   * @param records none to wait for the earlier writes alone
-   * @param onDurable run by the writing thread; must neither block nor throw
+   * @param records may be empty, to wait only for earlier writes
+   * @param onDurable run by the writing thread once the records are durable; must neither block nor
+   *     throw
    */
   public void write(List<DurableRecord> records, Runnable onDurable) {
     if (failure == null && closed.getCount() > 0) {
@@ -108,7 +110,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
     write(List.of(), onEnded);
   }
 
-  /** Writes that wait for the disk, those being written not counted. */
+  /** The number of queued writes, excluding those being written. */
   public int depth() {
     return queue.size();
   }

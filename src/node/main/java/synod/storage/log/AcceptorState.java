@@ -27,10 +27,10 @@ record AcceptorState(
   static final AcceptorState NONE = new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of());
 
   /**
-   * The state after these records, which are written in one step.
+   * Returns the state after these records, which are written atomically.
    *
-   * @throws synod.paxos.InvariantViolation if the promise, the round or the trim point would go
-   *     back, or an entry be accepted below the promise, above it, or below the trim point
+   * @throws synod.paxos.InvariantViolation if the promise, round or trim point would decrease, or
+   *     if an entry is accepted at a ballot other than the promise or below the trim point
    */
   AcceptorState after(List<DurableRecord> records) {
     Ballot nextPromised = promised;
@@ -80,7 +80,7 @@ record AcceptorState(
         !ballot.isBelow(promised), "%s %s, below the promise of %s", what, ballot, promised);
   }
 
-  /** Records that lead to this state from {@link #NONE}, the last slot excepted. */
+  /** Returns records that recreate this state from {@link #NONE}, except for the last slot. */
   List<DurableRecord> records() {
     List<DurableRecord> records = new ArrayList<>();
     records.add(new DurableRecord.Promised(promised));

@@ -23,22 +23,25 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * An acceptor's promise and accepted entries, the round of the proposer beside it, and the known
- * marks on all acceptors' disks, in a log of its own. Invariants, checked at every write: the
- * promise, the round and the trim point never go back, nothing is accepted below the promise, and
- * none of what is accepted is above it.
+ * A write-ahead log that stores an acceptor's promise and accepted entries, the local proposer's
+ * round, and the known marks of all acceptors' disks. Every write checks these invariants: the
+ * promise, round and trim point never decrease, nothing is accepted below the promise, and no
+ * accepted entry is above it.
  *
- * <p>The log is a row of {@link LogSegment files}. Each begins with the {@link AcceptorState}, so
- * that a trim can delete the files before it. Beside them lies a {@link AcknowledgedMark mark} of
- * the last acknowledged write and of the first file that is needed.
+ * <p>The log is a sequence of {@link LogSegment files}. Each starts with the {@link AcceptorState},
+ * so trimming can delete earlier files. An {@link AcknowledgedMark} records the last acknowledged
+ * write and the first file that is needed.
  *
- * <p>{@link #write} and {@link #close} belong to one thread at a time; reads may come from any, and
- * reflect every write that has returned.
+ * <p>{@link #write} and {@link #close} must be called by one thread at a time. Any thread may read,
+ * and reads reflect every write that has returned.
  */
 public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptorStorage.class);
 
-  /** Bytes of a file: what a trim leaves is at most that, and it is read again in milliseconds. */
+  /**
+   * The size of a log file in bytes. Trimming leaves at most this much obsolete data, which can be
+   * reread in milliseconds.
+   */
   private static final int SEGMENT = 8 << 20;
 
   private final Path directory;
@@ -46,7 +49,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
   private final AcknowledgedMark mark;
   private SegmentWriter writer;
 
-  // Read by any thread: each is set after the write that it comes from is durable.
+  // Read by any thread. Each field is updated only after the corresponding write is durable.
   private volatile AcceptorState state = AcceptorState.NONE;
   private volatile List<LogSegment> segments = List.of(); // in their order
 
@@ -75,9 +78,10 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
   }
 
   /**
-   * Opens a log, or creates it if the directory has none. On return all that it holds is durable.
+   * Opens a log, or creates it if the directory has none. All of its contents are durable on
+   * return.
    *
-   * @throws StorageRefusedException if it is damaged or has lost acknowledged writes
+   * @throws StorageRefusedException if the log is corrupt or has lost acknowledged writes
    */
   public static AcceptorStorage open(Path directory) {
     return open(directory, SEGMENT);
@@ -92,7 +96,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
     }
   }
 
-  /** Returns the log's files, without those that an interrupted trim left, which are deleted. */
+  /** Returns the log's files, after deleting any left over from an interrupted trim. */
   private List<LogSegment> findSegments() throws IOException {
     List<LogSegment> found = new ArrayList<>();
     long next = mark.fileNumber();
@@ -196,9 +200,9 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
   }
 
   /**
-   * Makes the file that is written from now on.
+   * Creates the next file and directs writes to it.
    *
-   * @throws TransientStorageFailure if it can't be made: nothing has changed then
+   * @throws TransientStorageFailure if it cannot be created; nothing has changed in that case
    */
   private void begin(long number, long firstFrame, List<DurableRecord> records) throws IOException {
     SegmentWriter previous = writer;
@@ -222,7 +226,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
     mark.raise(writer.nextFrame() - 1, segments.get(0).number(), 0);
   }
 
-  /** Deletes the files of which every entry is trimmed, except the last file. */
+  /** Deletes the files whose entries have all been trimmed, except the last file. */
   private void deleteTrimmed() {
     List<LogSegment> held = segments;
     int needed = 0;
@@ -232,7 +236,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
     segments = List.copyOf(held.subList(needed, held.size()));
     acknowledge();
     if (needed > 0) {
-      // Otherwise a power cut could leave a mark that says that they are needed.
+      // Otherwise a power failure could leave a mark that still requires the deleted files.
       mark.sync();
     }
     for (LogSegment trimmed : held.subList(0, needed)) {
@@ -311,7 +315,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
       try (EntryReader reader = new EntryReader(held)) {
         return reading.from(reader);
       } catch (IOException e) {
-        // Unless a trim has deleted a file meanwhile.
+        // The error is real unless a concurrent trim has deleted a file.
         if (held == segments) {
           throw TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e);
         }

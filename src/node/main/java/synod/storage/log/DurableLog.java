@@ -8,12 +8,12 @@ import synod.storage.file.TransientStorageFailure;
 /** Stable storage for an acceptor's and a proposer's records. */
 public interface DurableLog {
   /**
-   * Writes records in this order and in one atomic step: after a crash all of them are there or
-   * none. On return they <em>are durable</em>. May block for as long as the disk takes.
+   * Writes records in order and atomically: after a crash, either all or none of them exist. They
+   * <em>are durable</em> on return. Blocks on the disk.
    *
-   * @throws StorageFailure if they may not be durable; nothing more may be written then
-   * @throws TransientStorageFailure if they may not be durable, and the same records may be written
-   *     again, before any others
+   * @throws StorageFailure if the records may not be durable; no further writes are allowed
+   * @throws TransientStorageFailure if the records may not be durable, but may be written again
+   *     before any others
    */
   void write(List<DurableRecord> records);
 }

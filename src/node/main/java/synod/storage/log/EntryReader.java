@@ -8,8 +8,8 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 
 /**
- * Finds entries in the files of an acceptor's log. Keeps the file and the frame that it read last,
- * which often hold the next entry too. For one thread.
+ * Finds entries in the files of an acceptor's log. Caches the last file and frame that it read,
+ * because they often contain the next entry too. Not thread-safe.
  */
 final class EntryReader implements Closeable {
   private final List<LogSegment> segments;
@@ -20,7 +20,7 @@ final class EntryReader implements Closeable {
   private List<DurableRecord> frame;
 
   /**
-   * @param segments in their order
+   * @param segments the log's files, in order
    */
   EntryReader(List<LogSegment> segments) {
     this.segments = segments;

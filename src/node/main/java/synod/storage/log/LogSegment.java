@@ -21,20 +21,20 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * One file of an acceptor's log: a header, then a frame for each write, then zeros. The file has
- * its full size from the beginning, so that a write changes no more than the data that it adds, and
- * is synced faster.
+ * One file of an acceptor's log: a header, one frame per write, and then zeros. The file is
+ * preallocated, so a write changes only the data that it adds and syncs faster.
  *
- * <p>The header is {@link #FORMAT}, a random mark, the number of the first frame, and a checksum,
- * of 8 bytes each. A frame is the file's mark (8 bytes), its own number (8), the length of its
- * records (4), a checksum (4), and the records, filled up with zeros to a multiple of 8 bytes.
+ * <p>The header consists of {@link #FORMAT}, a random mark, the number of the first frame and a
+ * checksum, 8 bytes each. A frame consists of the file's mark (8 bytes), the frame's number (8),
+ * the length of its records (4), a checksum (4) and the records, padded with zeros to a multiple of
+ * 8 bytes.
  *
- * <p>Frames are numbered without a gap through all files of a log, and each is durable before the
- * next one is written. That tells what a frame is that can't be read: if a later one stands behind
- * it, it was acknowledged and is damaged; if none does, it may never have been finished. A value
- * that a client chose can't pass for a later frame, since the mark is random.
+ * <p>Frames are numbered consecutively across all files, and each is durable before the next is
+ * written. An unreadable frame that is followed by a later frame was therefore acknowledged and is
+ * corrupt; otherwise it may be an incomplete write. A client's value cannot be mistaken for a later
+ * frame, because the mark is random.
  *
- * <p>Any thread may read. {@link SegmentWriter} writes.
+ * <p>Any thread may read. {@link SegmentWriter} does the writing.
  */
 final class LogSegment {
   static final int FILE_HEADER = 4 * Long.BYTES;
@@ -47,12 +47,12 @@ final class LogSegment {
   private final long mark;
   private final long firstFrame;
 
-  // The lowest and the highest slot that the file has an entry of.
+  // The lowest and highest slots that have an entry in this file.
   private volatile long lowestSlot = Long.MAX_VALUE;
 
   private volatile long highestSlot;
 
-  /** Made anew from the file after memory was short. */
+  /** Rebuilt from the file if the garbage collector has cleared it. */
   private volatile SoftReference<SlotIndex> index = new SoftReference<>(null);
 
   LogSegment(Path file, long mark, long firstFrame) {
@@ -92,9 +92,9 @@ final class LogSegment {
   }
 
   /**
-   * A frame's header.
+   * Builds a frame's header.
    *
-   * @param records the pieces of its records, filled up
+   * @param records the encoded pieces of the frame's records, including padding
    */
   ByteBuffer frameHeader(long number, List<byte[]> records) {
     ByteBuffer header = ByteBuffer.allocate(FRAME_HEADER);
@@ -118,7 +118,7 @@ final class LogSegment {
     return file;
   }
 
-  /** Its place in the order of the log's files. */
+  /** The file's position in the log. */
   long number() {
     return Long.parseLong(file.getFileName().toString().substring(0, 16));
   }
@@ -139,7 +139,7 @@ final class LogSegment {
     return begun;
   }
 
-  /** Lets reads find the entries of a frame, which is durable. */
+  /** Indexes the entries of a durable frame, which makes them visible to reads. */
   void add(SlotIndex to, int place, List<DurableRecord> records) {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Accepted accepted) {
@@ -156,12 +156,15 @@ final class LogSegment {
     return held == null ? read(records -> {}).index() : held;
   }
 
-  /** The place of a slot's latest entry in this file, -1 if there is none. */
+  /** The offset of the frame with a slot's latest entry in this file; -1 if there is none. */
   int place(long slot) throws IOException {
     return slot < lowestSlot || slot > highestSlot ? -1 : index().place(slot);
   }
 
-  /** The first slot with an entry here from this one on, {@link Long#MAX_VALUE} if none has. */
+  /**
+   * The first slot at or after this one with an entry in this file; {@link Long#MAX_VALUE} if there
+   * is none.
+   */
   long next(long slot) throws IOException {
     if (slot > highestSlot) {
       return Long.MAX_VALUE;
@@ -169,7 +172,7 @@ final class LogSegment {
     return slot <= lowestSlot ? lowestSlot : index().next(slot);
   }
 
-  /** The rest of a file, behind its last intact frame. */
+  /** What follows the last intact frame in a file. */
   enum Rest {
     /** Nothing but zeros. */
     FREE,
@@ -180,8 +183,8 @@ final class LogSegment {
   }
 
   /**
-   * @param end behind the last intact frame
-   * @param nextFrame the number behind the last one's
+   * @param end the offset after the last intact frame
+   * @param nextFrame the number of the next frame
    */
   record Contents(SlotIndex index, int end, long nextFrame, Rest rest) {}
 
@@ -211,7 +214,7 @@ final class LogSegment {
     return new RandomAccessFile(file.toFile(), "r");
   }
 
-  /** Else one couldn't tell a missing file from a process that may open no more. */
+  /** Distinguishes a missing file from a process that has run out of file descriptors. */
   private void requireFile() throws NoSuchFileException {
     if (!Files.exists(file)) {
       throw new NoSuchFileException(file.toString());
@@ -247,9 +250,9 @@ final class LogSegment {
   private record Frame(long number, byte[] records) {}
 
   /**
-   * Null if it can't be read.
+   * Reads the next frame; returns null if it is unreadable.
    *
-   * @param available the number of bytes up to the file's end
+   * @param available the number of bytes left in the file
    */
   private Frame frame(DataInput in, long available) throws IOException {
     if (available < FRAME_HEADER) {

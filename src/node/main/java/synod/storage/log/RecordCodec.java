@@ -11,7 +11,7 @@ import synod.paxos.Entry;
 
 /** The binary form of the records in an acceptor's log. */
 final class RecordCodec {
-  /** The length of encoded records is a multiple of this: they are filled up with zeros. */
+  /** Encoded records are padded with zeros to a multiple of this length. */
   private static final int ALIGNMENT = 8;
 
   // Part of the format: never give a number a new meaning.
@@ -67,7 +67,7 @@ final class RecordCodec {
   }
 
   /**
-   * @throws synod.bytes.CodecException if the bytes hold something that this program doesn't know
+   * @throws synod.bytes.CodecException if the bytes are malformed or contain an unknown record
    */
   static List<DurableRecord> decode(byte[] bytes) {
     ByteReader from = new ByteReader(bytes);

@@ -40,9 +40,9 @@ final class SegmentWriter implements Closeable {
   }
 
   /**
-   * Makes a new file. If it throws, the log is as it was, and the same file can be made again.
+   * Creates a new file. If this fails, the log is unchanged and the call may be repeated.
    *
-   * @param frames the first ones, durable on return
+   * @param frames the initial frames, which are durable on return
    * @param bytes the file's size, unless the frames need more
    */
   static SegmentWriter create(
@@ -80,8 +80,8 @@ final class SegmentWriter implements Closeable {
   }
 
   /**
-   * Goes on behind what was found in a file, all of which is durable on return. What was never
-   * finished is overwritten.
+   * Resumes writing after a file's last intact frame, overwriting any incomplete write. The
+   * existing frames are durable on return.
    */
   static SegmentWriter resume(LogSegment segment, LogSegment.Contents found) throws IOException {
     FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.WRITE);
@@ -101,7 +101,7 @@ final class SegmentWriter implements Closeable {
     }
   }
 
-  /** Fills the file up with zeros and syncs it. */
+  /** Pads the file with zeros and syncs it. */
   private void allocate(long bytes) throws IOException {
     byte[] zeros = new byte[buffer.capacity()];
     long at = end;
@@ -123,9 +123,9 @@ final class SegmentWriter implements Closeable {
   }
 
   /**
-   * Writes a frame. On return it is durable, and found by reads.
+   * Appends a frame, which is durable and visible to reads on return.
    *
-   * @return false if there is no room for it: nothing is written then
+   * @return false if it does not fit, in which case nothing is written
    */
   boolean append(List<DurableRecord> records) throws IOException {
     List<byte[]> pieces = RecordCodec.encode(records);
@@ -157,7 +157,7 @@ final class SegmentWriter implements Closeable {
   }
 
   /**
-   * @return where it ends in the file
+   * @return the file offset after the written bytes
    */
   private long writeBuffer(long from) throws IOException {
     long at = from;

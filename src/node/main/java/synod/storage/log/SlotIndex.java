@@ -3,8 +3,8 @@ package synod.storage.log;
 import java.util.Arrays;
 
 /**
- * Where the latest entry of each slot stands in one file of the log. Any thread may use it. Slots
- * come nearly in order; one that doesn't moves those behind it.
+ * Maps each slot to the offset of its latest entry in one log file. Thread-safe. Optimized for
+ * slots that arrive in order: any other insertion shifts the later slots.
  */
 final class SlotIndex {
   private long[] slots = new long[64];
@@ -39,7 +39,7 @@ final class SlotIndex {
     return at < size ? slots[at] : Long.MAX_VALUE;
   }
 
-  /** Where this slot or the next higher one is. */
+  /** The index of this slot, or of the next higher one. */
   private int find(long slot) {
     if (size == 0 || slot > slots[size - 1]) {
       return size;

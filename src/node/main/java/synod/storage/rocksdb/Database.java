@@ -28,13 +28,13 @@ import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.OrderedStore.Cursor;
 
 /**
- * A safe wrapper of one RocksDB database: it opens only if it holds all acknowledged writes, closes
- * without freeing native memory that a reader uses, and accepts no writes after a failed one. If a
- * write failed only because a file couldn't be opened, the user has to close the database and open
- * it anew, which recovers the data on disk as after a crash.
+ * A safe wrapper around one RocksDB database. It opens only if it contains all acknowledged writes,
+ * does not free native memory that a reader is using, and accepts no writes after one has failed.
+ * If a write failed only because a file could not be opened, the caller must close and reopen the
+ * database, which recovers it as after a crash.
  *
- * <p>Reads may come from any thread. Writes and closing belong to one thread at a time. RocksDB's
- * exceptions never leave: they become {@link StorageFailure} or {@link TransientStorageFailure}.
+ * <p>Any thread may read. Only one thread at a time may write or close. RocksDB's exceptions are
+ * converted to {@link StorageFailure} or {@link TransientStorageFailure}.
  */
 public final class Database implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
@@ -58,7 +58,7 @@ public final class Database implements AutoCloseable {
   private RuntimeException failure;
 
   /**
-   * @param mark null if the database is open for reading only, as is the manifest
+   * @param mark null if the database is read-only; so is {@code manifest}
    */
   private record Opened(RocksDB rocks, AcknowledgedMark mark, Manifest manifest) {
     void close() {
@@ -76,10 +76,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Opens a database, or creates it if the directory has none. On return all that it holds is
-   * durable. Takes over the options.
+   * Opens a database, or creates it if the directory has none. All of its contents are durable on
+   * return. Takes ownership of the options.
    *
-   * @throws StorageRefusedException if it is damaged or has lost acknowledged writes
+   * @throws StorageRefusedException if it is corrupt or has lost acknowledged writes
    */
   public static Database open(Path directory, DatabaseOptions options) {
     try {
@@ -95,7 +95,7 @@ public final class Database implements AutoCloseable {
     RocksDB rocks = null;
     try {
       mark = AcknowledgedMark.openOrCreate(directory);
-      // No manifest is known yet of a database whose creation was interrupted.
+      // The mark names no manifest if the database's creation was interrupted.
       if (mark.fileNumber() > 0) {
         prepare(directory, mark);
       }
@@ -117,7 +117,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Opens a database for reading. A torn tail is ignored. Takes over the options. */
+  /** Opens a database for reading, ignoring a torn tail. Takes ownership of the options. */
   static Database openReadOnly(Path directory, DatabaseOptions options) {
     try {
       options.options.setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
@@ -264,10 +264,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /**
-   * RocksDB finds the place of a key faster right behind that of the last one. Changes of the same
-   * key keep their order.
-   */
+  /** RocksDB inserts keys faster in sorted order. Changes to the same key keep their order. */
   private static List<Change> inKeyOrder(List<Change> changes) {
     List<Change> sorted = new ArrayList<>(changes);
     sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
@@ -309,8 +306,8 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Pins the files that hold all writes up to now, until the result is closed. Belongs to the
-   * writing thread and writes nothing itself.
+   * Pins the files that contain all writes so far, until the result is closed. Must be called by
+   * the writing thread, but writes nothing.
    */
   PinnedFiles pin() {
     return call(
@@ -394,9 +391,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Whether a write failed because a file couldn't be opened. Belongs to the writing thread.
+   * Whether a write failed because a file could not be opened. Must be called by the writing
+   * thread.
    *
-   * @throws StorageFailure if a write failed otherwise, which is final
+   * @throws StorageFailure if a write failed for another reason, which is permanent
    */
   boolean hasFailed() {
     if (failure != null && !(failure instanceof TransientStorageFailure)) {

@@ -15,8 +15,8 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's options for both databases: small in memory, quiet when idle, and strict. Owns native
- * objects: to be closed after the database.
+ * RocksDB options for low memory use, no activity when idle, and strict consistency checks. Owns
+ * native objects, and must be closed after the database.
  */
 public final class DatabaseOptions implements AutoCloseable {
   private static final long LOG_BYTES = 1 << 20;
@@ -30,8 +30,8 @@ public final class DatabaseOptions implements AutoCloseable {
   private static final int LEVEL0_FILES = 4;
 
   /**
-   * Files go to the disk in pieces of this size while they grow. If a sync had to write all of one,
-   * the acceptor's syncs would wait behind it.
+   * Growing files are written back in chunks of this size. If one sync had to write a whole file,
+   * the acceptor's syncs would have to wait for it.
    */
   private static final long WRITE_BACK_BYTES = 512 << 10;
 
@@ -49,8 +49,9 @@ public final class DatabaseOptions implements AutoCloseable {
   final Options options;
 
   /**
-   * @param writeBuffer bytes; up to three are in use while flushes are behind
-   * @param cacheBytes of the block cache, indexes and filters included
+   * @param writeBuffer the size of a write buffer in bytes; up to three are in use while flushes
+   *     lag
+   * @param cacheBytes the size of the block cache, including indexes and filters
    */
   public DatabaseOptions(long writeBuffer, long cacheBytes) {
     cache = new LRUCache(cacheBytes);
@@ -60,8 +61,8 @@ public final class DatabaseOptions implements AutoCloseable {
     options
         .setWriteBufferSize(writeBuffer)
         .setMaxWriteBufferNumber(3)
-        // As large as what is merged into it at a time, so that little is copied over and over; in
-        // files small enough that those which nothing overlaps are moved as they are.
+        // The level is as large as one merge into it, which limits write amplification. Its files
+        // are small enough that many overlap nothing and can be moved without being rewritten.
         .setMaxBytesForLevelBase(LEVEL0_FILES * writeBuffer)
         .setTargetFileSizeBase(writeBuffer / 2)
         .setMaxBackgroundJobs(2)
@@ -76,8 +77,8 @@ public final class DatabaseOptions implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFilterPolicy(bloom));
-    // Deletions alone are too small to be merged by their size, and what they delete, which may be
-    // large, would stay below them.
+    // Tombstones are too small to trigger a merge by size, so the possibly large values that they
+    // delete would stay in lower levels.
     options.setTablePropertiesCollectorFactory(List.of(deletions));
     options
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -87,7 +88,10 @@ public final class DatabaseOptions implements AutoCloseable {
         .setStatsPersistPeriodSec(0);
   }
 
-  /** For a database that is opened only to be closed again: its tables stay as they are. */
+  /**
+   * Disables compaction, for a database that is opened only briefly and whose tables must not
+   * change.
+   */
   DatabaseOptions withoutCompaction() {
     options.setDisableAutoCompactions(true);
     return this;
@@ -102,7 +106,7 @@ public final class DatabaseOptions implements AutoCloseable {
   private void setSafetyOptions() {
     options
         .setParanoidChecks(true)
-        // The log's tail is judged before RocksDB sees it (WriteAheadLog): it may drop nothing.
+        // WriteAheadLog checks the log's tail first, so RocksDB must not drop anything.
         .setWalRecoveryMode(WALRecoveryMode.AbsoluteConsistency)
         // Recovered data is durable once the database is open, also if it had not been synced.
         .setAvoidFlushDuringRecovery(false)
@@ -112,7 +116,7 @@ public final class DatabaseOptions implements AutoCloseable {
         .setMaxBgErrorResumeCount(0);
   }
 
-  /** An option that RocksDB's Java interface can't set otherwise: a closed log may not vanish. */
+  /** Sets an option that has no setter in RocksDB's Java API: a missing closed log is an error. */
   private static Properties withoutSetter() {
     Properties properties = new Properties();
     properties.setProperty("track_and_verify_wals_in_manifest", "true");

@@ -7,20 +7,20 @@ import java.nio.file.Path;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * The file in which RocksDB keeps which files make up a database. A new one is begun at each
- * opening.
+ * The file in which RocksDB records which files make up a database. RocksDB starts a new one each
+ * time the database is opened.
  */
 record Manifest(Path file, long number) {
-  // What stands in a change of the manifest before the number of the oldest log. The tags from the
-  // last one on are made so that older programs can skip what follows them.
+  // The tags that can precede the number of the oldest log in a manifest record. Tags from the last
+  // of these on are designed so that older readers can skip their data.
   private static final int COMPARATOR = 1;
   private static final int OLDEST_LOG = 2;
   private static final int SKIPPABLE = 1 << 13;
 
   /**
-   * The manifest that a database uses.
+   * Returns a database's current manifest.
    *
-   * @throws StorageRefusedException if the database doesn't say which, or it isn't there
+   * @throws StorageRefusedException if the database names none, or the file is missing
    */
   static Manifest current(Path database) throws IOException {
     Path current = database.resolve("CURRENT");
@@ -41,8 +41,9 @@ record Manifest(Path file, long number) {
   }
 
   /**
-   * The number of the oldest log that is needed: what older ones held is in the tables. RocksDB
-   * leaves an older one there if it can't list the directory, say for want of a file descriptor.
+   * The number of the oldest log that is still needed; the contents of older logs are in the
+   * tables. RocksDB leaves older logs behind if it cannot list the directory, for example for lack
+   * of file descriptors.
    */
   long oldestLog() throws IOException {
     long[] oldest = new long[1];
@@ -84,9 +85,9 @@ record Manifest(Path file, long number) {
   }
 
   /**
-   * Compares the manifest with what it was known to be.
+   * Checks the manifest against its last known number and length.
    *
-   * @throws StorageRefusedException if it has lost something, or is damaged in what it must hold
+   * @throws StorageRefusedException if it has lost data, or the required part is corrupt
    */
   void check(Path database, long knownNumber, long knownLength) throws IOException {
     if (number < knownNumber) {

@@ -89,7 +89,7 @@ public final class NativeLibrary {
     try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
       byte[] buffer = new byte[1 << 16];
       while (in.read(buffer) >= 0) {
-        // The stream counts.
+        // Reading the stream updates the checksum.
       }
       return in.getChecksum().getValue();
     }

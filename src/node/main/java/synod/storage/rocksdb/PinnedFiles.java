@@ -18,15 +18,15 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * The files that hold a database as it was at one moment, kept although the database goes on:
- * tables never change, the manifest and the logs only grow. Together, each up to its length then,
- * they are what a crash at that moment would have left, so the database's own recovery makes a
- * whole one of a copy.
+ * The files that made up a database at one moment, retained while the database continues to change.
+ * Tables are immutable, and the manifest and logs only grow. Cut to their lengths at that moment,
+ * the files are what a crash would have left, so RocksDB's recovery turns a copy of them into a
+ * consistent database.
  *
- * <p>A log that vanishes in spite of it was on its way out before: all that it held is in the
- * tables already, or RocksDB, whose manifest says which logs there must be, doesn't open the copy.
+ * <p>A log that disappears despite being pinned was already being deleted. Either its contents are
+ * in the tables, or RocksDB refuses to open the copy, because the manifest lists the required logs.
  *
- * <p>May be handed to another thread. Closing it more than once does nothing.
+ * <p>May be passed to another thread. Closing is idempotent.
  */
 public final class PinnedFiles implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PinnedFiles.class);
@@ -39,7 +39,7 @@ public final class PinnedFiles implements AutoCloseable {
   private final Runnable release;
   private boolean closed;
 
-  /** A file that is appended to, and its length at the moment. */
+  /** An append-only file and its length when it was pinned. */
   private record Growing(Path file, long length) {}
 
   private PinnedFiles(
@@ -58,9 +58,10 @@ public final class PinnedFiles implements AutoCloseable {
   }
 
   /**
-   * @param live the tables and the manifest; deleting files must be off, and no write on its way
+   * @param live the tables and the manifest; file deletion must be disabled, and no write may be in
+   *     progress
    * @param sequence the number of the last write
-   * @param release lets files be deleted again
+   * @param release enables file deletion again
    */
   static PinnedFiles of(Path database, RocksDB.LiveFiles live, long sequence, Runnable release) {
     List<Path> tables = new ArrayList<>();
@@ -100,8 +101,8 @@ public final class PinnedFiles implements AutoCloseable {
   }
 
   /**
-   * Makes a database of its own of them in a directory that is empty: tables by hard links, the
-   * rest by copying. It is for {@link Database#open} to settle it, and durable only then.
+   * Creates a separate database in an empty directory, by hard-linking the tables and copying the
+   * other files. The copy is durable only after {@link Database#open} has recovered it.
    */
   public void copyTo(Path target) throws IOException {
     for (Path table : tables) {

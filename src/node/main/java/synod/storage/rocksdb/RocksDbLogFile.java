@@ -10,12 +10,13 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a file in the log format that RocksDB uses for its write-ahead logs and its manifest, and
- * tells how far it is intact. RocksDB itself can't be asked: in most recovery modes it takes a
- * damaged length for the end of the log, and skips a run of zeros as if nothing had been there.
+ * Reads a file in the log format of RocksDB's write-ahead logs and manifest, and determines how
+ * much of it is intact. RocksDB cannot be used for this: in most recovery modes it treats a corrupt
+ * length as the end of the log, and silently skips runs of zeros.
  *
- * <p>The format: blocks of 32 KiB; in them fragments, each with a header of CRC-32C (masked),
- * length and type; a record is one whole fragment, or a first, middle ones and a last.
+ * <p>The file consists of 32 KiB blocks that contain fragments. Each fragment has a header with a
+ * masked CRC-32C, a length and a type. A record is either one full fragment, or a first fragment,
+ * any number of middle fragments and a last fragment.
  */
 final class RocksDbLogFile {
   private static final int BLOCK = 32 * 1024;
@@ -25,7 +26,7 @@ final class RocksDbLogFile {
   private static final int MIDDLE = 3;
   private static final int LAST = 4;
 
-  /** Bytes of a record's beginning that {@link #read} hands out. */
+  /** The number of leading bytes of each record that {@link #read} passes to its visitor. */
   private static final int BEGINNING = 64;
 
   private final Path file;
@@ -41,11 +42,11 @@ final class RocksDbLogFile {
   }
 
   /**
-   * Visits the records from the beginning up to the first that can't be read.
+   * Visits the records in order, up to the first unreadable one.
    *
-   * @param visitor gets a record's first {@link #BEGINNING} bytes, little-endian, fewer if it is
-   *     shorter; false stops here, as if the record could not be read
-   * @return where that one begins; the file's size if there is none
+   * @param visitor receives up to {@link #BEGINNING} leading bytes of a record, little-endian;
+   *     returns false to treat the record as unreadable
+   * @return the offset of the first unreadable record, or the file's size if there is none
    */
   long read(Predicate<ByteBuffer> visitor) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -89,7 +90,7 @@ final class RocksDbLogFile {
     return (block[at + 4] & 0xff) | (block[at + 5] & 0xff) << 8;
   }
 
-  /** Whether a whole fragment with the right checksum stands here. */
+  /** Whether a complete fragment with a valid checksum starts at this position. */
   private boolean intact(int at) {
     int payload = payload(at);
     if (at + HEADER + payload > length) {

@@ -15,11 +15,11 @@ import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.Database.KeyRange;
 
 /**
- * Deletes files that hold only deleted ranges, long before RocksDB would rewrite them, and merges
- * others on request. It waits until the deletion is durable, since the files can't be recovered.
- * Runs on its own thread, which exists only while there is work.
+ * Deletes files that contain only deleted ranges, long before RocksDB would rewrite them, and
+ * merges other files on request. It waits until the range deletion is durable, because deleted
+ * files cannot be recovered. The work runs on a thread that exists only while it is needed.
  *
- * <p>Belongs to the database's writing thread.
+ * <p>Only the database's writing thread may call this class.
  */
 final class SpaceReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);

@@ -23,9 +23,9 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   private static final long CACHE = 16L << 20;
 
   /**
-   * Bytes after which a new log file is started. Well below the write buffer's size, so that
-   * RocksDB never begins one by itself: it would leave the old one unsynced, and a power cut could
-   * lose the end of the old one but not the beginning of the new one.
+   * The number of bytes after which a new log file is started. It is well below the write buffer's
+   * size, so that RocksDB never starts one itself. RocksDB would leave the old file unsynced, and a
+   * power failure could then lose its end while keeping the start of the new file.
    */
   private static final long ROLL = WRITE_BUFFER / 2;
 
@@ -91,10 +91,10 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   /**
-   * Whether a write failed because a file couldn't be opened. Every later one fails too, until the
-   * state is closed and opened anew, which recovers it as after a crash.
+   * Whether a write failed because a file could not be opened. All later writes fail too, until the
+   * state is closed and reopened, which recovers it as after a crash.
    *
-   * @throws StorageFailure if a write failed otherwise, which is final
+   * @throws StorageFailure if a write failed for another reason, which is permanent
    */
   public boolean hasFailed() {
     return database.hasFailed();

@@ -37,7 +37,7 @@ record TableMerge(List<LiveFileMetaData> tables, int toLevel) {
         all.stream()
             .filter(table -> table.level() == level)
             .sorted(Comparator.comparing(LiveFileMetaData::fileName));
-    // Those of level 0 overlap; of the others a single one keeps the step short.
+    // Level 0 tables overlap, so all are merged. At other levels, one table keeps the step short.
     return Optional.of(new TableMerge((level == 0 ? highest : highest.limit(1)).toList(), toLevel));
   }
 
@@ -57,7 +57,7 @@ record TableMerge(List<LiveFileMetaData> tables, int toLevel) {
       rocks.compactFiles(options, names, toLevel, -1, unused);
       return true;
     } catch (RocksDBException e) {
-      // It says that a table is being merged, or isn't there any more.
+      // RocksDB reports this if a table is already being merged or no longer exists.
       Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
       if (code == Status.Code.Aborted || code == Status.Code.InvalidArgument) {
         return false;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Judges a database's write-ahead log before RocksDB opens it: which write is the last that is
- * intact, and whether what follows may be a torn tail. Writes are numbered without a gap (RocksDB's
- * sequence numbers).
+ * Checks a database's write-ahead log before RocksDB opens it. Finds the last intact write, and
+ * determines whether the data after it may be a torn tail. Writes are numbered consecutively by
+ * RocksDB's sequence numbers.
  */
 final class WriteAheadLog {
   private final List<Path> files;
@@ -23,13 +23,13 @@ final class WriteAheadLog {
   private Damage damage;
 
   /**
-   * What can't be read.
+   * An unreadable part of the log.
    *
-   * @param offset where in the file the first unreadable write begins
-   * @param inLastFile whether no later file has anything in it
+   * @param offset the file offset of the first unreadable write
+   * @param inLastFile whether all later files are empty
    */
   record Damage(Path file, long offset, boolean inLastFile) {
-    /** Ends the log before the damage, durably. Only for the last file. */
+    /** Durably truncates the log before the damage. Allowed only in the last file. */
     void cutOff() throws IOException {
       try (RandomAccessFile writable = new RandomAccessFile(file.toFile(), "rw")) {
         writable.setLength(offset);
@@ -43,9 +43,9 @@ final class WriteAheadLog {
   }
 
   /**
-   * Reads a database's logs; changes nothing.
+   * Reads a database's logs without modifying them.
    *
-   * @param oldest the number of the first that is needed
+   * @param oldest the number of the first log that is needed
    */
   static WriteAheadLog read(Path database, long oldest) throws IOException {
     try (Stream<Path> entries = Files.list(database)) {
@@ -89,7 +89,7 @@ final class WriteAheadLog {
     }
   }
 
-  /** A write begins with its number (8 bytes) and how many changes it makes (4 bytes). */
+  /** A write starts with its sequence number (8 bytes) and its number of changes (4 bytes). */
   private boolean follows(ByteBuffer prefix) {
     if (prefix.remaining() < Long.BYTES + Integer.BYTES) {
       return false;

@@ -48,7 +48,10 @@ import synod.store.StoredPosition;
  * <p>One thread at a time may create checkpoints; any thread may read.
  */
 public final class Checkpoints {
-  /** One that is complete while the next is made, and one that readers may have begun. */
+  /**
+   * One checkpoint stays complete while the next is created, and readers may still be using
+   * another.
+   */
   static final int KEPT = 2;
 
   static final String CONTENTS = "CONTENTS";
@@ -142,14 +145,14 @@ public final class Checkpoints {
   }
 
   /**
-   * Makes a checkpoint of a pinned state, durable on return, and deletes checkpoints that aren't
-   * needed any more. Reads every table that no earlier checkpoint had. Blocks; not to be called on
-   * the thread that writes the state.
+   * Creates a checkpoint of a pinned state, and deletes checkpoints that are no longer needed. The
+   * checkpoint is durable on return. Reads every table that is not in an earlier checkpoint.
+   * Blocks, so it must not be called on the thread that writes the state.
    *
-   * @param pinned closed by this, whatever happens
-   * @return the checkpoint; an earlier one if nothing was applied since
-   * @throws SnapshotException if it can't be made, for example for lack of space; nothing of it is
-   *     left
+   * @param pinned always closed by this method
+   * @return the new checkpoint, or an earlier one if nothing has been applied since
+   * @throws SnapshotException if it cannot be created, for example for lack of space; partial
+   *     results are deleted
    */
   public Snapshot create(PinnedFiles pinned) {
     Path unfinished = directory.resolve(UNFINISHED);
@@ -173,7 +176,7 @@ public final class Checkpoints {
     try {
       DurableFiles.deleteTree(unfinished);
     } catch (IOException e) {
-      // The next one, or the next start, deletes it.
+      // The next checkpoint or the next start deletes it.
       cause.addSuppressed(e);
     }
   }

@@ -130,12 +130,12 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /**
-   * Stores a part of the stream. Bytes that are stored already aren't changed.
+   * Stores a part of the stream. Bytes that are already stored are not changed.
    *
    * @param offset at most {@link #kept}
-   * @return the number of bytes stored now
-   * @throws SnapshotException if the stream doesn't match the snapshot, is from another cluster or
-   *     in another format, or there is no space; the stored part is deleted
+   * @return the total number of bytes stored
+   * @throws SnapshotException if the stream does not match the snapshot, comes from another cluster
+   *     or has another format, or if the disk is full; the stored part is deleted
    */
   public long keep(Snapshot of, long offset, byte[] bytes) {
     kept(of);
@@ -299,13 +299,13 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /**
-   * Installs a verified snapshot as the node's state. The state must be closed before, and reopened
-   * afterwards, also if this fails: {@link synod.storage.DataDirectory#openState} finishes an
-   * interrupted installation. Atomic: a crash leaves the old state or the new one.
+   * Installs a verified snapshot as the node's state. The caller must close the state first and
+   * reopen it afterwards, even if this method fails: {@link synod.storage.DataDirectory#openState}
+   * completes an interrupted installation. A crash leaves either the old or the new state.
    *
    * @throws StorageFailure if the disk fails
-   * @throws TransientStorageFailure if a file can't be opened; the same holds then
-   * @throws IllegalStateException if the snapshot wasn't verified
+   * @throws TransientStorageFailure if a file cannot be opened
+   * @throws IllegalStateException if the snapshot has not been verified
    */
   public void install(Snapshot whole) {
     if (!whole.equals(snapshot) || !verified) {

@@ -49,8 +49,8 @@ record SnapshotContents(
   static final int FORMAT = 1;
 
   /**
-   * Limit on the size of this text, for readers and writers: enough for ten thousand files, which a
-   * state of 80 GiB has.
+   * Maximum size of the encoded contents, for readers and writers. It allows ten thousand files,
+   * which corresponds to a state of 80 GiB.
    */
   static final int MAX_BYTES = 1 << 20;
 
@@ -140,10 +140,9 @@ record SnapshotContents(
   }
 
   /**
-   * Decodes contents without anything after them.
+   * Decodes contents that have no trailing bytes.
    *
-   * @throws SnapshotException if they are damaged, or the files are in a format that can't be read
-   *     here
+   * @throws SnapshotException if they are corrupt, or the files have an unsupported format
    */
   static SnapshotContents decode(byte[] text) {
     if (length(text, text.length).orElse(-1) != text.length) {

@@ -1,8 +1,8 @@
 package synod.storage.snapshot;
 
 /**
- * A snapshot couldn't be taken, stored, read or installed. Not final: earlier data is unaffected,
- * partial results are deleted, and a retry may succeed. The message names the problem.
+ * Thrown if a snapshot cannot be taken, stored, read or installed. Existing data is unaffected,
+ * partial results are deleted, and a retry may succeed.
  */
 public final class SnapshotException extends RuntimeException {
   private static final long serialVersionUID = 1L;

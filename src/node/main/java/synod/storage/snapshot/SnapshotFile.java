@@ -11,8 +11,8 @@ import synod.paxos.Snapshot;
 import synod.storage.file.Sha256;
 
 /**
- * A snapshot's stream in a file: a backup, also one in a {@link SnapshotFrame}. The file is not
- * kept open. May be used by any thread; all but the accessors block on the disk.
+ * A backup: a file that contains a snapshot's stream, optionally in a {@link SnapshotFrame}. The
+ * file is not kept open. Thread-safe. All methods except the accessors block on the disk.
  */
 public final class SnapshotFile {
   private static final int PART = 1 << 18;
@@ -28,10 +28,10 @@ public final class SnapshotFile {
   }
 
   /**
-   * Reads a file's description of its contents, and checks its length.
+   * Reads a backup's header and checks the file's length.
    *
-   * @throws SnapshotException if it can't be read, is no snapshot, is too short or too long, or is
-   *     in a format that this program doesn't know
+   * @throws SnapshotException if the file is unreadable, is not a snapshot, has the wrong length or
+   *     has an unsupported format
    */
   public static SnapshotFile open(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
@@ -71,7 +71,7 @@ public final class SnapshotFile {
     return contents.cluster();
   }
 
-  /** The store's revision in it. */
+  /** The store's revision in the backup. */
   public long revision() {
     return contents.revision();
   }

@@ -4,8 +4,8 @@ import java.security.MessageDigest;
 import synod.storage.file.Sha256;
 
 /**
- * The form in which clients of etcd fetch a snapshot and store it: filled up with zeros to whole
- * sectors, and followed by the SHA-256 of all that. {@code etcdctl} refuses any other length.
+ * The framing in which etcd's clients fetch and store a snapshot: it is padded with zeros to whole
+ * sectors and followed by the SHA-256 of the padded data. {@code etcdctl} rejects any other length.
  */
 public final class SnapshotFrame {
   private static final int SECTOR_BYTES = 512;
@@ -13,17 +13,17 @@ public final class SnapshotFrame {
 
   private SnapshotFrame() {}
 
-  /** The length of so many bytes once they are filled up. */
+  /** The length of this many bytes after padding. */
   public static long filled(long bytes) {
     return (bytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
   }
 
-  /** For the SHA-256 at the end. */
+  /** Creates the digest for the trailing SHA-256. */
   public static MessageDigest digest() {
     return Sha256.digest();
   }
 
-  /** The length of a file with a snapshot of so many bytes. */
+  /** The file length for a snapshot of this size. */
   static long fileBytes(long snapshotBytes) {
     return filled(snapshotBytes) + DIGEST_BYTES;
   }

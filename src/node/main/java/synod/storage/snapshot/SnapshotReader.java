@@ -6,11 +6,11 @@ import synod.paxos.Snapshot;
 /** Reads the snapshots of a node's learner. Blocks on the disk; any thread may call. */
 public interface SnapshotReader {
   /**
-   * Bytes of a snapshot. One that is being read is kept until nobody has read it for a while.
+   * Reads bytes from a snapshot. A snapshot is retained for some time after its last read.
    *
    * @param length the number of bytes to read; fewer are returned only at the end
    * @return empty if the snapshot has been deleted
-   * @throws synod.storage.snapshot.SnapshotException if its files can't be read
+   * @throws synod.storage.snapshot.SnapshotException if its files cannot be read
    */
   Optional<byte[]> read(Snapshot snapshot, long offset, int length);
 }

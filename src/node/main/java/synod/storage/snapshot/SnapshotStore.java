@@ -6,16 +6,16 @@ import synod.paxos.Snapshot;
 import synod.paxos.learner.Snapshots;
 
 /**
- * The snapshots on a node's disk. Long tasks run on another thread, one after the other, which also
- * runs the callbacks; a crash of the process loses them. Only the learner's actor may call, except
- * for {@link #read}, which any thread may. It survives restarts of that role.
+ * The snapshots on a node's disk. Long tasks and their callbacks run sequentially on another
+ * thread, and are lost if the process crashes. Only the learner's actor may call these methods,
+ * except for {@link #read}, which any thread may call. The store survives restarts of the learner.
  */
 public interface SnapshotStore extends Snapshots {
   /**
    * Counts the bytes applied since the last snapshot.
    *
-   * @param bytes of the log, since the last call
-   * @return whether a new snapshot is due, and none is being taken
+   * @param bytes the log bytes applied since the previous call
+   * @return whether a new snapshot is due and none is being taken
    */
   boolean isDue(long bytes);
 
@@ -28,7 +28,7 @@ public interface SnapshotStore extends Snapshots {
    */
   void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed);
 
-  /** Whether one is being taken. */
+  /** Whether a snapshot is being taken. */
   boolean isTaking();
 
   /**
@@ -43,16 +43,16 @@ public interface SnapshotStore extends Snapshots {
   /**
    * Writes bytes of the snapshot that is being fetched.
    *
-   * @param onKept takes the number of bytes stored so far, from its beginning
-   * @param onFailed takes the reason; nothing of the snapshot is left
+   * @param onKept receives the total number of bytes stored
+   * @param onFailed receives the reason; the partial snapshot has been deleted
    */
   void keep(
       Snapshot snapshot, long offset, byte[] bytes, LongConsumer onKept, Consumer<String> onFailed);
 
   /**
-   * Verifies a snapshot that was fetched completely.
+   * Verifies a snapshot that has been fetched completely.
    *
-   * @param onFailed takes the reason; nothing of the snapshot is left
+   * @param onFailed receives the reason; the snapshot has been deleted
    */
   void verify(Snapshot snapshot, Runnable onVerified, Consumer<String> onFailed);
 

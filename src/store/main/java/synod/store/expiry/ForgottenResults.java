@@ -9,13 +9,13 @@ import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * Deletes records of results that can't be requested any more, because their session has ended or
- * has acknowledged them all. A record is named by its last result's sequence. An entry deletes a
- * bounded number; the next entries delete the rest, in the order of the store's keys. Which entry
- * deletes what is a function of the log, like the rest of the state.
+ * Deletes result records that can no longer be requested, because their session has ended or has
+ * acknowledged all their results. A record is identified by the sequence number of its last result.
+ * Each entry deletes a bounded number of records, and later entries delete the rest in key order.
+ * Like the rest of the state, the deletions depend only on the log.
  *
- * <p>Invariant: after each entry {@link #left} holds those stored records that belong to no open
- * session, or are acknowledged in theirs.
+ * <p>Invariant: after each entry, {@link #left} contains exactly the stored records that belong to
+ * no open session or have been acknowledged.
  */
 final class ForgottenResults {
   /** Limits on the number of records that an entry deletes, and approximately on their bytes. */
@@ -24,8 +24,8 @@ final class ForgottenResults {
   static final int BYTES = 1024 * 1024;
 
   /**
-   * For each record that an entry adds it may delete this many more, so that the rest can't grow
-   * forever.
+   * An entry may delete this many extra records for each record that it adds, so that the backlog
+   * cannot grow without bound.
    */
   private static final int PER_ADDED = 2;
 
@@ -50,13 +50,13 @@ final class ForgottenResults {
     bytesAllowed = BYTES;
   }
 
-  /** The entry has added a record of this size. */
+  /** Raises the current entry's allowance after it has added a record of this size. */
   void added(int bytes) {
     recordsAllowed += PER_ADDED;
     bytesAllowed += (long) PER_ADDED * bytes;
   }
 
-  /** Deletes a stored record now, or later if the entry has deleted enough. */
+  /** Deletes a stored record now, or later if the current entry has used up its allowance. */
   void delete(SessionId session, long sequence) {
     if (mayDelete()) {
       deleteNow(session, sequence);
@@ -75,7 +75,7 @@ final class ForgottenResults {
     return !left.isEmpty();
   }
 
-  /** Deletes what earlier entries left, as far as this one may. */
+  /** Deletes records left by earlier entries, within the current entry's allowance. */
   void endEntry() {
     var groups = left.entrySet().iterator();
     while (mayDelete() && groups.hasNext()) {

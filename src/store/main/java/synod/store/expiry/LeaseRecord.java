@@ -8,20 +8,20 @@ import synod.model.KvLimits;
 /**
  * An open lease.
  *
- * @param ttlMillis it ends when it wasn't renewed for longer than this
- * @param renewedAt the log's time when it was granted or last renewed
- * @param size of all its keys: see {@link #sizeOf}
+ * @param ttlMillis the lease expires if it is not renewed for longer than this
+ * @param renewedAt the log time when the lease was granted or last renewed
+ * @param size the total size of its keys: see {@link #sizeOf}
  * @param client see {@link Command.GrantLease}
  */
 record LeaseRecord(long id, long ttlMillis, long renewedAt, int size, String client) {
   private static final int VERSION = 1;
 
-  /** The size of a key in its lease, with the most that its record has beside it. */
+  /** The size that a key adds to its lease: its length plus an allowance for its record. */
   static int sizeOf(byte[] key) {
     return key.length + KvLimits.MAX_INLINE_BYTES;
   }
 
-  /** The last moment of the log's time at which the lease is still open. */
+  /** The last log time at which the lease is still open. */
   long deadline() {
     return renewedAt + ttlMillis;
   }
@@ -37,7 +37,7 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, int size, String cli
   static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
-    // All leases of a client share its name, as it would take more memory than the rest.
+    // A client's leases share one copy of its name, which would otherwise dominate their memory.
     LeaseRecord lease =
         new LeaseRecord(id, from.varint(), from.varint(), from.intVarint(), from.string().intern());
     from.end();

@@ -18,15 +18,15 @@ import synod.store.backend.RecordHash;
 import synod.store.backend.StoreKeys;
 
 /**
- * The table of leases. The keys of a lease are deleted together when nobody has renewed it for its
- * ttl, by the log's time. The leases are in memory, so that a renewal reads nothing; which keys
- * they have is in the store alone.
+ * The table of leases. A lease's keys are deleted together when it has not been renewed within its
+ * TTL, measured in log time. Leases are kept in memory, so a renewal reads nothing from disk; their
+ * keys are recorded only in the store.
  *
- * <p>A lease is judged at the beginning of an entry, before its commands: one that is overdue then
- * can't be renewed any more. If more are overdue than an entry may end, the others count as ended
- * at once, and later entries delete their keys.
+ * <p>Expiry is checked at the start of an entry, before its commands, and an overdue lease can no
+ * longer be renewed. If more leases are overdue than one entry may end, the rest count as expired
+ * immediately, and later entries delete their keys.
  *
- * <p>Invariant: a key's record names a lease exactly if the store has the key among those of the
+ * <p>Invariant: a key's record refers to a lease if and only if the store lists the key under that
  * lease.
  */
 public final class Leases {
@@ -36,14 +36,19 @@ public final class Leases {
   /** Limit on the open leases of one client. */
   static final int MAX_OF_CLIENT = 100_000;
 
-  /** Limits on the leases that end with one entry, and approximately on the size of their keys. */
+  /**
+   * Limits on the number of leases that one entry ends, and approximately on the size of their
+   * keys.
+   */
   static final int ENDED = 1_000;
 
   static final int ENDED_SIZE = 1024 * 1024;
 
   private static final byte[] NO_KEY = {};
 
-  /** The record of a key of a lease. All that matters is that it is there. */
+  /**
+   * The value of the record that lists a key under a lease. Only the record's existence matters.
+   */
   private static final byte[] PRESENT = {1};
 
   private final OrderedStore store;
@@ -56,10 +61,10 @@ public final class Leases {
   /** The number of open leases per client. */
   private final Map<String, Integer> clients = new HashMap<>();
 
-  /** The log's time, as of the present entry. */
+  /** The log time of the current entry. */
   private long logTime;
 
-  /** The present entry's number, and how many ids it has chosen. */
+  /** The current entry's number, and how many ids it has generated. */
   private long entry;
 
   private int chosen;
@@ -94,10 +99,10 @@ public final class Leases {
   }
 
   /**
-   * Begins an entry: ends leases that are overdue, as many as it may.
+   * Begins an entry, and ends as many overdue leases as the limits allow.
    *
-   * @param number no other entry of this store or of one that it was restored from has it
-   * @return for each of them its keys, which are to be deleted in one revision
+   * @param number unique among the entries of this store and of any store that it was restored from
+   * @return the keys of each ended lease, which the caller deletes in one revision per lease
    */
   public List<List<byte[]>> beginEntry(long time, long number) {
     logTime = time;
@@ -119,22 +124,24 @@ public final class Leases {
     return ended;
   }
 
-  /** Whether a lease ends before this moment of the log's time. */
+  /** Whether any lease expires before this log time. */
   public boolean endBefore(long time) {
     return nextEnd() < time;
   }
 
-  /** The last moment at which all leases are open; the greatest number if there are none. */
+  /**
+   * The last log time at which all leases are still open; {@link Long#MAX_VALUE} if there are none.
+   */
   public long nextEnd() {
     return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadline();
   }
 
-  /** The log's time, as of the present entry. */
+  /** The log time of the current entry. */
   public long logTime() {
     return logTime;
   }
 
-  /** Null if it is unknown or has ended. */
+  /** Returns the lease, or null if it is unknown or has ended. */
   private LeaseRecord get(long id) {
     LeaseRecord lease = open.get(id);
     return lease == null || lease.deadline() < logTime ? null : lease;
@@ -145,7 +152,7 @@ public final class Leases {
     return open.get(id).size();
   }
 
-  /** Whether a lease has ended whose keys wait to be deleted. */
+  /** Whether a lease has expired but its keys have not been deleted yet. */
   public boolean isEnding(long id) {
     return open.containsKey(id) && get(id) == null;
   }
@@ -165,7 +172,8 @@ public final class Leases {
   }
 
   /**
-   * @param id if it isn't positive, one is chosen; not that of a lease that {@link #isEnding}
+   * @param id the lease's id, or a non-positive number to generate one; must not be the id of a
+   *     lease that {@link #isEnding}
    */
   public Result grant(long id, long ttlMillis, String client) {
     if (isOpen(id)) {
@@ -183,8 +191,8 @@ public final class Leases {
   }
 
   /**
-   * Chooses an id that no lease has. It comes from a hash, so that hardly any lease had it before:
-   * a client may still hold that id, be it from the cluster that a backup came from.
+   * Generates an unused id. It is derived from a hash so that it is unlikely to have been used
+   * before: a client may still hold an old id, even one from the cluster that a backup came from.
    */
   private long chooseId() {
     long id;
@@ -195,7 +203,7 @@ public final class Leases {
     return id;
   }
 
-  /** Postpones the end of leases. */
+  /** Restarts the TTL of each lease. */
   public Result.LeasesRenewed renew(List<Long> ids) {
     List<Long> ttls = new ArrayList<>(ids.size());
     for (long id : ids) {
@@ -245,7 +253,7 @@ public final class Leases {
   }
 
   /**
-   * @param leased over the keys of leases
+   * @param leased a cursor over the records that list the keys of leases
    */
   private List<byte[]> end(LeaseRecord lease, OrderedStore.Cursor leased) {
     List<byte[]> keys = keys(lease.id(), Integer.MAX_VALUE, leased);
@@ -257,10 +265,10 @@ public final class Leases {
   }
 
   /**
-   * Why a key can't belong to a lease from now on.
+   * Checks whether a key can be attached to a lease.
    *
-   * @param last the lease to which it belongs now; 0 for none
-   * @return null if it can
+   * @param last the key's current lease; 0 for none
+   * @return the refusal, or null if it can be attached
    */
   public Result refusal(long id, long last) {
     LeaseRecord lease = get(id);
@@ -271,10 +279,10 @@ public final class Leases {
   }
 
   /**
-   * A key belongs to another lease from now on.
+   * Moves a key from one lease to another.
    *
-   * @param from the last one, which may have ended; 0 for none
-   * @param to the next one; 0 for none
+   * @param from the previous lease, which may have ended; 0 for none
+   * @param to the new lease; 0 for none
    */
   public void move(byte[] key, long from, long to) {
     if (from == to) {
@@ -295,9 +303,9 @@ public final class Leases {
   }
 
   /**
-   * A lease with a page of its committed keys. A limit out of bounds is clamped.
+   * Returns a lease and a page of its committed keys. An out-of-range limit is clamped.
    *
-   * @param revision the store's, for the answer
+   * @param revision the store's revision, to include in the answer
    */
   public Query.LeaseAnswer read(Query.GetLease query, long revision) {
     LeaseRecord lease = get(query.id());
@@ -326,9 +334,9 @@ public final class Leases {
   }
 
   /**
-   * A page of the open leases, in the order of their ids. A limit out of bounds is clamped.
+   * Returns a page of the open leases, ordered by id. An out-of-range limit is clamped.
    *
-   * @param revision the store's, for the answer
+   * @param revision the store's revision, to include in the answer
    */
   public Query.LeasesAnswer list(Query.ListLeases query, long revision) {
     int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));

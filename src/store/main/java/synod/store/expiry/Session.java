@@ -13,14 +13,14 @@ import synod.model.Result;
 import synod.model.SessionId;
 
 /**
- * An open session: when it was last used, what it has acknowledged, and which results are kept for
- * it. The results themselves are in the store, but for those of the present entry.
+ * An open session: when it was last used, what it has acknowledged, and which of its results are
+ * retained. The results themselves are in the store, except for those of the current entry.
  *
- * <p>Invariant: a kept result's sequence is one of the {@link KvLimits#SESSION_WINDOW} after {@code
- * acknowledged}, so that no two of them share a bit.
+ * <p>Invariant: every retained result's sequence number is within {@link KvLimits#SESSION_WINDOW}
+ * after {@code acknowledged}, so no two results share a bit.
  *
- * <p>Invariant: a stored record has the results of consecutive sequences, so that the one with a
- * result is the first that ends at its sequence or above.
+ * <p>Invariant: a stored record contains results with consecutive sequence numbers, so a result is
+ * in the first record that ends at or after its number.
  */
 public final class Session {
   private static final int VERSION = 1;
@@ -30,10 +30,13 @@ public final class Session {
   private final Holder holder;
   private final long[] kept = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
-  /** The kept results that are the last of their records. */
+  /** The retained results that are the last in their records. */
   private final long[] last = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
-  /** Results of consecutive sequences that aren't stored yet, and the last one's sequence. */
+  /**
+   * Consecutive results that have not been stored yet; {@code freshLast} is the last one's sequence
+   * number.
+   */
   private List<Result> fresh = new ArrayList<>();
 
   private long freshLast;
@@ -50,8 +53,8 @@ public final class Session {
    * The holder of a session.
    *
    * @param client see {@link Command.OpenSession}
-   * @param node the node whose gateway opened it
-   * @param user the one who opened it; {@link Principal#NOBODY} if there were no users
+   * @param node the node whose gateway opened the session
+   * @param user the user who opened it; {@link Principal#NOBODY} if there were no users
    */
   public record Holder(String client, String node, Principal user) {
 
@@ -68,7 +71,7 @@ public final class Session {
     this.acknowledged = acknowledged;
   }
 
-  /** Without the results kept: they have records of their own. */
+  /** Decodes a session without its results, which have their own records. */
   static Session decode(SessionId id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored session");
@@ -105,10 +108,10 @@ public final class Session {
   }
 
   /**
-   * Whether a command may use the session. Whoever uses somebody else's could have his commands
-   * taken for repeats, so that they are answered and never applied.
+   * Whether a command may use this session. Otherwise one client could use up another's sequence
+   * numbers, so that the other's commands would be answered as retries and never applied.
    *
-   * @param node the node whose gateway sent it
+   * @param node the node whose gateway sent the command
    */
   public boolean admits(Command sent, String node, AccessControl access) {
     Command.Authorized authorized = sent instanceof Command.Authorized by ? by : null;
@@ -133,7 +136,7 @@ public final class Session {
     return id;
   }
 
-  /** The last moment of the log's time at which the session is still open. */
+  /** The last log time at which the session is still open. */
   long deadline() {
     return lastUsed + ttlMillis;
   }
@@ -151,7 +154,7 @@ public final class Session {
     return acknowledged;
   }
 
-  /** The results up to this sequence must have been forgotten. */
+  /** The caller must first have discarded the results up to this sequence number. */
   void acknowledge(long sequence) {
     acknowledged = sequence;
   }
@@ -169,7 +172,7 @@ public final class Session {
         && (kept[word(sequence)] & bit(sequence)) != 0;
   }
 
-  /** A record with the results of this many sequences, up to this one, is in the store. */
+  /** Notes that the store has a record with this many results, ending at this sequence number. */
   void stored(long sequence, int results) {
     for (long each = sequence; each > Math.max(acknowledged, sequence - results); each--) {
       kept[word(each)] |= bit(each);
@@ -177,7 +180,7 @@ public final class Session {
     last[word(sequence)] |= bit(sequence);
   }
 
-  /** The last sequence of the stored record that has a kept result. */
+  /** The last sequence number in the stored record that contains the given result. */
   long lastOfRecord(long sequence) {
     long end = sequence;
     while (!endsRecord(end)) {
@@ -192,9 +195,9 @@ public final class Session {
   }
 
   /**
-   * Forgets a kept result that is being acknowledged.
+   * Discards a result that is being acknowledged.
    *
-   * @return whether it was the last of a stored record, which nobody needs any more
+   * @return whether it was the last in a stored record, which can then be deleted
    */
   boolean forget(long sequence) {
     boolean isLast = endsRecord(sequence);
@@ -203,15 +206,15 @@ public final class Session {
     return isLast;
   }
 
-  /** Whether a result can be stored in one record with the fresh ones. */
+  /** Whether a result can share a record with the results that are not stored yet. */
   boolean joins(long sequence, int bytes) {
     return sequence == freshLast + 1 && freshBytes + bytes <= Sessions.RECORD_BYTES;
   }
 
   /**
-   * Keeps a result that isn't stored yet.
+   * Retains a result that is not stored yet.
    *
-   * @param bytes about as many as it takes
+   * @param bytes its approximate size
    */
   void keep(long sequence, Result result, int bytes) {
     kept[word(sequence)] |= bit(sequence);
@@ -232,20 +235,20 @@ public final class Session {
     return freshBytes;
   }
 
-  /** The result, if it isn't stored yet; else null. */
+  /** Returns the result if it is not stored yet; otherwise null. */
   Result fresh(long sequence) {
     long index = sequence - (freshLast - fresh.size() + 1);
     return index >= 0 && index < fresh.size() ? fresh.get((int) index) : null;
   }
 
-  /** The fresh results were stored, or nobody needs them any more. */
+  /** Drops the unstored results, after they have been stored or acknowledged. */
   void clearFresh() {
-    // A list that was long once would keep its memory.
+    // A cleared list would keep its capacity.
     fresh = new ArrayList<>();
     freshBytes = 0;
   }
 
-  /** Whether the store lacks something of the session. */
+  /** Whether the session has changes that are not in the store yet. */
   boolean unsaved() {
     return unsaved;
   }

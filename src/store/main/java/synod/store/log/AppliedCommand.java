@@ -6,11 +6,11 @@ import synod.model.Result;
 /**
  * The result of one command in the log, for the gateway that sent it.
  *
- * @param origin the node of that gateway
+ * @param origin the gateway's node
  * @param incarnation the gateway's incarnation when it sent the command
  * @param tag the gateway's number for this attempt
- * @param slot the slot that holds this attempt
- * @param result null if the replica had no memory left to report it; the session still has it
+ * @param slot the slot that contains this attempt
+ * @param result null if it was omitted to limit memory use; the session still stores it
  */
 public record AppliedCommand(String origin, long incarnation, long tag, long slot, Result result) {
   public AppliedCommand {

@@ -7,16 +7,16 @@ import synod.bytes.CodecException;
 import synod.model.Command;
 
 /**
- * The binary form of a log entry: the log's time and batches of commands, which are carried as they
- * came. An entry without any bytes is a no-op.
+ * Encodes a log entry: a timestamp in log time, and batches of commands that are copied unchanged.
+ * An empty entry is a no-op.
  */
 public final class EntryCodec {
-  /** The highest timestamp, some 8,900 years, so that sums of times can't overflow. */
+  /** The maximum timestamp, about 8,900 years, so that sums of times cannot overflow. */
   public static final long MAX_TIMESTAMP_MILLIS = (1L << 48) - 1;
 
   private static final int VERSION = 1;
 
-  /** Of an entry with a batch that may end an epoch. */
+  /** The version of an entry that contains a batch which may end an epoch. */
   private static final int VERSION_WITH_CHANGE = 2;
 
   private EntryCodec() {}
@@ -34,8 +34,8 @@ public final class EntryCodec {
 
   /**
    * @param timestampMillis 0 to {@link #MAX_TIMESTAMP_MILLIS}
-   * @param batches each from {@link CommandCodec#encode}; not looked into. One that can't be
-   *     applied stops every replica: see {@link CommandCodec#requireApplicable}
+   * @param batches encoded by {@link CommandCodec#encode}, and not validated here. A batch that
+   *     cannot be applied stops every replica: see {@link CommandCodec#requireApplicable}
    */
   public static byte[] encode(long timestampMillis, List<byte[]> batches) {
     if (timestampMillis < 0 || timestampMillis > MAX_TIMESTAMP_MILLIS) {
@@ -55,9 +55,9 @@ public final class EntryCodec {
   }
 
   /**
-   * Whether an entry ends an epoch if it is chosen in it: it holds a {@link Command.Configure} of
-   * that epoch. That doesn't depend on anything else, such as the command's session, so that
-   * leaders can tell before they have applied it.
+   * Whether an entry that is chosen in an epoch ends that epoch, that is, whether it contains a
+   * {@link Command.Configure} for it. This depends on nothing else, such as the command's session,
+   * so a leader can decide it before applying the entry.
    */
   public static boolean endsEpoch(byte[] entry, long epoch) {
     if (isNoOp(entry) || entry[0] != VERSION_WITH_CHANGE) {
@@ -75,8 +75,8 @@ public final class EntryCodec {
   }
 
   /**
-   * @param entry not a no-op
-   * @throws CodecException if the bytes are not those of an entry
+   * @param entry must not be a no-op
+   * @throws CodecException if the bytes are not a valid entry
    */
   public static Contents decode(byte[] entry) {
     ByteReader from = new ByteReader(entry);

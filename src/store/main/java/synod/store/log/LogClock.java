@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The clock of one leadership: the log's own time when it began, plus the time that a monotonic
- * clock has measured since. It uses no wall clock, so a wrong one can neither expire a session
- * early nor keep one open, whoever leads next. Time without a leader doesn't count, nor does time
- * between two entries beyond the {@linkplain #MAX_STEP_MILLIS limit} on one entry's step: later
- * entries would catch up on it at once, and so expire sessions that had just been used.
+ * The clock of one leader's term: the log time when the term began, plus the time that a monotonic
+ * clock has measured since. No wall clock is used, so a wrong one can neither expire a session
+ * early nor keep it open, whichever node leads next. Time without a leader is not counted. Nor is
+ * time between two entries beyond {@link #MAX_STEP_MILLIS}, because later entries would catch up
+ * immediately and expire sessions that had just been used.
  *
- * <p>So an entry that was never chosen may have a later time than the next leader's. Proposers must
- * keep it from being chosen behind those: the log's time would jump, and leases would end early.
+ * <p>An entry that was never chosen may therefore have a later timestamp than the next leader's
+ * entries. Proposers must prevent it from being chosen after them; otherwise the log time would
+ * jump and leases would expire early.
  *
- * <p>For one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class LogClock {
   /**
@@ -25,15 +26,15 @@ public final class LogClock {
   private final LongSupplier logTime;
   private final LongSupplier nanoTime;
 
-  /** Invariant: never goes back. The log's time at the latest entry, as far as is known. */
+  /** The log time at the latest known entry. Never decreases. */
   private long time;
 
   /** The monotonic clock's time at that moment. */
   private long measuredAt;
 
   /**
-   * @param logTime of this node's replica, as {@link synod.store.KvStateMachine#logTime()} has it;
-   *     may be read on another thread than the replica's
+   * @param logTime supplies the local replica's {@link synod.store.KvStateMachine#logTime()}; may
+   *     be called on a thread other than the replica's
    * @param nanoTime a monotonic clock, in nanoseconds
    */
   public LogClock(LongSupplier logTime, LongSupplier nanoTime) {
@@ -43,21 +44,21 @@ public final class LogClock {
     this.time = Math.max(0, logTime.getAsLong());
   }
 
-  /** The log's time in milliseconds, if an entry is made now. */
+  /** The log time in milliseconds for an entry created now. */
   long millis() {
     long passed = (nanoTime.getAsLong() - measuredAt) / 1_000_000;
     measuredAt += passed * 1_000_000;
     time += Math.min(passed, MAX_STEP_MILLIS);
-    // The replica may apply entries of earlier leaders only now. Those of this leader change
-    // nothing: their timestamps are lower.
+    // The replica may only now have applied entries of earlier leaders. This leader's own entries
+    // have lower timestamps, so they have no effect here.
     time = Math.max(time, logTime.getAsLong());
     return time;
   }
 
   /**
-   * A log entry with the current time.
+   * Encodes a log entry with the current time.
    *
-   * @param batches each from {@link CommandCodec#encode}
+   * @param batches encoded by {@link CommandCodec#encode}
    */
   public byte[] entry(List<byte[]> batches) {
     return EntryCodec.encode(millis(), batches);

@@ -5,13 +5,13 @@ import synod.model.Command;
 import synod.model.SessionId;
 
 /**
- * A command as it stands in the log.
+ * A command with its session data, as stored in the log.
  *
- * @param tag the sending gateway's own number for this attempt; handed back with the result
- * @param session null for {@link Command.OpenSession} only
- * @param sequence the command's number within its session, from 1; a retry carries the same one
- * @param acknowledged every command of the session up to this sequence was answered: their results
- *     may be forgotten; at least {@code sequence - KvLimits.SESSION_WINDOW}
+ * @param tag the gateway's number for this attempt, returned with the result
+ * @param session null only for {@link Command.OpenSession}
+ * @param sequence the command's number within its session, from 1; a retry uses the same number
+ * @param acknowledged all commands up to this number have been answered, so their results may be
+ *     discarded; at least {@code sequence - KvLimits.SESSION_WINDOW}
  */
 public record SessionCommand(
     long tag, SessionId session, long sequence, long acknowledged, Command command) {
@@ -23,7 +23,7 @@ public record SessionCommand(
     }
   }
 
-  /** Whether a command may be carried with this session, or null for none. */
+  /** Whether a command is valid with this session, which may be null. */
   static boolean fit(SessionId session, Command command) {
     return (session == null) == (command.bare() instanceof Command.OpenSession);
   }
