@@ -147,11 +147,7 @@ public final class Node {
             }
           });
       node.status().load().log(storage::writesQueued);
-      // Known from the first answer on; NodeGuardian looks again every second.
-      node.status().diskUse(storage.diskUse());
-      // Response headers and watches need the revision even before the learner has started.
-      long revision = StoredPosition.read(storage.state()).revision();
-      node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
+      showStorage(node, storage);
       CompletableFuture<ActorRef<ChaosMessage>> started = new CompletableFuture<>();
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
@@ -345,5 +341,13 @@ public final class Node {
   /** Completes when the node has stopped, for whatever reason, and its data directory is closed. */
   public CompletionStage<Done> whenTerminated() {
     return terminated;
+  }
+
+  private static void showStorage(NodeContext node, DiskStorage storage) {
+    // Known from the first answer on; NodeGuardian looks again every second.
+    node.status().diskUse(storage.diskUse());
+    // Response headers and watches need the revision even before the learner has started.
+    long revision = StoredPosition.read(storage.state()).revision();
+    node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
   }
 }

@@ -27,15 +27,12 @@ import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * Serves the clients of one node. It batches their requests for the leader, retries them across
- * leader changes with the same session and sequence number, and answers with results from the local
- * learner.
+ * Serves clients at one node: batches their requests for the leader, retries them across leader
+ * changes with the same session and sequence, and answers with results from its own node's learner.
  *
- * <p>Each request is answered exactly once, within its timeout. The answer is {@link
- * Outcome.Refused} only if the request was never sent, and a retried write is applied at most once.
- *
- * <p>Deterministic and not thread-safe. The caller passes in the time, in nanoseconds of any
- * monotonic clock.
+ * <p>Guarantees: each request is answered once, within its timeout; {@link Outcome.Refused} only if
+ * the request was never sent; a retried write is applied at most once. Deterministic, and belongs
+ * to one thread; time is passed in, as nanoseconds of any monotonic clock.
  */
 public final class Gateway {
   /**
@@ -47,10 +44,10 @@ public final class Gateway {
   /** Limit on rounds of linearizable reads in flight to the leader. */
   static final int MAX_READ_ROUNDS = 2;
 
-  /** Maximum timeout of a request; longer timeouts are reduced to this. */
+  /** Limit on the timeout of a request; longer ones are cut. */
   static final long MAX_TIMEOUT_MILLIS = 3_600_000;
 
-  /** The TTL, in log time, of the gateway's own session, which serves clients that have none. */
+  /** The ttl of the session for clients without one, by the log's time. */
   static final long SESSION_TTL_MILLIS = 600_000;
 
   /** Receives a gateway's messages and replies. */
@@ -62,7 +59,7 @@ public final class Gateway {
     void read(LocalRead read);
 
     /**
-     * @param handle the handle that was passed with the request
+     * @param handle as given with the request
      */
     void reply(long handle, Outcome outcome);
 
@@ -74,13 +71,13 @@ public final class Gateway {
   }
 
   /**
-   * Queries that the local learner answers together.
+   * Queries for this node's learner, which answers them together.
    *
-   * @param id increases within a gateway's incarnation; a retry has the same id and replaces the
-   *     earlier attempt
-   * @param minSlot the slot that must be applied before answering
-   * @param minRevision the revision that the store must reach before answering
-   * @param deadline the time, on the gateway's clock, after which the answer is no longer needed
+   * @param id increases within a gateway's incarnation; a retry carries the same one and replaces
+   *     the first
+   * @param minSlot answer once this slot is applied
+   * @param minRevision answer once the store has reached this revision
+   * @param deadline the time, by the gateway's clock, from which nobody waits for the answer
    */
   public record LocalRead(
       long incarnation,
@@ -129,10 +126,10 @@ public final class Gateway {
 
   private final TreeMap<Long, ReadRound> readRounds = new TreeMap<>();
 
-  /** The nodes that have exceeded their disk quota. Puts are refused while there are any. */
+  /** Nodes whose disk quota is used up; while there are any, puts are refused. */
   private Set<String> overQuota = Set.of();
 
-  /** The gateway's own session, for clients that have none; null while it is not open. */
+  /** The session for clients without one; null while it is not open. */
   private SessionId session;
 
   private boolean opening;
@@ -176,10 +173,7 @@ public final class Gateway {
   private static final class Write extends Pending {
     final Command command;
 
-    /**
-     * The position in the client's session, or in the gateway's session once the write is
-     * submitted.
-     */
+    /** The client's, or the gateway's once it is submitted. */
     Request.Stamp stamp;
 
     final boolean inOwnSession;
@@ -243,7 +237,7 @@ public final class Gateway {
     final long id;
     final byte[] commands;
 
-    /** The tags of this submission's commands that have been neither answered nor abandoned. */
+    /** Tags of its commands that are neither answered nor given up. */
     final TreeSet<Long> tags;
 
     Submission(long id, byte[] commands, TreeSet<Long> tags, PaxosSettings settings, long now) {
@@ -290,9 +284,9 @@ public final class Gateway {
   }
 
   /**
-   * Accepts a request. Call {@link #flush} after the last request that is currently available.
+   * Takes a request. Call {@link #flush} when no more are at hand.
    *
-   * @param handle returned with the reply; must be unique and not negative
+   * @param handle returned with the one reply; not negative, and never used twice
    */
   public void request(long handle, Request request, long now) {
     Optional<String> problem = problemWith(request);
@@ -338,17 +332,12 @@ public final class Gateway {
     }
   }
 
-  /**
-   * Sets the nodes that have exceeded their disk quota, in the order in which refusals list them.
-   */
+  /** Names the nodes whose disk quota is used up, in the order in which they are shown. */
   public void overQuota(Set<String> nodes) {
     overQuota = nodes;
   }
 
-  /**
-   * Whether an operation grows the store permanently. Log entries do not count, because they are
-   * trimmed.
-   */
+  /** Whether an operation makes the store larger for good; log entries are trimmed again. */
   private static boolean adds(Operation operation) {
     return operation instanceof Operation.Write write && adds(write.command());
   }
@@ -500,7 +489,7 @@ public final class Gateway {
     }
   }
 
-  /** Handles the learner's report that it can never answer a {@link LocalRead}. */
+  /** The learner will never be able to answer one {@link LocalRead}. */
   public void readRefused(long id, String reason) {
     ReadRound round = readRounds.remove(id);
     if (round != null) {
@@ -510,14 +499,14 @@ public final class Gateway {
   }
 
   /**
-   * Handles the loss of results by resubmitting the commands, whose sessions still store the
-   * results.
+   * This gateway has missed results: it submits its commands again, and gets the results from their
+   * sessions.
    */
   public void resultsLost() {
     submissions.values().forEach(this::submit);
   }
 
-  /** Handles a restart of the learner, which loses pending queries as well as results. */
+  /** The learner has also lost its queries. */
   public void learnerRestarted() {
     resultsLost();
     readRounds.values().stream()
@@ -534,7 +523,7 @@ public final class Gateway {
     pending.done = true;
   }
 
-  /** Stops tracking a write whose result is known or no longer needed. */
+  /** A write's result is known, or nobody waits for it any more. */
   private void forget(long tag, Write write) {
     sent.remove(tag);
     write.submission.tags.remove(tag);
@@ -559,10 +548,7 @@ public final class Gateway {
         || (!arrivedReads.isEmpty() && mayAskLeader());
   }
 
-  /**
-   * Reads that are already waiting for the replica, possibly for a long time, do not count towards
-   * the limit.
-   */
+  /** Reads that already wait for the replica, some of them for long, don't count. */
   private boolean mayAskLeader() {
     return readRounds.values().stream().filter(round -> round.local == null).count()
         < MAX_READ_ROUNDS;
@@ -629,10 +615,7 @@ public final class Gateway {
     return true;
   }
 
-  /**
-   * Returns the next write that may be sent, with its session and sequence number; null if there is
-   * none.
-   */
+  /** The next write that may be sent, with its place in a session; null if there is none. */
   private Write nextWrite(long now) {
     Write write = stamped.poll();
     if (write != null || unstamped.isEmpty() || session == null) {
@@ -648,7 +631,7 @@ public final class Gateway {
     return write;
   }
 
-  /** Whether the window of the gateway's session has room for another write. */
+  /** Whether the gateway's session may number one more write. */
   private boolean hasRoom() {
     return outstanding.isEmpty()
         || lastSequence + 1 - outstanding.first() < KvLimits.SESSION_WINDOW;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.request.Operation;
 import synod.model.request.Request;
 import synod.paxos.Configuration;
@@ -87,7 +86,6 @@ public final class Operator {
     long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
     asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
     SimNode gateway = (SimNode) sim.anyNode();
-    ask(gateway, new Command.RaiseVersion(FormatVersion.LATEST));
     ask(gateway, new Command.Configure(from, members));
   }
 

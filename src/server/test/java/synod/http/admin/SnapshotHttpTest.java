@@ -120,7 +120,7 @@ class SnapshotHttpTest {
             event -> {
               assertThat(event.getLevel()).isEqualTo(Level.WARN);
               assertThat(event.getFormattedMessage())
-                  .contains("snapshot of slot 17", "broken off after 524288 bytes");
+                  .contains("snapshot of slot 17", "aborted after 524288 bytes");
             });
     assertThat(server.get("/health/live").status()).isEqualTo(200);
   }
