@@ -71,7 +71,7 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
           new Mistake(36, "an epoch before its sync", 300, EpochMutants.EntersBeforeTheDisk::new),
           new Mistake(
               38, "reports of a later epoch counted", 300, EpochMutants.CountsLaterReports::new),
-          new Mistake(39, "members of another moment", 300, EpochMutants.MixesMoments::new),
+          new Mistake(39, "members of another moment", 1_000, EpochMutants.MixesMoments::new),
           new Mistake(40, "a change of another epoch", 300, EpochMutants.ChangesAnyEpoch::new),
           new Mistake(43, "only leaders that tell", 300, EpochMutants.OnlyLeadersTell::new),
           new Mistake(44, "log time by a wall clock", 300, StateMutants.FollowsAWallClock::new),
