@@ -2,7 +2,6 @@ package synod.cli.local;
 
 import java.io.BufferedReader;
 import java.io.File;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -149,13 +148,7 @@ public record NodeLauncher(
   }
 
   private static InputStream flagsOf(Path build) throws IOException {
-    String jar = "jar:" + build.toUri() + "!/";
-    try {
-      return new URL(jar + "synod/" + FLAGS).openStream();
-    } catch (FileNotFoundException e) {
-      // Builds up to 0.1.0 keep the file in the jar's root.
-      return new URL(jar + FLAGS).openStream();
-    }
+    return new URL("jar:" + build.toUri() + "!/synod/" + FLAGS).openStream();
   }
 
   private List<String> flagsFromFile() {
