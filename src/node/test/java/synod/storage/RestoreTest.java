@@ -54,8 +54,7 @@ class RestoreTest {
         StateStorage state = directory.openState()) {
       assertThat(directory.identity().standing()).isEqualTo(Standing.UNFORMED);
       assertThat(directory.identity().clusterId()).isEmpty();
-      assertThat(directory.identity().restoredFrom())
-          .isEqualTo(file.snapshot().name());
+      assertThat(directory.identity().restoredFrom()).isEqualTo(file.snapshot().name());
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       assertThat(acceptor.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);

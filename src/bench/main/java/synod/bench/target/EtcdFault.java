@@ -1,10 +1,10 @@
 package synod.bench.target;
 
-import synod.bench.load.Driver;
-import synod.cli.io.CommandFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.bench.load.Driver;
+import synod.cli.io.CommandFailedException;
 
 /** {@code kill -9} of etcd's leader. */
 public final class EtcdFault implements ServerFault {

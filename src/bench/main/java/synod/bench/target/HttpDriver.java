@@ -1,8 +1,5 @@
 package synod.bench.target;
 
-import synod.bench.load.KeyAccess;
-import synod.bench.load.OperationKind;
-import synod.bench.load.Driver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -14,6 +11,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+import synod.bench.load.OperationKind;
 
 /**
  * Driver for the nodes' HTTP interface over persistent connections, one request at a time on each,

@@ -1,18 +1,18 @@
 package synod.bench.target;
 
-import synod.bench.load.KeyAccess;
-import synod.paxos.Role;
-import synod.node.config.NodeConfig;
-import synod.bench.load.Driver;
-import synod.client.SynodClient;
-import synod.client.config.ClientSettings;
-import synod.model.Transaction;
-import synod.client.Range;
-import synod.model.KeyRange;
-import synod.client.ReadOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+import synod.client.Range;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.model.KeyRange;
+import synod.model.Transaction;
+import synod.node.config.NodeConfig;
+import synod.paxos.Role;
 
 /** Driver that uses the Java client like any application. */
 public final class SynodDriver implements Driver {
