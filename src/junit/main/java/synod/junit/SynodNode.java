@@ -100,7 +100,10 @@ public final class SynodNode {
    */
   public void awaitReady() {
     TestCluster.await(
-        () -> view().filter(NodeStatus.View::ready),
+        () ->
+            Optional.ofNullable(replica)
+                .map(running -> running.services().status())
+                .filter(status -> status.view().ready() && status.knowsAccess()),
         name + " doesn't serve: it and a majority of the nodes must run and be connected");
   }
 
