@@ -92,7 +92,7 @@ class BackupCommandTest {
     assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
     assertThat(out.toString(StandardCharsets.UTF_8))
         .startsWith("snapshot of slot 2, ")
-        .contains("(revision 0) of cluster lab", " from 127.0.0.1:");
+        .contains("(revision 1) of cluster lab", " from 127.0.0.1:");
     assertThat(node.received.get(0).target()).isEqualTo("/v1/snapshot?timeout=60000ms");
     assertNothingElse();
   }
