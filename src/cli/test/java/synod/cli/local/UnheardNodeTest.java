@@ -56,7 +56,7 @@ class UnheardNodeTest {
     other = start("n2", "127.0.0.2");
     Synod unheard = other;
     try {
-      assertThat(other.awaitReady()).isTrue();
+      await(() -> unheard.services().status().view().ready());
       await(
           () -> {
             HttpResponse<String> answer = ready(others);
