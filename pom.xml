@@ -129,6 +129,14 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Netty's jars work only in one version, and other libraries bring older ones. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
