@@ -70,11 +70,11 @@ class BenchCommandTest {
       assertThat(round.path("failed").asInt()).isZero();
       assertThat(round.path("serverCpuMillisPer1000").asDouble()).isPositive();
       assertThat(round.path("residentMiB").asDouble()).isPositive();
-      // Every put is flushed on two of the three nodes, and a get on none. However, each node may
-      // meanwhile start a state comparison, which is an extra write.
+      // Every put is flushed on two of the three nodes, and a get on none. Periodic writes may fall
+      // into a round: three state reports and a tick, each on three disks, and three disk marks.
       double flushes = round.path("flushesPerOperation").asDouble();
       if (round.path("operation").asText().equals("get")) {
-        assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(9.5);
+        assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(15.5);
       } else if (round.path("operation").asText().equals("put")) {
         assertThat(flushes).isBetween(0.1, 6.0);
       }
