@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import synod.cli.io.CommandFailedException;
@@ -29,7 +30,6 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
-import synod.cli.local.NodeProbe;
 import synod.etcd.EtcdServer;
 import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
@@ -38,7 +38,6 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
-import synod.node.security.LocalAccess;
 
 /**
  * {@code synod rehearse}: runs a cluster of two nodes in this process for one write, so that the
@@ -60,6 +59,7 @@ final class RehearseCommand implements Runnable {
   private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
 
   private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   @Override
   public void run() {
@@ -75,13 +75,7 @@ final class RehearseCommand implements Runnable {
   private static void rehearse(LocalCluster cluster, int etcdPort) {
     List<Synod> running = cluster.nodes().stream().map(node -> start(cluster, node)).toList();
     try {
-      NodeProbe probe = new NodeProbe(LocalAccess.OPEN);
-      for (LocalNode node : cluster.nodes()) {
-        while (probe.whyNotServing(node).isPresent()) {
-          Waiting.pause(POLL);
-        }
-        probe.status(node);
-      }
+      awaitServing(cluster.nodes(), START_TIMEOUT);
       String file = new LocalFiles(cluster.directory()).cluster().toString();
       for (String command : COMMANDS) {
         Streams streams =
@@ -95,6 +89,28 @@ final class RehearseCommand implements Runnable {
     } finally {
       running.forEach(Synod::stop);
       running.forEach(Synod::awaitEnd);
+    }
+  }
+
+  /**
+   * Waits until all nodes serve reads and writes.
+   *
+   * @throws CommandFailedException with the node's reason, if the timeout elapses first
+   */
+  static void awaitServing(List<LocalNode> nodes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (LocalNode node : nodes) {
+      Optional<String> reason;
+      while ((reason = node.whyNotServing()).isPresent()) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new CommandFailedException(
+              "the rehearsal failed: %s did not serve within %d s (%s)"
+                  .formatted(node.name(), timeout.toSeconds(), reason.get()));
+        }
+        Waiting.pause(POLL);
+      }
+      // Loads the classes that report the status.
+      node.status();
     }
   }
 

@@ -1,17 +1,14 @@
 package synod.cli.admin;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
-import java.net.http.HttpRequest;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -85,18 +82,15 @@ public final class BackupCommand extends StoreCommand {
     List<String> troubles = new ArrayList<>();
     for (Address node : access().nodes().gatewaysInTurn()) {
       try {
-        Optional<String> problem = fetch(node, part);
-        if (problem.isEmpty()) {
-          SnapshotFile backup = finish(part);
-          report(backup, node, (System.nanoTime() - begin) / 1e9);
-          if (stale) {
-            say(
-                "WRITES AFTER REVISION %d ARE NOT IN THIS BACKUP, EVEN IF THEY WERE ACKNOWLEDGED"
-                    .formatted(backup.revision()));
-          }
-          return ExitCode.OK;
+        fetch(node, part);
+        SnapshotFile backup = finish(part);
+        report(backup, node, (System.nanoTime() - begin) / 1e9);
+        if (stale) {
+          say(
+              "WRITES AFTER REVISION %d ARE NOT IN THIS BACKUP, EVEN IF THEY WERE ACKNOWLEDGED"
+                  .formatted(backup.revision()));
         }
-        troubles.add(node.name() + ": " + problem.get());
+        return ExitCode.OK;
       } catch (ConnectException e) {
         troubles.add(node.name() + ": can't be reached at " + node.url());
       } catch (HttpTimeoutException e) {
@@ -111,19 +105,9 @@ public final class BackupCommand extends StoreCommand {
         Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles) + ")");
   }
 
-  private Optional<String> fetch(Address node, Path to) throws IOException {
-    String target = "/v1/snapshot?timeout=" + timeout().toMillis() + "ms";
-    return access()
-        .nodes()
-        .fetch(
-            node,
-            HttpRequest.newBuilder(node.uri(stale ? target + "&consistency=stale" : target)),
-            timeout(),
-            body -> write(body, to));
-  }
-
-  private static void write(InputStream body, Path to) throws IOException {
-    try (StallGuard guarded = new StallGuard(body);
+  private void fetch(Address node, Path to) throws IOException {
+    String url = node.url() + "/v1/snapshot" + (stale ? "?consistency=stale" : "");
+    try (StallGuard guarded = new StallGuard(access().nodes().open(url, timeout()));
         OutputStream out = DurableFiles.create(to)) {
       guarded.transferTo(out);
     }

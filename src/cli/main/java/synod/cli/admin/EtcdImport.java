@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.kv.HeldLease;
 import synod.cli.kv.LeaseCommand;
 import synod.cli.remote.HttpNodes;
-import synod.cli.remote.HttpNodes.Answer;
 import synod.cli.remote.HttpStore;
 import synod.client.ReadOptions;
 import synod.client.exception.RefusedException;
@@ -238,7 +238,7 @@ final class EtcdImport {
     if (batch.path("then").isEmpty()) {
       return;
     }
-    Answer answer = nodes.sendAny(true, "POST", "/v1/txn", batch, timeout).expectWritten();
+    HttpAnswer answer = nodes.sendAny(true, "POST", "/v1/txn", batch, timeout).expectWritten();
     if (!answer.json().path("succeeded").asBoolean()) {
       throw new RefusedException(
           Reason.INVALID, "another client is writing the same keys; the keys copied so far remain");
@@ -257,7 +257,7 @@ final class EtcdImport {
 
   private HeldLease grant(String id, Duration ttl) {
     String target = "%s?ttl=%ds&id=%s".formatted(LeaseCommand.LEASES, ttl.toSeconds(), id);
-    Answer answer = nodes.sendAny("POST", target, timeout);
+    HttpAnswer answer = nodes.sendAny("POST", target, timeout);
     HeldLease lease = new HeldLease(nodes, id, ttl);
     if (answer.status() == CONFLICT) {
       lease.renew();

@@ -18,7 +18,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import synod.cli.io.CancelledException;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.JsonOutput;
@@ -141,7 +140,7 @@ final class EtcdSource {
       post.header("Authorization", token);
     }
     try {
-      HttpResponse<InputStream> response = http.send(post, BodyHandlers.ofInputStream());
+      HttpResponse<InputStream> response = http.ask(post, BodyHandlers.ofInputStream());
       byte[] body;
       try (InputStream in = response.body()) {
         body = in.readNBytes(MAX_ANSWER_BYTES + 1);
@@ -164,8 +163,6 @@ final class EtcdSource {
     } catch (IOException e) {
       throw new CommandFailedException(
           address + ": no etcd of version 3.4 or newer answers: " + e, e);
-    } catch (InterruptedException e) {
-      throw new CancelledException(e);
     }
   }
 }

@@ -23,12 +23,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.io.CancelledException;
 import synod.cli.io.Durations;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.HttpNodes;
-import synod.cli.remote.HttpNodes.Answer;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -104,7 +104,7 @@ public final class MemberCommand implements Runnable {
         body.putObject("quorums").put("phase1", phase1).put("phase2", phase2);
       }
       while (true) {
-        Answer answer = put(members.path("epoch").asLong(), body);
+        HttpAnswer answer = put(members.path("epoch").asLong(), body);
         if (answer.status() == 200) {
           return (ObjectNode) answer.json();
         } else if (answer.status() == UNKNOWN) {
@@ -116,7 +116,7 @@ public final class MemberCommand implements Runnable {
       }
     }
 
-    private Answer put(long epoch, ObjectNode body) {
+    private HttpAnswer put(long epoch, ObjectNode body) {
       return access()
           .nodes()
           .askAny(
@@ -162,7 +162,7 @@ public final class MemberCommand implements Runnable {
   }
 
   public static ObjectNode members(HttpNodes nodes, Duration timeout) {
-    Answer answer =
+    HttpAnswer answer =
         nodes.askAny(false, timeout, (node, limit) -> HttpRequest.newBuilder(node.uri(TARGET)));
     if (answer.status() != 200) {
       throw new RefusedException(

@@ -11,13 +11,13 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
-import synod.cli.remote.HttpNodes.Answer;
 import synod.cli.remote.StoreCommand;
 
 /** {@code sessions}: lists and closes client sessions. */
@@ -102,7 +102,7 @@ public final class SessionsCommand extends StoreCommand {
   /** Closes a session; returns whether it was open. */
   private boolean close(String id) {
     String target = "/v1/sessions/" + Text.percentEncoded(Text.utf8(id));
-    Answer answer = access().nodes().sendAny("DELETE", target, timeout());
+    HttpAnswer answer = access().nodes().sendAny("DELETE", target, timeout());
     return answer.status() != GONE && answer.expectOk() != null;
   }
 

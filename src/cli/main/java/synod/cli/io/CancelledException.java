@@ -1,7 +1,7 @@
 package synod.cli.io;
 
 /** The user cancelled the command. */
-public final class CancelledException extends RuntimeException {
+public final class CancelledException extends CommandFailedException {
   private static final long serialVersionUID = 1L;
 
   public CancelledException(InterruptedException cause) {

@@ -1,7 +1,7 @@
 package synod.cli.io;
 
 /** Thrown when a command fails. The message is self-contained and is shown to the user. */
-public final class CommandFailedException extends RuntimeException {
+public class CommandFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public CommandFailedException(String message) {

@@ -1,10 +1,14 @@
 package synod.cli.io;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,57 +16,100 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * The HTTP client of all commands: HTTP/1.1, with TLS and a token for nodes that need them.
- * Thread-safe.
+ * The HTTP client of all commands, tests and benchmarks: HTTP/1.1, with TLS and a token for nodes
+ * that need them. Thread-safe. The blocking methods throw an {@link IOException} if the server
+ * can't be reached or the answer is lost, and a {@link CancelledException} if the thread is
+ * interrupted, which keeps its interrupt status.
  */
 public final class Http {
   private final HttpClient client;
+  private final Duration timeout;
   private final Optional<Supplier<String>> token;
 
   /** Creates a client for servers without TLS and tokens. */
-  public Http(Duration connectTimeout) {
-    this(connectTimeout, Optional.empty(), Optional.empty());
+  public Http(Duration timeout) {
+    this(timeout, Optional.empty(), Optional.empty());
   }
 
   /**
+   * @param timeout limits connecting, and waiting for an answer if the request has no timeout of
+   *     its own
    * @param token supplies the token for each request; empty for none. Its exceptions propagate to
    *     the caller
    * @param trust the TLS context, for nodes that use TLS
    */
-  public Http(
-      Duration connectTimeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+  public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(connectTimeout)
+            .connectTimeout(timeout)
             .sslContext(trust.orElseGet(NoTls::context))
             .build();
+    this.timeout = timeout;
     this.token = token;
   }
 
-  /**
-   * Sends a request and waits for the answer, whatever its status.
-   *
-   * @throws IOException if the server can't be reached, or the answer is lost
-   */
-  public <T> HttpResponse<T> send(HttpRequest.Builder request, BodyHandler<T> body)
-      throws IOException, InterruptedException {
-    return client.send(authorized(request), body);
+  public static HttpRequest.Builder request(String url) {
+    return HttpRequest.newBuilder(URI.create(url));
   }
 
   /**
-   * Like {@link #send}, but converts an interrupt into a command failure.
+   * Builds a request with a JSON body.
    *
-   * @throws CommandFailedException if the thread is interrupted; its interrupt status stays set
+   * @param json a JSON tree, map or record; null for no body
    */
+  public static HttpRequest.Builder request(String method, String url, Object json) {
+    return json == null
+        ? request(url).method(method, BodyPublishers.noBody())
+        : request(url)
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(JsonOutput.tree(json).toString()));
+  }
+
+  /** Appends the {@code timeout} parameter, which limits how long the node works on a request. */
+  public static String withTimeout(String url, Duration timeout) {
+    return url + (url.contains("?") ? "&" : "?") + "timeout=" + timeout.toMillis() + "ms";
+  }
+
+  public HttpAnswer get(String url) throws IOException {
+    return ask(request(url));
+  }
+
+  /** Sends a request and waits for the whole answer, whatever its status. */
+  public HttpAnswer ask(HttpRequest.Builder request) throws IOException {
+    HttpResponse<byte[]> response = ask(request, BodyHandlers.ofByteArray());
+    return answer(response, response.body());
+  }
+
+  /** Sends a request and passes the body to a handler, whatever the status. */
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {
     try {
-      return send(request, body);
+      Duration limit = request.build().timeout().orElse(timeout);
+      return client.send(authorized(request.timeout(limit)), body);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted", e);
+      throw new CancelledException(e);
     }
+  }
+
+  /**
+   * Requests a long response and returns when its headers arrive. The caller closes the body.
+   *
+   * @throws IOException with the server's description of the error, if the status is not 200
+   */
+  public HttpResponse<InputStream> open(HttpRequest.Builder request) throws IOException {
+    HttpResponse<InputStream> response = ask(request, BodyHandlers.ofInputStream());
+    if (response.statusCode() != 200) {
+      try (InputStream body = response.body()) {
+        throw new IOException(answer(response, body.readAllBytes()).problem());
+      }
+    }
+    return response;
+  }
+
+  private static HttpAnswer answer(HttpResponse<?> response, byte[] body) {
+    return new HttpAnswer(response.uri(), response.statusCode(), response.headers(), body);
   }
 
   /** Sends a request; the result completes with the answer, or with an {@link IOException}. */

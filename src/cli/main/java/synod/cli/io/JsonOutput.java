@@ -58,6 +58,11 @@ public final class JsonOutput {
     return Mapper.INSTANCE.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
   }
 
+  /** Converts a map or record to a JSON tree. */
+  public static JsonNode tree(Object value) {
+    return value instanceof JsonNode tree ? tree : Mapper.INSTANCE.valueToTree(value);
+  }
+
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }

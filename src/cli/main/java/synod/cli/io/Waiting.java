@@ -7,14 +7,14 @@ public final class Waiting {
   private Waiting() {}
 
   /**
-   * @throws CommandFailedException if the thread is interrupted
+   * @throws CancelledException if the thread is interrupted; its interrupt status stays set
    */
   public static void pause(Duration duration) {
     try {
       Thread.sleep(duration.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted", e);
+      throw new CancelledException(e);
     }
   }
 }

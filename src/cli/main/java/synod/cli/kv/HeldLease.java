@@ -3,8 +3,8 @@ package synod.cli.kv;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import synod.cli.io.CancelledException;
+import synod.cli.io.HttpAnswer;
 import synod.cli.remote.HttpNodes;
-import synod.cli.remote.HttpNodes.Answer;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
@@ -76,7 +76,7 @@ public final class HeldLease {
           Reason.UNAVAILABLE, "the lease could not be renewed, and is about to end");
     }
     try {
-      Answer answer = nodes.sendAny("POST", LeaseCommand.path(id) + "/keep-alive", ATTEMPT);
+      HttpAnswer answer = nodes.sendAny("POST", LeaseCommand.path(id) + "/keep-alive", ATTEMPT);
       if (answer.status() == NOT_FOUND) {
         throw new RefusedException(Reason.INVALID, "the lease has ended");
       }

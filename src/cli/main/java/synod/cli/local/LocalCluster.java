@@ -29,7 +29,6 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
 import synod.node.security.LocalAccess;
-import synod.paxos.Role;
 import synod.storage.Restore;
 import synod.storage.file.DurableFiles;
 import synod.storage.snapshot.SnapshotFile;
@@ -56,11 +55,10 @@ public final class LocalCluster {
 
   private final LocalFiles files;
   private final List<LocalNode> nodes;
-  private final NodeProbe probe;
 
-  private LocalCluster(LocalFiles files, LocalAccess access, List<LocalNode> nodes) {
+  private LocalCluster(LocalFiles files, List<LocalNode> nodes) {
     this.files = files;
-    this.probe = new NodeProbe(access);
+
     this.nodes = List.copyOf(nodes);
   }
 
@@ -138,12 +136,11 @@ public final class LocalCluster {
     } catch (IOException e) {
       throw new CommandFailedException("can't write " + files.tokens() + ": " + e, e);
     }
-    boolean tls = access.ca().isPresent();
+
     return new LocalCluster(
         files,
-        access,
         ConfigReader.nodes(config).stream()
-            .map(node -> new LocalNode(node, tls, files, launcher))
+            .map(node -> new LocalNode(node, access, files, launcher))
             .toList());
   }
 
@@ -188,9 +185,9 @@ public final class LocalCluster {
                     "no node is named " + name + ": the nodes are " + names(nodes)));
   }
 
-  /** The node's status over HTTP; see {@link NodeProbe#status}. */
+  /** The node's status over HTTP; see {@link LocalNode#status}. */
   public Optional<JsonNode> status(LocalNode node) {
-    return probe.status(node);
+    return node.status();
   }
 
   /**
@@ -222,7 +219,7 @@ public final class LocalCluster {
    *     the last lines of the node's log
    */
   public void awaitServing(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
-    await(awaited, timeout, progress, this::whyNotServing);
+    await(awaited, timeout, progress, LocalNode::whyNotServing);
   }
 
   /**
@@ -232,11 +229,7 @@ public final class LocalCluster {
    * @throws CommandFailedException as for {@link #awaitServing}
    */
   public void awaitHealthy(List<LocalNode> awaited, Duration timeout, Consumer<String> progress) {
-    await(
-        awaited,
-        timeout,
-        progress,
-        node -> whyNotServing(node).or(() -> probe.whyRecovering(node)));
+    await(awaited, timeout, progress, node -> node.whyNotServing().or(node::whyRecovering));
   }
 
   /** The node that reports itself as leader, at the highest ballot; empty if none does. */
@@ -284,12 +277,6 @@ public final class LocalCluster {
     if (!node.isAlive()) {
       throw new CommandFailedException(node.name() + " exited unexpectedly" + logTail(node));
     }
-  }
-
-  private Optional<String> whyNotServing(LocalNode node) {
-    return node.config().roles().contains(Role.GATEWAY)
-        ? probe.whyNotServing(node)
-        : probe.whyNotLive(node);
   }
 
   private static String logTail(LocalNode node) {

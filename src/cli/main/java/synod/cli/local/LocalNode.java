@@ -1,5 +1,6 @@
 package synod.cli.local;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLHandshakeException;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Waiting;
 import synod.node.config.NodeConfig;
+import synod.node.security.LocalAccess;
+import synod.paxos.Role;
 
 /**
  * One node of a local cluster: its process, found through its pid file, and its files. Signals only
@@ -43,18 +49,24 @@ public final class LocalNode implements HttpNode {
   private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int TAIL_BYTES = 16 << 10;
+  private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
+  private static final int GONE = 410;
+
+  /** No session ever gets this id. */
+  private static final String NO_SESSION = Long.MAX_VALUE + "-0";
 
   private final NodeConfig.Node config;
-  private final boolean tls;
+
+  private final LocalAccess access;
   private final LocalFiles files;
   private final NodeLauncher launcher;
 
-  /**
-   * @param tls whether the node serves clients over HTTPS
-   */
-  LocalNode(NodeConfig.Node config, boolean tls, LocalFiles files, NodeLauncher launcher) {
+  /** Created at the first request: stopping a node must work even if its TLS files are gone. */
+  private volatile Http http;
+
+  LocalNode(NodeConfig.Node config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
     this.config = config;
-    this.tls = tls;
+    this.access = access;
     this.files = files;
     this.launcher = launcher;
   }
@@ -70,7 +82,7 @@ public final class LocalNode implements HttpNode {
 
   @Override
   public String url() {
-    return config.url(tls);
+    return config.url(access.ca().isPresent());
   }
 
   /** Log file with the output of all the node's processes, oldest first. */
@@ -176,6 +188,60 @@ public final class LocalNode implements HttpNode {
       return all.subList(Math.max(0, all.size() - lines), all.size());
     } catch (IOException e) {
       return List.of("(" + log() + " can't be read: " + e.getMessage() + ")");
+    }
+  }
+
+  /** The status that the node reports; empty if it doesn't answer within two seconds. */
+  public Optional<JsonNode> status() {
+    try {
+      return Optional.of(http().get(url() + "/v1/status").requireOk().json());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns why the node can't serve reads and writes now, or empty if it can. A node without a
+   * gateway only has to be live. The check closes a nonexistent session, which goes through the log
+   * like any write but is allowed even when the disk quota is exceeded.
+   */
+  public Optional<String> whyNotServing() {
+    if (!config.roles().contains(Role.GATEWAY)) {
+      return whyNot("GET", "/health/live", 200);
+    }
+    return whyNot("GET", "/health/ready", 200)
+        .or(() -> whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE));
+  }
+
+  /** Describes a role that is still recovering its state from disk; empty if there is none. */
+  Optional<String> whyRecovering() {
+    return status().stream()
+        .flatMap(status -> status.path("roles").properties().stream())
+        .filter(role -> role.getValue().path("state").asText().equals("recovering"))
+        .map(role -> "the " + role.getKey() + " is recovering")
+        .findFirst();
+  }
+
+  private Optional<String> whyNot(String method, String target, int expected) {
+    try {
+      HttpAnswer answer = http().ask(Http.request(method, url() + target, null));
+      return answer.status() == expected ? Optional.empty() : Optional.of(answer.problem());
+    } catch (SSLHandshakeException e) {
+      return Optional.of("is not trusted: " + e.getMessage());
+    } catch (IOException e) {
+      return Optional.of("doesn't answer yet");
+    }
+  }
+
+  private Http http() {
+
+    try {
+      if (http == null) {
+        http = new Http(HTTP_TIMEOUT, access.token().map(token -> () -> token), access.trust());
+      }
+      return http;
+    } catch (IOException e) {
+      throw new CommandFailedException("can't connect to the nodes: " + e.getMessage(), e);
     }
   }
 

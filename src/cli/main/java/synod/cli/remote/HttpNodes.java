@@ -2,17 +2,12 @@ package synod.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
@@ -25,15 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import synod.cli.io.CancelledException;
 import synod.cli.io.Http;
-import synod.cli.io.JsonOutput;
+import synod.cli.io.HttpAnswer;
+import synod.cli.io.Waiting;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.request.Outcome.Reason;
@@ -53,68 +47,10 @@ public final class HttpNodes {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final int SERVICE_UNAVAILABLE = 503;
-  private static final int OUTCOME_UNKNOWN = 504;
-  private static final int QUOTA_EXCEEDED = 507;
 
   private final List<Address> addresses;
   private final List<Address> gateways;
   private final Http http;
-
-  /** A node's answer. */
-  public record Answer(Address node, int status, HttpResponse<byte[]> response, JsonNode json) {
-    /** The node's description of the problem. */
-    public String problem() {
-      return HttpNodes.problem(node, status, json);
-    }
-
-    /** The last part of the problem's type, such as {@code key-not-found}; empty if it has none. */
-    String problemType() {
-      String type = json.path("type").asText();
-      return type.substring(type.lastIndexOf(':') + 1);
-    }
-
-    long number(String header) {
-      return response.headers().firstValueAsLong(header).orElse(0);
-    }
-
-    boolean isOk() {
-      return status >= 200 && status < 300;
-    }
-
-    /**
-     * Returns this answer if it is a success.
-     *
-     * @throws RefusedException otherwise
-     */
-    public Answer expectOk() {
-      if (!isOk()) {
-        throw new RefusedException(status < 500 ? Reason.INVALID : Reason.UNAVAILABLE, problem());
-      }
-      return this;
-    }
-
-    /**
-     * Returns this answer to a write if it is a success.
-     *
-     * @throws RefusedException if the write was definitely not applied
-     * @throws UnknownOutcomeException if it may have been applied
-     */
-    public Answer expectWritten() {
-      if (isOk()) {
-        return this;
-      }
-      if (status == OUTCOME_UNKNOWN) {
-        throw new UnknownOutcomeException(problem());
-      }
-      if (status == QUOTA_EXCEEDED) {
-        throw new RefusedException(Reason.QUOTA_EXCEEDED, problem());
-      }
-      if (status < 500) {
-        throw new RefusedException(Reason.INVALID, problem());
-      }
-      throw new UnknownOutcomeException("the write may or may not be applied: " + problem());
-    }
-  }
 
   /**
    * @param token supplies the token for each request
@@ -133,46 +69,18 @@ public final class HttpNodes {
   }
 
   /** Sends a request to one node. */
-  Answer ask(Address node, HttpRequest.Builder request, Duration timeout) throws IOException {
-    try {
-      HttpResponse<byte[]> response =
-          http.send(request.timeout(timeout.plus(GRACE)), HttpResponse.BodyHandlers.ofByteArray());
-      return new Answer(node, response.statusCode(), response, parse(response, response.body()));
-    } catch (InterruptedException e) {
-      throw new CancelledException(e);
-    }
-  }
-
-  /** Consumes a streamed response body. */
-  public interface BodyReader {
-    void take(InputStream body) throws IOException;
+  HttpAnswer ask(HttpRequest.Builder request, Duration timeout) throws IOException {
+    return http.ask(request.timeout(timeout.plus(GRACE)));
   }
 
   /**
-   * Streams a large response from one node.
+   * Requests a large response from one node; see {@link Http#open}.
    *
    * @param timeout how long to wait for the response to start
-   * @param reader receives the body if the status is 200
-   * @return the error message for any other status
    */
-  public Optional<String> fetch(
-      Address node, HttpRequest.Builder request, Duration timeout, BodyReader reader)
-      throws IOException {
-    try {
-      HttpResponse<InputStream> response =
-          http.send(
-              request.timeout(timeout.plus(GRACE)), HttpResponse.BodyHandlers.ofInputStream());
-      try (InputStream body = response.body()) {
-        if (response.statusCode() == 200) {
-          reader.take(body);
-          return Optional.empty();
-        }
-        JsonNode problem = parse(response, body.readAllBytes());
-        return Optional.of(problem(node, response.statusCode(), problem));
-      }
-    } catch (InterruptedException e) {
-      throw new CancelledException(e);
-    }
+  public InputStream open(String url, Duration timeout) throws IOException {
+    return http.open(Http.request(Http.withTimeout(url, timeout)).timeout(timeout.plus(GRACE)))
+        .body();
   }
 
   /**
@@ -191,11 +99,6 @@ public final class HttpNodes {
                 : BodySubscribers.ofString(UTF_8));
   }
 
-  private static String problem(Address node, int status, JsonNode json) {
-    String detail = json.path("detail").asText();
-    return detail.isEmpty() ? "node " + node.name() + " answered " + status : detail;
-  }
-
   /** The nodes that serve clients, starting at a random one. */
   public List<Address> gatewaysInTurn() {
     if (gateways.isEmpty()) {
@@ -211,7 +114,7 @@ public final class HttpNodes {
    * @throws RefusedException if no node has served it in time
    * @throws UnknownOutcomeException if a node may have received the write and doesn't answer
    */
-  public Answer askAny(
+  public HttpAnswer askAny(
       boolean isWrite,
       Duration timeout,
       BiFunction<Address, Duration, HttpRequest.Builder> request) {
@@ -228,7 +131,7 @@ public final class HttpNodes {
         Duration limit =
             isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
-          Answer answer = ask(node, request.apply(node, limit), limit);
+          HttpAnswer answer = ask(request.apply(node, limit), limit);
           if (answer.status() != SERVICE_UNAVAILABLE) {
             return answer;
           }
@@ -253,7 +156,7 @@ public final class HttpNodes {
       if (unreachable == gateways.size()) {
         throw refused("no node can be reached", troubles);
       }
-      pause();
+      Waiting.pause(PAUSE);
     }
   }
 
@@ -263,7 +166,7 @@ public final class HttpNodes {
    * @param target the path and optional query, to which the timeout is appended
    * @throws RefusedException if no node has served it in time
    */
-  public Answer sendAny(String method, String target, Duration timeout) {
+  public HttpAnswer sendAny(String method, String target, Duration timeout) {
     return sendAny(false, method, target, null, timeout);
   }
 
@@ -274,22 +177,12 @@ public final class HttpNodes {
    * @param target the path and optional query, to which the timeout is appended
    * @param body null for none
    */
-  public Answer sendAny(
+  public HttpAnswer sendAny(
       boolean isWrite, String method, String target, ObjectNode body, Duration timeout) {
-    String separator = target.contains("?") ? "&" : "?";
     return askAny(
         isWrite,
         timeout,
-        (node, limit) -> {
-          HttpRequest.Builder request =
-              HttpRequest.newBuilder(
-                  node.uri(target + separator + "timeout=" + limit.toMillis() + "ms"));
-          return body == null
-              ? request.method(method, BodyPublishers.noBody())
-              : request
-                  .header("Content-Type", "application/json")
-                  .method(method, BodyPublishers.ofString(body.toString()));
-        });
+        (node, limit) -> Http.request(method, Http.withTimeout(node.url() + target, limit), body));
   }
 
   private static String trouble(Address node, IOException failure) {
@@ -324,28 +217,5 @@ public final class HttpNodes {
     List<Address> order = new ArrayList<>(gateways.subList(first, gateways.size()));
     order.addAll(gateways.subList(0, first));
     return order;
-  }
-
-  private static void pause() {
-    try {
-      TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-    } catch (InterruptedException e) {
-      throw new CancelledException(e);
-    }
-  }
-
-  /** The body as JSON; a missing node if it isn't JSON. */
-  private JsonNode parse(HttpResponse<?> response, byte[] body) {
-    String type = response.headers().firstValue("Content-Type").orElse("");
-    if (!type.contains("json")) {
-      return MissingNode.getInstance();
-    }
-    try {
-      return JsonOutput.parse(body);
-    } catch (JsonProcessingException e) {
-      return MissingNode.getInstance();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.Text;
-import synod.cli.remote.HttpNodes.Answer;
 import synod.client.ReadOptions;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
@@ -62,7 +62,7 @@ public final class HttpStore implements Store {
   private WriteResult write(
       String method, byte[] key, BodyPublisher body, String more, WriteOptions options) {
     String parameters = more + (options.previous() ? "&prev=true" : "");
-    Answer answer =
+    HttpAnswer answer =
         nodes.askAny(
             true,
             options.timeout(),
@@ -73,8 +73,8 @@ public final class HttpStore implements Store {
               condition(request, options.condition());
               return request;
             });
-    long slot = answer.number("Synod-Slot");
-    if (answer.problemType().equals(KEY_NOT_FOUND)) {
+    long slot = answer.headers().firstValueAsLong("Synod-Slot").orElse(0);
+    if (!answer.isOk() && answer.json().path("type").asText().endsWith(KEY_NOT_FOUND)) {
       return new WriteResult.NotFound(slot);
     }
     if (answer.status() == CONDITION_FAILED) {
@@ -110,21 +110,21 @@ public final class HttpStore implements Store {
   public KeyAnswer get(byte[] key, long revision, ReadOptions options) {
     refuse(KvLimits.check(new Query.Get(key)));
     String past = revision == Query.Range.PRESENT ? "" : "revision=" + revision + "&";
-    Answer answer = read(target(key) + past, options);
-    long readAt = answer.number("Synod-Store-Revision");
-    if (answer.problemType().equals(KEY_NOT_FOUND)) {
+    HttpAnswer answer = read(target(key) + past, options);
+    long readAt = answer.headers().firstValueAsLong("Synod-Store-Revision").orElse(0);
+    if (!answer.isOk() && answer.json().path("type").asText().endsWith(KEY_NOT_FOUND)) {
       return new KeyAnswer(null, readAt);
     }
     answer.expectOk();
-    String tag = answer.response().headers().firstValue("ETag").orElse("\"0\"");
+    String tag = answer.headers().firstValue("ETag").orElse("\"0\"");
     return new KeyAnswer(
         new KeyValue(
             key,
-            answer.response().body(),
-            answer.number("Synod-Create-Revision"),
+            answer.body(),
+            answer.headers().firstValueAsLong("Synod-Create-Revision").orElse(0),
             Long.parseLong(tag.replace("\"", "")),
-            answer.number("Synod-Version"),
-            lease(answer.response().headers().firstValue("Synod-Lease").orElse("0"))),
+            answer.headers().firstValueAsLong("Synod-Version").orElse(0),
+            lease(answer.headers().firstValue("Synod-Lease").orElse("0"))),
         readAt);
   }
 
@@ -141,7 +141,7 @@ public final class HttpStore implements Store {
    * @param parameters the query parameters of {@code GET /v1/kv}
    */
   public PageAnswer list(String parameters, ReadOptions options) {
-    Answer answer = read("/v1/kv?" + parameters + "&", options).expectOk();
+    HttpAnswer answer = read("/v1/kv?" + parameters + "&", options).expectOk();
     List<KeyValue> entries = new ArrayList<>();
     answer.json().path("entries").forEach(entry -> entries.add(keyValue(entry)));
     return new PageAnswer(
@@ -154,11 +154,11 @@ public final class HttpStore implements Store {
    * @param parameters the query parameters of {@code GET /v1/kv}
    */
   public long count(String parameters, ReadOptions options) {
-    Answer answer = read("/v1/kv?count=true&" + parameters + "&", options).expectOk();
+    HttpAnswer answer = read("/v1/kv?count=true&" + parameters + "&", options).expectOk();
     return answer.json().path("count").asLong();
   }
 
-  private Answer read(String target, ReadOptions options) {
+  private HttpAnswer read(String target, ReadOptions options) {
     String consistency =
         options.stale() ? "&consistency=stale&min-revision=" + options.minRevision() : "";
     return nodes.askAny(

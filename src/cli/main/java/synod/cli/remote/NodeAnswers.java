@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import synod.cli.io.CancelledException;
-import synod.cli.remote.HttpNodes.Answer;
+import synod.cli.io.HttpAnswer;
 
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {
@@ -62,7 +62,7 @@ public final class NodeAnswers {
   private static NodeAnswer ask(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout) {
     try {
-      Answer answer = askWithRetry(http, node, request, timeout);
+      HttpAnswer answer = askWithRetry(http, node, request, timeout);
       return answer.status() == 200
           ? new NodeAnswer(node, answer.json(), null)
           : new NodeAnswer(node, null, answer.problem());
@@ -76,14 +76,14 @@ public final class NodeAnswers {
   }
 
   /** Retries connect timeouts, which a JVM's first TLS handshake can exceed on a busy machine. */
-  private static Answer askWithRetry(
+  private static HttpAnswer askWithRetry(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout)
       throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     Duration left = timeout;
     while (true) {
       try {
-        return http.ask(node, request, left);
+        return http.ask(request, left);
       } catch (HttpConnectTimeoutException e) {
         left = Duration.ofNanos(deadline - System.nanoTime());
         if (!node.tls() || left.toMillis() <= 0) {

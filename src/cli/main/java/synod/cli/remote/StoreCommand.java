@@ -66,6 +66,8 @@ public abstract class StoreCommand implements Callable<Integer> {
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (CancelledException e) {
+      // Clear the interrupt status, because the console runs its next command in this thread.
+      Thread.interrupted();
       return fail(ExitCodes.CANCELLED, e.getMessage() + whenCancelled());
     }
   }

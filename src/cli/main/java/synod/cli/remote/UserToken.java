@@ -7,6 +7,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.function.Supplier;
+import synod.cli.io.HttpAnswer;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
@@ -56,7 +57,7 @@ final class UserToken implements Supplier<String> {
 
   /** Logs in. Returns null if no node can check the password now. */
   private String login() {
-    HttpNodes.Answer answer;
+    HttpAnswer answer;
     try {
       answer =
           nodes.askAny(
@@ -70,7 +71,7 @@ final class UserToken implements Supplier<String> {
       return null;
     }
     if (answer.isOk()) {
-      return new String(answer.response().body(), UTF_8);
+      return new String(answer.body(), UTF_8);
     }
     if (answer.status() == CONFLICT) {
       return "";

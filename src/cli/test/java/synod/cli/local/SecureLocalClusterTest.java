@@ -8,7 +8,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.node.config.Ports;
-import synod.node.security.LocalAccess;
 import synod.testkit.Certificates;
 import synod.testkit.PackagedNodes;
 
@@ -80,11 +78,11 @@ class SecureLocalClusterTest {
         .matches("n1 +running +\\d+ +" + url + " +yes +n1 \\(\\d+\\) .*");
 
     Certificates others = Certificates.make(directory.resolve("others"), "n1=127.0.0.1");
-    LocalAccess wrong = new LocalAccess(Optional.of(others.ca()), Optional.empty());
-    assertThat(new NodeProbe(wrong).whyNotReady(cluster.node("n1")).orElseThrow())
-        .startsWith("is not trusted: ");
-
     Path ca = directory.resolve("certs/ca.crt");
+    Files.write(ca, Files.readAllBytes(others.ca()));
+    LocalNode untrusted = LocalCluster.open(cluster.directory(), NodeLauncher.REAL).node("n1");
+    assertThat(untrusted.whyNotServing().orElseThrow()).startsWith("is not trusted: ");
+
     Files.delete(ca);
     assertThat(run("status")).isEqualTo(1);
     assertThat(err.toString().strip())
