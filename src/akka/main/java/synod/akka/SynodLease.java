@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import synod.client.SynodClient;
+import synod.concurrent.Causes;
 import synod.model.Command;
 import synod.model.Query.KeyAnswer;
 import synod.model.request.Operation;
@@ -200,7 +201,7 @@ public final class SynodLease extends Lease {
   }
 
   private LeaseException toLeaseException(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Causes.unwrap(failure);
     if (cause instanceof LeaseException known) {
       return known;
     }

@@ -22,6 +22,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
 import synod.client.internal.Worker;
+import synod.concurrent.Causes;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Query;
@@ -464,8 +465,7 @@ public final class SynodClient implements AutoCloseable {
           if (failure == null) {
             pending.complete(result);
           } else {
-            pending.completeExceptionally(
-                failure instanceof CompletionException ? failure.getCause() : failure);
+            pending.completeExceptionally(Causes.unwrap(failure));
           }
         });
     return pending;

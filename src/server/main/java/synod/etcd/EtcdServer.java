@@ -1,7 +1,5 @@
 package synod.etcd;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
@@ -30,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
@@ -54,6 +53,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.node.service.NodeServices;
 import synod.paxos.Role;
+import synod.server.ServerSetup;
 import synod.server.SharedResources;
 import synod.server.TlsGuard;
 
@@ -66,9 +66,6 @@ public final class EtcdServer {
   public static final String VERSION = MaintenanceService.VERSION;
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
-
-  /** Time that open calls have to complete when the server stops. */
-  private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
 
   /** Time that a new connection has to send its first bytes. */
   private static final Duration FIRST_BYTES_WITHIN = Duration.ofSeconds(10);
@@ -170,7 +167,7 @@ public final class EtcdServer {
             failure ->
                 CompletableFuture.failedFuture(
                     new BindException(
-                        "can't listen at " + url + ": " + root(failure).getMessage())));
+                        "can't listen at " + url + ": " + Causes.root(failure).getMessage())));
   }
 
   /**
@@ -186,21 +183,13 @@ public final class EtcdServer {
         .onComplete(connected -> client.close());
   }
 
-  private static Throwable root(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
-  }
-
   private static String unbound(NodeConfig.Node self, Throwable failure) {
     return "node "
         + self.name()
         + " can't listen for clients of etcd on "
         + Hosts.withPort(self.host(), self.etcdPort().number())
         + " (its host and etcd-port in cluster.conf or in synod.listen): "
-        + root(failure).getMessage();
+        + Causes.root(failure).getMessage();
   }
 
   private CompletionStage<?> listen(
@@ -225,11 +214,14 @@ public final class EtcdServer {
     return resources
         .loop()
         .listen(server, new InetSocketAddress(host, port))
-        .thenAccept(listening -> endWithNode(server));
+        .thenAccept(
+            listening ->
+                ServerSetup.stopWith(
+                    services.system(), server, "etcd", () -> calls.execute(calls::stop)));
   }
 
   private HttpServerOptions serverOptions() {
-    return synod.http.HttpServer.options(services)
+    return ServerSetup.options()
         // Applies only until the client's first bytes; after that, a watch may be idle
         // indefinitely.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
@@ -240,22 +232,6 @@ public final class EtcdServer {
         // Cancellation is normal, and a cancelled call stays counted until its work is done.
         .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)
         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(options.maxStreams()));
-  }
-
-  /** Ends watches when the node stops, and then gives other calls time to complete. */
-  private void endWithNode(HttpServer server) {
-    CompletableFuture<Done> closed = new CompletableFuture<>();
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseServiceUnbind(),
-        "close the port for clients of etcd",
-        () -> {
-          calls.execute(calls::stop);
-          server.shutdown(DRAIN_WITHIN).onComplete(done -> closed.complete(Done.done()));
-          return CompletableFuture.completedFuture(Done.done());
-        });
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseServiceRequestsDone(), "finish calls of etcd", () -> closed);
   }
 
   private void handle(HttpServerRequest request, Clients.OpenStream stream, Set<Service> served) {

@@ -1,8 +1,5 @@
 package synod.http;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
 import io.vertx.core.http.HttpServerOptions;
 import java.io.IOException;
 import java.net.BindException;
@@ -12,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import synod.concurrent.Causes;
 import synod.http.admin.Metrics;
 import synod.http.admin.RemoteChaos;
 import synod.http.io.Bodies;
@@ -27,6 +24,7 @@ import synod.server.Authenticator;
 import synod.server.EventLoop;
 import synod.server.MemoryBudgets;
 import synod.server.RequestMemory;
+import synod.server.ServerSetup;
 import synod.server.SharedResources;
 import synod.server.TlsGuard;
 
@@ -35,20 +33,12 @@ import synod.server.TlsGuard;
  * node's actors only through {@link NodeServices}. No request can bring the node down.
  */
 public final class HttpServer {
-  /** Time that open requests have to complete when the server stops. */
-  private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
 
   /** Timeout for receiving a request body. */
   private static final Duration BODY_WITHIN = Duration.ofSeconds(30);
 
   /** The bodies of open requests may use the heap size divided by this number. */
   private static final int BODIES_SHARE = 10;
-
-  /** Maximum number of connections that wait to be accepted. */
-  private static final int BACKLOG = 1024;
-
-  /** Enough for a list request whose prefix and "after" are 4 KiB each, percent-encoded. */
-  private static final int MAX_LINE_BYTES = 32 << 10;
 
   private HttpServer() {}
 
@@ -127,7 +117,8 @@ public final class HttpServer {
             close.run();
             throw new CompletionException(unbound(self, failure));
           }
-          endWith(services.system(), connections, server, close);
+          ServerSetup.stopWith(services.system(), server, "HTTP", connections::endStreams);
+          services.system().getWhenTerminated().thenRun(close);
           return new ServerBinding(
               new InetSocketAddress(address.getAddress(), port),
               new SharedResources(
@@ -142,41 +133,9 @@ public final class HttpServer {
         });
   }
 
-  /** The limits that all servers of this node have in common. */
-  public static HttpServerOptions options(NodeServices services) {
+  private static HttpServerOptions options(NodeServices services) {
     Duration longestRequest = services.config().timing().requestTimeoutMax();
-    return new HttpServerOptions()
-        .setAcceptBacklog(BACKLOG)
-        .setIdleTimeoutUnit(TimeUnit.SECONDS)
-        .setIdleTimeout((int) longestRequest.plusSeconds(30).toSeconds())
-        .setMaxInitialLineLength(MAX_LINE_BYTES)
-        .setHttp2ClearTextEnabled(false)
-        .setPerFrameWebSocketCompressionSupported(false)
-        .setPerMessageWebSocketCompressionSupported(false);
-  }
-
-  /**
-   * Ties the server to the phases of Akka's shutdown: first no new connections are accepted and
-   * endless streams end, then open requests get some time to complete.
-   */
-  private static void endWith(
-      ActorSystem<?> system,
-      Connections connections,
-      io.vertx.core.http.HttpServer server,
-      Runnable close) {
-    CompletableFuture<Done> closed = new CompletableFuture<>();
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseServiceUnbind(),
-        "close the HTTP port",
-        () -> {
-          connections.endStreams();
-          server.shutdown(DRAIN_WITHIN).onComplete(done -> closed.complete(Done.done()));
-          return CompletableFuture.completedFuture(Done.done());
-        });
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseServiceRequestsDone(), "finish HTTP requests", () -> closed);
-    system.getWhenTerminated().whenComplete((done, failure) -> close.run());
+    return ServerSetup.options().setIdleTimeout((int) longestRequest.plusSeconds(30).toSeconds());
   }
 
   /**
@@ -191,10 +150,7 @@ public final class HttpServer {
   }
 
   private static BindException unbound(NodeConfig.Node self, Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+
     BindException unbound =
         new BindException(
             "node "
@@ -202,7 +158,7 @@ public final class HttpServer {
                 + " can't listen for HTTP on "
                 + Hosts.withPort(self.host(), self.httpPort())
                 + " (its host and HTTP port in cluster.conf or in synod.listen): "
-                + cause.getMessage());
+                + Causes.root(failure).getMessage());
     unbound.initCause(failure);
     return unbound;
   }

@@ -24,13 +24,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.http.admin.ChaosHandler;
 import synod.http.admin.LeaderHandler;
 import synod.http.admin.LogLevelHandler;
@@ -550,10 +550,7 @@ final class Routes {
    * identifies the details in the log.
    */
   private HttpResponse failed(HttpRequest request, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
       cause = Authorization.notPermitted(refusal);
     }

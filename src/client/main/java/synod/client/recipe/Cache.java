@@ -20,6 +20,7 @@ import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.Watch;
 import synod.client.exception.CompactedException;
+import synod.concurrent.Causes;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 
@@ -129,7 +130,7 @@ public final class Cache implements AutoCloseable {
               if (failure == null) {
                 begin(read);
               } else if (!ready.isDone()) {
-                ready.completeExceptionally(LockQueue.cause(failure));
+                ready.completeExceptionally(Causes.unwrap(failure));
               } else if (client.isClosed()) {
                 close();
               } else if (!ended.isDone()) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import synod.client.Lease;
 import synod.client.Pending;
@@ -14,6 +13,7 @@ import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Selection.Order;
@@ -132,7 +132,7 @@ final class LockQueue {
                 return;
               }
               lease.revoke();
-              if (cause(failure) instanceof LeaseEndedException) {
+              if (Causes.unwrap(failure) instanceof LeaseEndedException) {
                 // The pooled lease has expired meanwhile. Retry with another lease.
                 enter(value, waits, turn);
               } else {
@@ -158,15 +158,11 @@ final class LockQueue {
     return keys().createdUpTo(place.token() - 1).descending().limit(1).keysOnly();
   }
 
-  static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
-
   static <T> void complete(Pending<T> pending, T result, Throwable failure) {
     if (failure == null) {
       pending.complete(result);
     } else {
-      pending.completeExceptionally(cause(failure));
+      pending.completeExceptionally(Causes.unwrap(failure));
     }
   }
 }

@@ -15,12 +15,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
+import synod.concurrent.Causes;
 import synod.node.message.Envelope;
 import synod.node.message.Fragment;
 import synod.node.message.GatewayMessage;
@@ -391,7 +391,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
 
   /** Unwraps the exception that was thrown on the storage thread. */
   private static RuntimeException cause(Throwable failure) {
-    Throwable thrown = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable thrown = Causes.unwrap(failure);
     if (thrown instanceof Error error) {
       throw error;
     }

@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.model.Principal;
 import synod.node.service.NotPermittedException;
 import synod.server.Caller;
@@ -499,10 +499,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   /** Unwraps a failure and converts it to the error that the client receives. */
   static EtcdError error(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Causes.unwrap(failure);
     if (cause instanceof EtcdError error) {
       return error;
     }

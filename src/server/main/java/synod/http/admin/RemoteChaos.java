@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.http.io.Authorization;
 import synod.http.io.Json;
 import synod.http.io.Problem;
@@ -82,7 +82,7 @@ public final class RemoteChaos {
     if (failure == null) {
       return new Answer(null, null, Json.mapper().valueToTree(done));
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Causes.unwrap(failure);
     if (cause instanceof Problem problem) {
       return new Answer(problem.type(), problem.getMessage(), null);
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.http.io.Authorization;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -270,7 +271,7 @@ public final class BatchHandler {
    * became available before the timeout.
    */
   private Outcome refused(HttpRequest request, Request each, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
       authorization.refused(request, cause.getMessage());
       // The users changed while this read was waiting. A retryable error makes the client log in

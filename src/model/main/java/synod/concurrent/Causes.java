@@ -1,0 +1,22 @@
+package synod.concurrent;
+
+import java.util.concurrent.CompletionException;
+
+/** Finds the causes of failures. */
+public final class Causes {
+  private Causes() {}
+
+  /** Removes the {@link CompletionException}s in which dependent stages wrap a failure. */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  /** Returns the last exception in the chain of causes. */
+  public static Throwable root(Throwable failure) {
+    return failure.getCause() == null ? failure : root(failure.getCause());
+  }
+}
