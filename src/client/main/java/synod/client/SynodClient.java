@@ -86,12 +86,10 @@ public final class SynodClient implements AutoCloseable {
   }
 
   public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
-    return options.lease() == 0
-        ? write(
-            new Command.Put(key, value, options.condition(), options.previous()),
-            options.timeout(),
-            SynodClient::writeResult)
-        : new LeasedPut(key, value, options).submit(this);
+    return write(
+        new Command.Put(key, value, options.condition(), options.previous(), options.lease()),
+        options.timeout(),
+        SynodClient::writeResult);
   }
 
   public Pending<WriteResult> put(String key, String value, WriteOptions options) {

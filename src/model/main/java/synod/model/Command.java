@@ -62,13 +62,22 @@ public sealed interface Command {
     R configure(Configure change);
   }
 
-  /** Sets a key's value. */
-  record Put(byte[] key, byte[] value, Condition condition, boolean wantPrevious)
+  /**
+   * Sets a key's value.
+   *
+   * @param lease the lease to attach the key to, or 0 for none. The key is detached from any other
+   *     lease.
+   */
+  record Put(byte[] key, byte[] value, Condition condition, boolean wantPrevious, long lease)
       implements Command {
     public Put {
       Objects.requireNonNull(key, "key");
       Objects.requireNonNull(value, "value");
       Objects.requireNonNull(condition, "condition");
+    }
+
+    public Put(byte[] key, byte[] value, Condition condition, boolean wantPrevious) {
+      this(key, value, condition, wantPrevious, 0);
     }
 
     @Override
@@ -284,7 +293,8 @@ public sealed interface Command {
     public Authorized {
       Objects.requireNonNull(principal, "principal");
       if (command instanceof Internal) {
-        throw new IllegalArgumentException("it doesn't matter who sends " + command);
+        throw new IllegalArgumentException(
+            "an internal command cannot be sent on behalf of a user: " + command);
       }
     }
 

@@ -89,7 +89,8 @@ public final class KvLimits {
         public Optional<String> put(Command.Put put) {
           return checkKey(put.key())
               .or(() -> tooLong("the value", put.value(), MAX_VALUE_BYTES))
-              .or(() -> checkCondition(put.condition()));
+              .or(() -> checkCondition(put.condition()))
+              .or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
         }
 
         @Override

@@ -234,6 +234,7 @@ final class BlockingPredictor {
       boolean readsLease =
           !authorized.principal().equals(Principal.NODE)
               && (authorized.command() instanceof Command.RenewLeases
+                  || (authorized.command() instanceof Command.Put put && put.lease() != 0)
                   || (authorized.command() instanceof Command.Transact transact
                       && transact.transaction().mayJoinLease()));
       return readsLease || authorized.command().accept(this);

@@ -565,7 +565,7 @@ public final class KvStateMachine {
   private final class Effect implements Command.Visitor<Result> {
     @Override
     public Result put(Command.Put put) {
-      return keys.put(put, revision + 1);
+      return keys.put(put, revision + 1, lease -> whyNotWrite(lease, JOINED));
     }
 
     @Override

@@ -155,12 +155,14 @@ class AccessControlTest {
   }
 
   @Test
-  void nobodyFillsALeaseThatHeCannotEnd() {
+  void aUserMayNotAddKeysToALeaseWithoutPermissionToRevokeIt() {
     begin(all("a", "b"));
     by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
     assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
     by(Principal.NODE, putWithLease("b"));
     assertThat(by(ANN, putWithLease("a2"))).isEqualTo(denied(Verdict.DENIED));
+    Command put = new Command.Put(bytes("a2"), bytes(""), Command.Condition.NONE, false, 7);
+    assertThat(by(ANN, put)).isEqualTo(denied(Verdict.DENIED));
     assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
   }
 

@@ -113,8 +113,8 @@ class CodecTest {
     assertThat(HEX.formatHex(batch))
         .isEqualTo(
             "01 09 02 6e 31 03"
-                + " 00 00 00 00 03 e8 07"
-                + " 07 01 ac 02 02 07 03 01 01 6b 01 76 01 05 01"
+                + " 00 00 00 00 03 e8 07 00"
+                + " 07 01 ac 02 02 07 03 01 01 6b 01 76 01 05 01 00"
                 + " 08 02 08 04 02 01 6b 00 00");
     assertThat(HEX.formatHex(EntryCodec.encode(1000, List.of(new byte[] {1, 2}, new byte[] {3}))))
         .isEqualTo("01 e8 07 02 02 01 02 01 03");
@@ -399,7 +399,7 @@ class CodecTest {
                 UsersModel.principals(),
                 blobs().map(key -> new Command.Delete(key, Condition.NONE, true)))
             .as(Command.Authorized::new),
-        Combinators.combine(blobs(), blobs(), conditions, previous).as(Command.Put::new),
+        Combinators.combine(blobs(), blobs(), conditions, previous, longs()).as(Command.Put::new),
         Combinators.combine(blobs(), conditions, previous).as(Command.Delete::new),
         Arbitraries.of(new Command.KeepAlive(), new Command.CloseSession()),
         transactions(2).map(Command.Transact::new),

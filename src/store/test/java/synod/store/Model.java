@@ -206,11 +206,16 @@ final class Model {
       if (!holds(put.condition(), old)) {
         return new Result.ConditionFailed(old == null ? 0 : old.modRevision());
       }
+      long lease = put.lease();
+      Result refusal = leaseRefusal(old, lease);
+      if (refusal != null) {
+        return refusal;
+      }
       revision++;
       long created = old == null ? revision : old.createRevision();
       long version = old == null ? 1 : old.version() + 1;
-      keys.put(key, new KeyValue(put.key(), put.value(), created, revision, version));
-      changes.add(new KeyChange(revision, put.key(), put.value(), created, version));
+      keys.put(key, new KeyValue(put.key(), put.value(), created, revision, version, lease));
+      changes.add(new KeyChange(revision, put.key(), put.value(), created, version, lease));
       return new Result.Applied(revision, version, put.wantPrevious() ? old : null);
     }
     if (command instanceof Command.Delete delete) {
@@ -316,12 +321,9 @@ final class Model {
         if (old == null && (put.value() == null || put.lease() == -1)) {
           return new Result.NotFound();
         }
-        long lease = lease(put, old);
-        if (lease != 0 && !leases.containsKey(lease)) {
-          return new Result.LeaseNotFound();
-        }
-        if (lease != 0 && (old == null || old.lease() != lease) && !mayWriteKeysOf(lease)) {
-          return new Result.NotPermitted(AccessControl.Verdict.DENIED);
+        Result refusal = leaseRefusal(old, lease(put, old));
+        if (refusal != null) {
+          return refusal;
         }
       }
     }
@@ -370,6 +372,16 @@ final class Model {
         new Result.Transacted(revision, changes.size() - before, succeeded, deleted);
     seen.add(new Seen(transaction, outcome, answers));
     return outcome;
+  }
+
+  private Result leaseRefusal(KeyValue old, long lease) {
+    if (lease != 0 && !leases.containsKey(lease)) {
+      return new Result.LeaseNotFound();
+    }
+    if (lease != 0 && (old == null || old.lease() != lease) && !mayWriteKeysOf(lease)) {
+      return new Result.NotPermitted(AccessControl.Verdict.DENIED);
+    }
+    return null;
   }
 
   private static long lease(Transaction.Put put, KeyValue old) {

@@ -162,7 +162,8 @@ final class Script {
 
   private Command withRevision(Command command) {
     if (command instanceof Command.Put put && put.condition() == CURRENT) {
-      return new Command.Put(put.key(), put.value(), current(put.key()), put.wantPrevious());
+      return new Command.Put(
+          put.key(), put.value(), current(put.key()), put.wantPrevious(), put.lease());
     }
     if (command instanceof Command.Delete delete && delete.condition() == CURRENT) {
       return new Command.Delete(delete.key(), current(delete.key()), delete.wantPrevious());
@@ -318,7 +319,10 @@ final class Script {
         Tuple.of(8, Combinators.combine(keys, conditions, previous).as(Command.Delete::new)),
         Tuple.of(8, transactions()),
         Tuple.of(6, Arbitraries.just(new Command.Transact(READS_THE_FUTURE))),
-        Tuple.of(6, Combinators.combine(keys, values, leases).as(Script::putWithLease)),
+        Tuple.of(3, Combinators.combine(keys, values, leases).as(Script::putWithLease)),
+        Tuple.of(
+            4,
+            Combinators.combine(keys, values, conditions, previous, leases).as(Command.Put::new)),
         Tuple.of(2, ttls.map(Command.OpenSession::new)),
         Tuple.of(1, ttls.map(ttl -> new Command.OpenSession(ttl, "10.0.0.1"))),
         Tuple.of(2, Arbitraries.just(new Command.KeepAlive())),

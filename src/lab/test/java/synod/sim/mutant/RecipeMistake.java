@@ -23,7 +23,7 @@ public enum RecipeMistake {
         && operation instanceof Operation.Write write
         && write.command() instanceof Command.Put put) {
       return new Operation.Write(
-          new Command.Put(put.key(), put.value(), Command.Condition.NONE, false));
+          new Command.Put(put.key(), put.value(), Command.Condition.NONE, false, put.lease()));
     }
     return operation;
   }

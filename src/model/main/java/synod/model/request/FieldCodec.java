@@ -76,22 +76,13 @@ public final class FieldCodec {
   }
 
   static void writeKeyValue(ByteWriter to, KeyValue entry) {
-    writeWithoutLease(to, entry);
-    to.varint(entry.lease());
+    to.bytes(entry.key()).bytes(entry.value()).varint(entry.createRevision());
+    to.varint(entry.modRevision()).varint(entry.version()).varint(entry.lease());
   }
 
   static KeyValue readKeyValue(ByteReader from) {
     return new KeyValue(
         from.bytes(), from.bytes(), from.varint(), from.varint(), from.varint(), from.varint());
-  }
-
-  static void writeWithoutLease(ByteWriter to, KeyValue entry) {
-    to.bytes(entry.key()).bytes(entry.value());
-    to.varint(entry.createRevision()).varint(entry.modRevision()).varint(entry.version());
-  }
-
-  static KeyValue readWithoutLease(ByteReader from) {
-    return new KeyValue(from.bytes(), from.bytes(), from.varint(), from.varint(), from.varint());
   }
 
   public static void writeSessionId(ByteWriter to, SessionId session) {

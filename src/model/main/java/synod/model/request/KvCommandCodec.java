@@ -24,15 +24,14 @@ public final class KvCommandCodec {
   private static final int RAISE_VERSION = 6;
   private static final int COMPACT = 7;
   private static final int REPORT_STATE = 8;
-  private static final int OPEN_CLIENTS_SESSION = 9;
-  private static final int TRANSACT = 10;
-  private static final int GRANT_LEASE = 11;
-  private static final int RENEW_LEASES = 12;
-  private static final int REVOKE_LEASE = 13;
-  private static final int TICK = 14;
-  private static final int SET_ACCESS = 15;
-  private static final int AUTHORIZED = 16;
-  private static final int CONFIGURE = 17;
+  private static final int TRANSACT = 9;
+  private static final int GRANT_LEASE = 10;
+  private static final int RENEW_LEASES = 11;
+  private static final int REVOKE_LEASE = 12;
+  private static final int TICK = 13;
+  private static final int SET_ACCESS = 14;
+  private static final int AUTHORIZED = 15;
+  private static final int CONFIGURE = 16;
 
   private static final int STEP_PUT = 1;
   private static final int STEP_DELETE = 2;
@@ -58,7 +57,7 @@ public final class KvCommandCodec {
     public ByteWriter put(Command.Put put) {
       to.oneByte(PUT).bytes(put.key()).bytes(put.value());
       writeCondition(to, put.condition());
-      return to.bool(put.wantPrevious());
+      return to.bool(put.wantPrevious()).varint(put.lease());
     }
 
     @Override
@@ -76,9 +75,7 @@ public final class KvCommandCodec {
 
     @Override
     public ByteWriter openSession(Command.OpenSession open) {
-      return open.client().isEmpty()
-          ? to.oneByte(OPEN_SESSION).varint(open.ttlMillis())
-          : to.oneByte(OPEN_CLIENTS_SESSION).varint(open.ttlMillis()).string(open.client());
+      return to.oneByte(OPEN_SESSION).varint(open.ttlMillis()).string(open.client());
     }
 
     @Override
@@ -152,15 +149,16 @@ public final class KvCommandCodec {
   public static Command readCommand(ByteReader from) {
     int kind = from.oneByte();
     return switch (kind) {
-      case PUT -> new Command.Put(from.bytes(), from.bytes(), readCondition(from), from.bool());
+      case PUT ->
+          new Command.Put(
+              from.bytes(), from.bytes(), readCondition(from), from.bool(), from.varint());
       case DELETE -> new Command.Delete(from.bytes(), readCondition(from), from.bool());
-      case OPEN_SESSION -> new Command.OpenSession(from.varint());
+      case OPEN_SESSION -> new Command.OpenSession(from.varint(), from.string());
       case KEEP_ALIVE -> new Command.KeepAlive();
       case CLOSE_SESSION -> new Command.CloseSession();
       case RAISE_VERSION -> new Command.RaiseVersion(from.intVarint());
       case COMPACT -> new Command.Compact(from.varint());
       case REPORT_STATE -> new Command.ReportState(from.varint(), from.varint());
-      case OPEN_CLIENTS_SESSION -> new Command.OpenSession(from.varint(), from.string());
       case TRANSACT -> new Command.Transact(readTransaction(from, 1));
       case GRANT_LEASE -> new Command.GrantLease(from.varint(), from.varint(), from.string());
       case RENEW_LEASES -> new Command.RenewLeases(from.list(ByteReader::varint));
@@ -176,10 +174,10 @@ public final class KvCommandCodec {
   private static Command readAuthorized(ByteReader from) {
     Principal principal = new Principal(from.string(), from.varint());
     boolean choosesSession = from.bool();
-    // Many within each other would use up the stack.
+    // Deep nesting would overflow the stack.
     Command command = from.next() == AUTHORIZED ? null : readCommand(from);
     if (command == null || command instanceof Command.Internal) {
-      throw from.malformed("it doesn't matter who sends this command");
+      throw from.malformed("an internal command cannot be sent on behalf of a user");
     }
     return new Command.Authorized(principal, choosesSession, command);
   }
@@ -221,7 +219,7 @@ public final class KvCommandCodec {
   private static void writeStep(ByteWriter to, Transaction.Step step) {
     if (step instanceof Transaction.Put put) {
       to.oneByte(STEP_PUT).bytes(put.key()).optional(put.value(), ByteWriter::bytes);
-      // One byte if there is none, or the present one is kept.
+      // The offset makes both "no lease" and "keep the lease" fit in one byte.
       to.varint(put.lease() - Transaction.Put.PRESENT_LEASE).bool(put.wantPrevious());
     } else if (step instanceof Transaction.Delete delete) {
       FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());

@@ -30,11 +30,6 @@ public final class QueryCodec {
   private static final int LEASE = 7;
   private static final int LEASES = 8;
 
-  /** {@link #KEY} and {@link #PAGE} with leases, used only if a key has one. */
-  private static final int LEASED_KEY = 9;
-
-  private static final int PAGE_WITH_LEASES = 10;
-
   private QueryCodec() {}
 
   public static void writeQuery(ByteWriter to, Query query) {
@@ -80,18 +75,9 @@ public final class QueryCodec {
 
   public static void writeAnswer(ByteWriter to, Query.Answer answer) {
     if (answer instanceof Query.KeyAnswer key) {
-      if (key.found() != null && key.found().lease() != 0) {
-        FieldCodec.writeKeyValue(to.oneByte(LEASED_KEY), key.found());
-      } else {
-        to.oneByte(KEY).optional(key.found(), FieldCodec::writeWithoutLease);
-      }
-      to.varint(key.revision());
+      to.oneByte(KEY).optional(key.found(), FieldCodec::writeKeyValue).varint(key.revision());
     } else if (answer instanceof Query.PageAnswer page) {
-      if (page.entries().stream().anyMatch(entry -> entry.lease() != 0)) {
-        to.oneByte(PAGE_WITH_LEASES).list(page.entries(), FieldCodec::writeKeyValue);
-      } else {
-        to.oneByte(PAGE).list(page.entries(), FieldCodec::writeWithoutLease);
-      }
+      to.oneByte(PAGE).list(page.entries(), FieldCodec::writeKeyValue);
       to.bool(page.more()).varint(page.revision());
     } else if (answer instanceof Query.ChangesAnswer page) {
       to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
@@ -119,11 +105,8 @@ public final class QueryCodec {
   public static Query.Answer readAnswer(ByteReader from) {
     int kind = from.oneByte();
     return switch (kind) {
-      case KEY -> new Query.KeyAnswer(from.optional(FieldCodec::readWithoutLease), from.varint());
-      case LEASED_KEY -> new Query.KeyAnswer(FieldCodec.readKeyValue(from), from.varint());
+      case KEY -> new Query.KeyAnswer(from.optional(FieldCodec::readKeyValue), from.varint());
       case PAGE ->
-          new Query.PageAnswer(from.list(FieldCodec::readWithoutLease), from.bool(), from.varint());
-      case PAGE_WITH_LEASES ->
           new Query.PageAnswer(from.list(FieldCodec::readKeyValue), from.bool(), from.varint());
       case CHANGES ->
           new Query.ChangesAnswer(

@@ -23,23 +23,19 @@ public final class ResultCodec {
   private static final int OUTSIDE_WINDOW = 9;
   private static final int COMPACTED = 10;
   private static final int FUTURE_REVISION = 11;
-  private static final int TRANSACTED = 13;
-  private static final int UNREADABLE_IN_TRANSACTION = 14;
-  private static final int RANGE_TOO_LARGE = 15;
-
-  /** {@link #APPLIED}, with the lease of the previous value at the end. */
-  private static final int APPLIED_TO_LEASED = 16;
-
-  private static final int LEASE_GRANTED = 17;
-  private static final int LEASE_EXISTS = 18;
-  private static final int TOO_MANY_LEASES = 19;
-  private static final int LEASES_RENEWED = 20;
-  private static final int LEASE_REVOKED = 21;
-  private static final int LEASE_NOT_FOUND = 22;
-  private static final int LEASE_FULL = 23;
-  private static final int NOT_PERMITTED = 24;
-  private static final int CONFIGURED = 25;
-  private static final int OTHER_EPOCH = 26;
+  private static final int TRANSACTED = 12;
+  private static final int UNREADABLE_IN_TRANSACTION = 13;
+  private static final int RANGE_TOO_LARGE = 14;
+  private static final int LEASE_GRANTED = 15;
+  private static final int LEASE_EXISTS = 16;
+  private static final int TOO_MANY_LEASES = 17;
+  private static final int LEASES_RENEWED = 18;
+  private static final int LEASE_REVOKED = 19;
+  private static final int LEASE_NOT_FOUND = 20;
+  private static final int LEASE_FULL = 21;
+  private static final int NOT_PERMITTED = 22;
+  private static final int CONFIGURED = 23;
+  private static final int OTHER_EPOCH = 24;
 
   private static final AccessControl.Verdict[] VERDICTS = AccessControl.Verdict.values();
 
@@ -47,14 +43,8 @@ public final class ResultCodec {
 
   public static void writeResult(ByteWriter to, Result result) {
     if (result instanceof Result.Applied applied) {
-      boolean wasLeased = applied.previous() != null && applied.previous().lease() != 0;
-      to.oneByte(wasLeased ? APPLIED_TO_LEASED : APPLIED);
-      to.varint(applied.revision()).varint(applied.version());
-      if (wasLeased) {
-        FieldCodec.writeKeyValue(to, applied.previous());
-      } else {
-        to.optional(applied.previous(), FieldCodec::writeWithoutLease);
-      }
+      to.oneByte(APPLIED).varint(applied.revision()).varint(applied.version());
+      to.optional(applied.previous(), FieldCodec::writeKeyValue);
     } else if (result instanceof Result.NotFound) {
       to.oneByte(NOT_FOUND);
     } else if (result instanceof Result.ConditionFailed failed) {
@@ -77,7 +67,6 @@ public final class ResultCodec {
       to.oneByte(COMPACTED).varint(compacted.compacted());
     } else if (result instanceof Result.FutureRevision future) {
       to.oneByte(FUTURE_REVISION).varint(future.revision());
-
     } else if (result instanceof Result.Transacted done) {
       to.oneByte(TRANSACTED).varint(done.revision()).varint(done.changes());
       to.list(done.succeeded(), ByteWriter::bool);
@@ -122,10 +111,7 @@ public final class ResultCodec {
     int kind = from.oneByte();
     return switch (kind) {
       case APPLIED ->
-          new Result.Applied(
-              from.varint(), from.varint(), from.optional(FieldCodec::readWithoutLease));
-      case APPLIED_TO_LEASED ->
-          new Result.Applied(from.varint(), from.varint(), FieldCodec.readKeyValue(from));
+          new Result.Applied(from.varint(), from.varint(), from.optional(FieldCodec::readKeyValue));
       case NOT_FOUND -> new Result.NotFound();
       case CONDITION_FAILED -> new Result.ConditionFailed(from.varint());
       case SESSION_OPENED ->
@@ -137,7 +123,6 @@ public final class ResultCodec {
       case OUTSIDE_WINDOW -> new Result.OutsideWindow();
       case COMPACTED -> new Result.Compacted(from.varint());
       case FUTURE_REVISION -> new Result.FutureRevision(from.varint());
-
       case TRANSACTED ->
           new Result.Transacted(
               from.varint(),

@@ -153,7 +153,7 @@ public final class KvService {
   public CompletionStage<Answer<PutResponse>> put(PutRequest request, Answers<?> call) {
     checkSize(request);
     Transaction.Put put = TransactionRequest.put(request);
-    if (put.value() == null || put.lease() != 0 || put.wantPrevious()) {
+    if (put.value() == null || put.keepsLease() || put.wantPrevious()) {
       return transact(RequestOp.newBuilder().setRequestPut(request), call)
           .thenApply(
               answer ->
@@ -164,7 +164,7 @@ public final class KvService {
                       answer.memory()));
     }
     return write(
-            new Command.Put(put.key(), put.value(), Command.Condition.NONE, false),
+            new Command.Put(put.key(), put.value(), Command.Condition.NONE, false, put.lease()),
             call.principal(),
             call.timeout())
         .thenApply(

@@ -152,17 +152,12 @@ public final class KeyHandler {
         KvLimits.MAX_VALUE_BYTES,
         "the value",
         body ->
-            lease == 0
-                ? write(
-                    request, new Command.Put(key, body, condition, prev), prev, session, timeout)
-                : reserving(
-                    request,
-                    prev,
-                    timeout,
-                    () ->
-                        new LeasedPutHandler(gateway, request.principal(), key, condition, prev)
-                            .submit(body, lease, session, timeout)
-                            .thenApply(outcome -> written(outcome, prev))));
+            write(
+                request,
+                new Command.Put(key, body, condition, prev, lease),
+                prev,
+                session,
+                timeout));
   }
 
   private CompletionStage<HttpResponse> delete(
@@ -176,25 +171,13 @@ public final class KeyHandler {
 
   private CompletionStage<HttpResponse> write(
       HttpRequest request, Command command, boolean prev, Request.Stamp session, Duration timeout) {
-    return reserving(
-        request,
-        prev,
-        timeout,
+    Supplier<CompletionStage<HttpResponse>> answer =
         () ->
             gateway
                 .submit(request.principal(), new Operation.Write(command), session, timeout)
-                .thenApply(outcome -> written(outcome, prev)));
-  }
-
-  /**
-   * Reserves memory before the write, because the previous value may be large and arrives with the
-   * result whether or not memory is available.
-   */
-  private CompletionStage<HttpResponse> reserving(
-      HttpRequest request,
-      boolean prev,
-      Duration timeout,
-      Supplier<CompletionStage<HttpResponse>> answer) {
+                .thenApply(outcome -> written(outcome, prev));
+    // Memory is reserved before the write, because the previous value may be large and arrives with
+    // the result whether or not memory is available.
     return prev
         ? HttpResponse.within(previous, request, KvLimits.MAX_VALUE_BYTES, timeout, answer)
         : answer.get();

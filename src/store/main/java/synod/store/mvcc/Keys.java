@@ -3,6 +3,7 @@ package synod.store.mvcc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
 import synod.model.Command;
 import synod.model.Command.Condition;
 import synod.model.KeyChange;
@@ -38,16 +39,21 @@ public final class Keys {
   }
 
   /**
-   * @param revision the one that the change makes if it takes place
+   * @param revision the revision that the change creates if it is applied
+   * @param whyNotJoin returns why the sender may not attach a key to a lease, or null if it may
    */
-  public Result put(Command.Put put, long revision) {
+  public Result put(Command.Put put, long revision, LongFunction<Result> whyNotJoin) {
     byte[] storeKey = StoreKeys.key(put.key());
     KeyRecord present = find(storeKey);
     KeyRecord old = existing(present);
     if (!holds(put.condition(), old)) {
       return conditionFailed(old);
     }
-    long version = set(storeKey, present, put.key(), put.value(), 0, revision);
+    Result refusal = leaseRefusal(old == null ? 0 : old.lease(), put.lease(), whyNotJoin);
+    if (refusal != null) {
+      return refusal;
+    }
+    long version = set(storeKey, present, put.key(), put.value(), put.lease(), revision);
     return new Result.Applied(revision, version, previous(put.wantPrevious(), put.key(), old));
   }
 
@@ -79,6 +85,15 @@ public final class Keys {
     byte[] value = put.value() == null ? value(put.key(), present) : put.value();
     long lease = put.keepsLease() ? present.lease() : put.lease();
     set(storeKey, present, put.key(), value, lease, revision);
+  }
+
+  /** Returns why a key cannot move from one lease to another (0 for none), or null if it can. */
+  Result leaseRefusal(long from, long to, LongFunction<Result> whyNotJoin) {
+    if (to == 0) {
+      return null;
+    }
+    Result refusal = leases.refusal(to, from);
+    return refusal != null || to == from ? refusal : whyNotJoin.apply(to);
   }
 
   /** Deletes a key together with others; returns whether it existed. */

@@ -103,9 +103,7 @@ public final class RunningTransaction {
       bytesTaken += present.valueBytes(); // It is written anew.
     }
     long last = present == null ? 0 : present.lease();
-    long next = put.keepsLease() ? last : put.lease();
-    Result refusal = next == 0 ? null : leases.refusal(next, last);
-    return refusal != null || next == last ? refusal : whyNotJoin.apply(next);
+    return keys.leaseRefusal(last, put.keepsLease() ? last : put.lease(), whyNotJoin);
   }
 
   private void choose(Transaction transaction) {
