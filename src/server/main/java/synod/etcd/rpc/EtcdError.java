@@ -1,6 +1,10 @@
 package synod.etcd.rpc;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.model.AccessControl;
+import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
 
 /**
@@ -10,6 +14,7 @@ import synod.node.status.NodeStatus;
  */
 public final class EtcdError extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdError.class);
 
   /** The gRPC status codes, each with its number and the corresponding HTTP status. */
   public enum Code {
@@ -116,6 +121,21 @@ public final class EtcdError extends RuntimeException {
       case OUTDATED -> OLD_AUTH;
       default -> PERMISSION_DENIED;
     };
+  }
+
+  /** Unwraps a failure and converts it to the error that the client receives. */
+  static EtcdError of(Throwable failure) {
+    Throwable cause = Causes.unwrap(failure);
+    if (cause instanceof EtcdError error) {
+      return error;
+    }
+    if (cause instanceof NotPermittedException error) {
+      return of(error.verdict());
+    }
+    LOG.error(
+        "an etcd API call failed: its client gets INTERNAL, and a write may or may not be applied",
+        cause);
+    return of(Code.INTERNAL, "this request has failed; the node's log says why");
   }
 
   /** The text that etcd sends as the reason for refusing a watch. */

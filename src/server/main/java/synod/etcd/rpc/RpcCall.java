@@ -1,25 +1,14 @@
 package synod.etcd.rpc;
 
 import com.google.protobuf.Message;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import synod.concurrent.Causes;
 import synod.model.Principal;
-import synod.node.service.NotPermittedException;
 import synod.server.Caller;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
@@ -31,10 +20,6 @@ import synod.server.Requirement;
  * reads them. The memory for both counts against the node's limits. Confined to the event loop.
  */
 final class RpcCall<Q extends Message, A extends Message> implements Answers<A> {
-  private static final Logger LOG = LoggerFactory.getLogger(RpcCall.class);
-
-  /** Maximum number of bytes passed to the connection in one write. */
-  private static final int PART_BYTES = 16 << 10;
 
   /** Maximum number of bytes that are read and discarded after a request has been rejected. */
   private static final int MAX_DISCARDED_BYTES = 8 << 20;
@@ -45,13 +30,10 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   /** A stream stops reading requests while its unsent responses exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 16 << 10;
 
-  /** Heap size of a queued response, excluding its bytes. */
-  private static final int ANSWER_OVERHEAD_BYTES = 200;
-
   private final OpenCalls calls;
   private final HttpServerRequest wire;
   private final Clients.OpenStream stream;
-  private final HttpServerResponse response;
+
   private final String client;
   private final Format format;
   private final Method<Q, A> method;
@@ -76,49 +58,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   private int discarded;
 
-  private final Deque<Outgoing> answers = new ArrayDeque<>();
-
-  /** Whether a push of the queued responses is already scheduled. */
-  private boolean isPushing;
-
-  private boolean hasBegun;
-  private boolean isLastAnswered;
+  private final ResponseQueue answers;
   private boolean isOver;
-
-  /** When the client last sent or received data. */
-  private long progressAt = System.nanoTime();
-
-  /** Size of the unwritten responses that have no reserved memory. */
-  private long unsent;
-
-  /** Writes that were passed to the connection and have not completed. */
-  private int writing;
-
-  /** A response that is queued for the connection. */
-  private final class Outgoing {
-    private final MemoryBudget.Reservation memory;
-    private final CompletableFuture<Void> taken = new CompletableFuture<>();
-
-    /** Null while the response is being encoded. */
-    private byte[] bytes;
-
-    private int passed;
-
-    Outgoing(MemoryBudget.Reservation memory) {
-      this.memory = memory;
-    }
-
-    /** The bytes that count as unsent. */
-    private int counted;
-
-    private void release() {
-      if (memory != null) {
-        memory.release();
-      }
-      countUnsent(-Math.min(counted, unsent));
-      taken.complete(null);
-    }
-  }
 
   RpcCall(
       OpenCalls calls,
@@ -133,7 +74,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     this.format = format;
     this.method = method;
     this.timeout = timeout;
-    response = wire.response();
+    HttpServerResponse response = wire.response();
+    answers = new ResponseQueue(calls, this, response, format, method.isStream());
     client = wire.remoteAddress().hostAddress();
     requests = method.service().apply(this);
     response.exceptionHandler(failure -> over());
@@ -170,8 +112,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     } else if (!stream.isKnown() && arrived.length() + bytes.length() > MAX_UNAUTHENTICATED_BYTES) {
       fail(EtcdError.TOO_LARGE);
     } else {
-      if (!isBusy && unsent == 0) {
-        progressAt = System.nanoTime();
+      if (!isBusy && unsent() == 0) {
+        answers.markProgress();
       }
       try {
         arrived.append(bytes);
@@ -201,7 +143,10 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     }
     isReading = true;
     try {
-      while (!isOver && !isBusy && (isFirst || method.isStream()) && unsent <= MAX_BACKLOG_BYTES) {
+      while (!isOver
+          && !isBusy
+          && (isFirst || method.isStream())
+          && unsent() <= MAX_BACKLOG_BYTES) {
         Buffer bytes = arrived.view();
         int length = format.nextRequest(bytes, hasAllArrived, isFirst);
         if (length == Format.NONE) {
@@ -286,14 +231,10 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   @Override
   public CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory) {
     if (memory == null || method.isStream()) {
-      return add(format.write(answer, method.isStream()), memory).taken;
+      return answers.add(format.write(answer, method.isStream()), memory);
     }
-    Outgoing next = add(null, memory);
     // Large responses are slow to encode, so do that off the event loop.
-    calls
-        .elsewhere(() -> format.write(answer, false))
-        .whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
-    return next.taken;
+    return answers.addLater(calls.elsewhere(() -> format.write(answer, false)), memory);
   }
 
   @Override
@@ -318,167 +259,31 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     if (memory != null) {
       memory.resize(part.length);
     }
-    return add(part, memory).taken;
-  }
-
-  /** Queues a response, whose bytes are null if it is still being encoded. */
-  private Outgoing add(byte[] bytes, MemoryBudget.Reservation memory) {
-    Outgoing next = new Outgoing(memory);
-    if (isOver) {
-      next.release();
-      return next;
-    }
-    if (answers.isEmpty() && writing == 0) {
-      progressAt = System.nanoTime(); // The client had nothing to read until now.
-    }
-    next.bytes = bytes;
-    answers.add(next);
-    if (memory != null) {
-      memory.evictBy(this::giveUp, this::progressAt);
-    } else {
-      next.counted = ANSWER_OVERHEAD_BYTES + bytes.length;
-      countUnsent(next.counted);
-    }
-    pushSoon();
-    return next;
-  }
-
-  private void countUnsent(long bytes) {
-    unsent += bytes;
-    calls.addUnsent(bytes);
-  }
-
-  private void encoded(Outgoing answer, byte[] bytes, Throwable failure) {
-    if (failure != null) {
-      fail(failure);
-    } else {
-      answer.bytes = bytes;
-      progressAt = System.nanoTime();
-      push();
-    }
+    return answers.add(part, memory);
   }
 
   @Override
   public void end(A last, MemoryBudget.Reservation memory) {
-    isLastAnswered = true;
+    answers.markComplete();
     send(last, memory);
   }
 
   @Override
   public void end() {
-    isLastAnswered = true;
-    push();
-  }
-
-  /** Defers a stream's push, so that responses produced together are written together. */
-  private void pushSoon() {
-    if (!method.isStream()) {
-      push();
-    } else if (!isPushing) {
-      isPushing = true;
-      calls
-          .resources()
-          .loop()
-          .next(
-              () -> {
-                isPushing = false;
-                checkCaller();
-                push();
-              });
-    }
-  }
-
-  /** Writes responses until the connection's buffer is full, and resumes when it has drained. */
-  private void push() {
-    calls.limitUnsent();
-    while (!isOver) {
-      Outgoing next = answers.peek();
-      if (next == null) {
-        if (isLastAnswered) {
-          format.end(response);
-          response.end();
-          over();
-        }
-        return;
-      }
-      if (next.bytes == null) {
-        return;
-      }
-      if (response.writeQueueFull()) {
-        response.drainHandler(
-            ready -> {
-              response.drainHandler(null);
-              push();
-            });
-        return;
-      }
-      pass();
-    }
-  }
-
-  /**
-   * Writes part of a large response, or several small responses together, because a write costs
-   * more than building a small response.
-   */
-  private void pass() {
-    if (!hasBegun) {
-      hasBegun = true;
-      format.begin(response, method.isStream(), answers.peek().bytes.length);
-    }
-    // Some JSON clients treat each chunk of a stream as one message.
-    int room = takesParts() || !method.isStream() ? PART_BYTES : answers.peek().bytes.length;
-    List<ByteBuf> parts = new ArrayList<>();
-    List<Outgoing> whole = new ArrayList<>();
-    while (room > 0 && !answers.isEmpty() && answers.peek().bytes != null) {
-      Outgoing next = answers.peek();
-      if (!parts.isEmpty() && next.bytes.length > room) {
-        break;
-      }
-      int length = Math.min(room, next.bytes.length - next.passed);
-      // Netty copies the bytes out of the heap anyway, and many calls may share them.
-      parts.add(Unpooled.wrappedBuffer(next.bytes, next.passed, length));
-      room -= length;
-      next.passed += length;
-      if (next.passed == next.bytes.length) {
-        whole.add(answers.remove());
-      }
-    }
-    Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new)));
-    boolean isEnd = isLastAnswered && answers.isEmpty();
-    if (isEnd) {
-      format.end(response);
-    }
-    writing++;
-    Future<Void> written = isEnd ? response.end(bytes) : response.write(bytes);
-    if (isEnd) {
-      over();
-    }
-    written.onComplete(done -> written(whole));
-  }
-
-  private void written(List<Outgoing> whole) {
-    writing--;
-    progressAt = System.nanoTime();
-    whole.forEach(Outgoing::release);
-    forget();
-    if (method.isStream()) {
-      read();
-    }
+    answers.markComplete();
+    answers.push();
   }
 
   @Override
   public void fail(Throwable failure) {
     if (failure != EtcdError.RECONNECT) {
-      push(); // Earlier responses may still be waiting for a deferred push.
+      answers.push(); // Earlier responses may still be waiting for a deferred push.
     }
-    Outgoing begun = answers.peek();
-    while (!isOver && begun != null && begun.passed > 0 && begun == answers.peek()) {
-      pass(); // The status must not truncate a message.
-    }
+    answers.finishMessage(); // The status must not truncate a message.
     if (!isOver) {
-      EtcdError error = calls.access().reported(error(failure), caller, wire);
+      EtcdError error = calls.access().reported(EtcdError.of(failure), caller, wire);
       boolean isResumable = method.isStream() && error == EtcdError.TOO_MANY_REQUESTS;
-      format.fail(response, hasBegun, isResumable ? EtcdError.OVERLOADED : error);
+      format.fail(wire.response(), answers.hasBegun(), isResumable ? EtcdError.OVERLOADED : error);
       over();
     }
   }
@@ -497,34 +302,18 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     }
   }
 
-  /** Unwraps a failure and converts it to the error that the client receives. */
-  static EtcdError error(Throwable failure) {
-    Throwable cause = Causes.unwrap(failure);
-    if (cause instanceof EtcdError error) {
-      return error;
-    }
-    if (cause instanceof NotPermittedException error) {
-      return EtcdError.of(error.verdict());
-    }
-    LOG.error(
-        "an etcd API call failed: its client gets INTERNAL, and a write may or may not be applied",
-        cause);
-    return EtcdError.of(
-        EtcdError.Code.INTERNAL, "this request has failed; the node's log says why");
-  }
-
   /** Aborts the call, which frees the memory of the responses that its client has not read. */
   void giveUp() {
-    if (!isOver || writing > 0) {
+    if (!isOver || answers.isWriting()) {
       over();
-      countUnsent(-unsent); // The writes in flight may fail only later.
+      answers.forgetUnsent();
       stream.abort();
     }
   }
 
   /** Whether the call has held unparsed bytes for this long without progress. */
   boolean hasStaleInput(Duration time) {
-    return arrived.length() > 0 && System.nanoTime() - progressAt > time.toNanos();
+    return arrived.length() > 0 && System.nanoTime() - progressAt() > time.toNanos();
   }
 
   /**
@@ -533,12 +322,12 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
    * memory.
    */
   boolean isStalled(Duration time) {
-    boolean isUnread = writing > 0 || !answers.isEmpty();
+    boolean isUnread = answers.isUnread();
     boolean isHalfDone =
         method.isStream()
             ? !isBusy && !isUnread && arrived.length() > 0
             : isUnread || (isFirst && !isOver);
-    return isHalfDone && System.nanoTime() - progressAt > time.toNanos();
+    return isHalfDone && System.nanoTime() - progressAt() > time.toNanos();
   }
 
   /** Ends a stream if its client requires a leader. Pending writes may still be applied. */
@@ -557,40 +346,47 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   /** Size of the small responses that have not been written yet. */
   long unsent() {
-    return unsent;
+    return answers.unsent();
   }
 
   long progressAt() {
-    return progressAt;
+    return answers.progressAt();
   }
 
   /** Marks the call as ended, so that nothing more is read or sent. */
-  private void over() {
+  void over() {
     if (isOver) {
       return;
     }
     isOver = true;
     arrived.skip(arrived.length());
-    if (isBusy && !isLastAnswered) {
+    if (isBusy && !answers.isComplete()) {
       // The service still references this call. Count its memory, or cancelled calls could pile up
       // without limit.
       working += stream.bytes();
       memory().count(client, stream.bytes());
     }
-    List<Outgoing> dropped = List.copyOf(answers);
-    answers.clear();
+
     requests.close();
     CompletableFuture<?> background = requests.background().toCompletableFuture();
     if (!background.isDone()) {
       memory().count(client, stream.bytes());
       background.whenComplete((done, failure) -> calls.execute(() -> hold(-stream.bytes())));
     }
-    dropped.forEach(Outgoing::release);
+    answers.dropAll();
     forget();
   }
 
+  /** Called when a write has completed. A stream may then read more requests. */
+  void written() {
+    forget();
+    if (method.isStream()) {
+      read();
+    }
+  }
+
   private void forget() {
-    if (isOver && writing == 0) {
+    if (isOver && !answers.isWriting()) {
       calls.remove(this);
     }
   }

@@ -10,6 +10,7 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.CommonFields;
 import synod.model.KeyChange;
+import synod.model.Query;
 
 /**
  * The events for the watches that share a filter, in order. It contains either all of a revision's
@@ -37,9 +38,14 @@ final class Events {
     private Event plain;
     private Event withPrevious;
 
-    Change(KeyChange change, synod.model.KeyValue previous) {
+    private Change(KeyChange change, synod.model.KeyValue previous) {
       this.change = change;
       this.previous = previous;
+    }
+
+    static Change of(Query.ChangesAnswer page, int index) {
+      return new Change(
+          page.changes().get(index), page.previous().isEmpty() ? null : page.previous().get(index));
     }
 
     long revision() {

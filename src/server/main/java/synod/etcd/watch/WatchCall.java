@@ -139,7 +139,7 @@ public final class WatchCall implements Requests<WatchRequest> {
       return sendCompacted(id, compacted);
     }
     watchers.put(id, watcher);
-    watches.add(watcher);
+    watches.proceed(watcher);
     return created;
   }
 

@@ -11,6 +11,6 @@ class RpcCallFailureTest {
   void anErrorKeepsItsStatusWhenSeveralStagesHaveWrappedIt() {
     Throwable failure = new CompletionException(new CompletionException(EtcdError.NO_LEADER));
 
-    assertThat(RpcCall.error(failure)).isSameAs(EtcdError.NO_LEADER);
+    assertThat(EtcdError.of(failure)).isSameAs(EtcdError.NO_LEADER);
   }
 }

@@ -1,0 +1,292 @@
+package synod.etcd.rpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.server.MemoryBudget;
+
+/**
+ * Writes the responses of one call, only as fast as its client reads them. Until a response is
+ * written, it counts against its own memory reservation or, if it is small, against the limit in
+ * {@link OpenCalls}. Confined to the event loop.
+ */
+final class ResponseQueue {
+  /** Maximum number of bytes passed to the connection in one write. */
+  private static final int PART_BYTES = 16 << 10;
+
+  /** Heap size of a queued response, excluding its bytes. */
+  private static final int ANSWER_OVERHEAD_BYTES = 200;
+
+  private final OpenCalls calls;
+  private final RpcCall<?, ?> call;
+  private final HttpServerResponse response;
+  private final Format format;
+  private final boolean isStream;
+  private final Deque<Outgoing> answers = new ArrayDeque<>();
+
+  /** Whether a push of the queued responses is already scheduled. */
+  private boolean isPushing;
+
+  private boolean hasBegun;
+
+  /** Whether the response ends after the queued messages. */
+  private boolean isComplete;
+
+  /** When the client last sent or received data. */
+  private long progressAt = System.nanoTime();
+
+  /** Size of the unwritten responses that have no reserved memory. */
+  private long unsent;
+
+  /** Writes that were passed to the connection and have not completed. */
+  private int writing;
+
+  /** A response that is queued for the connection. */
+  private final class Outgoing {
+    private final MemoryBudget.Reservation memory;
+    private final CompletableFuture<Void> taken = new CompletableFuture<>();
+
+    /** Null while the response is being encoded. */
+    private byte[] bytes;
+
+    private int passed;
+
+    Outgoing(MemoryBudget.Reservation memory) {
+      this.memory = memory;
+    }
+
+    /** The bytes that count as unsent. */
+    private int counted;
+
+    private void release() {
+      if (memory != null) {
+        memory.release();
+      }
+      countUnsent(-Math.min(counted, unsent));
+      taken.complete(null);
+    }
+  }
+
+  ResponseQueue(
+      OpenCalls calls,
+      RpcCall<?, ?> call,
+      HttpServerResponse response,
+      Format format,
+      boolean isStream) {
+    this.calls = calls;
+    this.call = call;
+    this.response = response;
+    this.format = format;
+    this.isStream = isStream;
+  }
+
+  /**
+   * Queues an encoded response.
+   *
+   * @param memory null for a small response
+   * @return completes when the response has been written or dropped
+   */
+  CompletionStage<Void> add(byte[] bytes, MemoryBudget.Reservation memory) {
+    return enqueue(bytes, memory).taken;
+  }
+
+  /** Like {@link #add}, for a large response that another thread is still encoding. */
+  CompletionStage<Void> addLater(
+      CompletionStage<byte[]> encoding, MemoryBudget.Reservation memory) {
+    Outgoing next = enqueue(null, memory);
+    encoding.whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
+    return next.taken;
+  }
+
+  /** Queues a response, whose bytes are null if it is still being encoded. */
+  private Outgoing enqueue(byte[] bytes, MemoryBudget.Reservation memory) {
+    Outgoing next = new Outgoing(memory);
+    if (call.isOver()) {
+      next.release();
+      return next;
+    }
+    if (answers.isEmpty() && writing == 0) {
+      progressAt = System.nanoTime(); // The client had nothing to read until now.
+    }
+    next.bytes = bytes;
+    answers.add(next);
+    if (memory != null) {
+      memory.evictBy(call::giveUp, this::progressAt);
+    } else {
+      next.counted = ANSWER_OVERHEAD_BYTES + bytes.length;
+      countUnsent(next.counted);
+    }
+    pushSoon();
+    return next;
+  }
+
+  private void countUnsent(long bytes) {
+    unsent += bytes;
+    calls.addUnsent(bytes);
+  }
+
+  private void encoded(Outgoing answer, byte[] bytes, Throwable failure) {
+    if (failure != null) {
+      call.fail(failure);
+    } else {
+      answer.bytes = bytes;
+      progressAt = System.nanoTime();
+      push();
+    }
+  }
+
+  /** Defers a stream's push, so that responses produced together are written together. */
+  private void pushSoon() {
+    if (!isStream) {
+      push();
+    } else if (!isPushing) {
+      isPushing = true;
+      calls
+          .resources()
+          .loop()
+          .next(
+              () -> {
+                isPushing = false;
+                call.checkCaller();
+                push();
+              });
+    }
+  }
+
+  /** Writes responses until the connection's buffer is full, and resumes when it has drained. */
+  void push() {
+    calls.limitUnsent();
+    while (!call.isOver()) {
+      Outgoing next = answers.peek();
+      if (next == null) {
+        if (isComplete) {
+          format.end(response);
+          response.end();
+          call.over();
+        }
+        return;
+      }
+      if (next.bytes == null) {
+        return;
+      }
+      if (response.writeQueueFull()) {
+        response.drainHandler(
+            ready -> {
+              response.drainHandler(null);
+              push();
+            });
+        return;
+      }
+      pass();
+    }
+  }
+
+  /**
+   * Writes part of a large response, or several small responses together, because a write costs
+   * more than building a small response.
+   */
+  private void pass() {
+    if (!hasBegun) {
+      hasBegun = true;
+      format.begin(response, isStream, answers.peek().bytes.length);
+    }
+    // Some JSON clients treat each chunk of a stream as one message.
+    int room = format instanceof GrpcFormat || !isStream ? PART_BYTES : answers.peek().bytes.length;
+    List<ByteBuf> parts = new ArrayList<>();
+    List<Outgoing> whole = new ArrayList<>();
+    while (room > 0 && !answers.isEmpty() && answers.peek().bytes != null) {
+      Outgoing next = answers.peek();
+      if (!parts.isEmpty() && next.bytes.length > room) {
+        break;
+      }
+      int length = Math.min(room, next.bytes.length - next.passed);
+      // Netty copies the bytes out of the heap anyway, and many calls may share them.
+      parts.add(Unpooled.wrappedBuffer(next.bytes, next.passed, length));
+      room -= length;
+      next.passed += length;
+      if (next.passed == next.bytes.length) {
+        whole.add(answers.remove());
+      }
+    }
+    Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new)));
+    boolean isEnd = isComplete && answers.isEmpty();
+    if (isEnd) {
+      format.end(response);
+    }
+    writing++;
+    Future<Void> written = isEnd ? response.end(bytes) : response.write(bytes);
+    if (isEnd) {
+      call.over();
+    }
+    written.onComplete(done -> written(whole));
+  }
+
+  private void written(List<Outgoing> whole) {
+    writing--;
+    progressAt = System.nanoTime();
+    whole.forEach(Outgoing::release);
+    call.written();
+  }
+
+  /** Writes the rest of a partly written response, even if the connection's buffer is full. */
+  void finishMessage() {
+    Outgoing begun = answers.peek();
+    while (!call.isOver() && begun != null && begun.passed > 0 && begun == answers.peek()) {
+      pass();
+    }
+  }
+
+  /** Drops the queued responses and releases their memory. */
+  void dropAll() {
+    while (!answers.isEmpty()) {
+      answers.remove().release();
+    }
+  }
+
+  /** Stops counting the writes in flight, which may fail only long after the call was aborted. */
+  void forgetUnsent() {
+    countUnsent(-unsent);
+  }
+
+  /** Makes the call end as soon as a push has emptied the queue. */
+  void markComplete() {
+    isComplete = true;
+  }
+
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  boolean isWriting() {
+    return writing > 0;
+  }
+
+  boolean isUnread() {
+    return isWriting() || !answers.isEmpty();
+  }
+
+  long unsent() {
+    return unsent;
+  }
+
+  void markProgress() {
+    progressAt = System.nanoTime();
+  }
+
+  long progressAt() {
+    return progressAt;
+  }
+}
