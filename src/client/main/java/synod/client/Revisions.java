@@ -54,9 +54,7 @@ final class Revisions {
       known = Math.max(known, seen);
       isThere = revision <= known;
       if (!isThere) {
-        // No change has this revision, so the query returns only the store's current revision.
-        Query scope = new Query.ListChanges(prefix, Long.MAX_VALUE, 1);
-        waiters.add(new Waiter(revision, scope, end, then));
+        waiters.add(new Waiter(revision, new Query.Revisions(prefix), end, then));
       }
     }
     if (isThere) {

@@ -67,7 +67,7 @@ public final class Watch implements AutoCloseable {
       return;
     }
     client.execute(
-        new Operation.LinearizableRead(new Query.ListChanges(prefix, Long.MAX_VALUE, 1)),
+        new Operation.LinearizableRead(new Query.Revisions(prefix)),
         null,
         outcome -> {
           if (outcome instanceof Outcome.Answered answered) {

@@ -150,6 +150,9 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     if (query instanceof Query.ListChanges list) {
       return mayRead(KeyRange.withPrefix(list.prefix()));
     }
+    if (query instanceof Query.Revisions revisions) {
+      return mayRead(KeyRange.withPrefix(revisions.prefix()));
+    }
     return query instanceof Query.GetLease || query instanceof Query.ListLeases;
   }
 }

@@ -218,6 +218,9 @@ public final class KvLimits {
           .or(() -> outside("the revision", range.revision(), Query.Range.PRESENT, Long.MAX_VALUE))
           .or(() -> outside("the number of changes", range.changes(), 0, Query.Range.ALL_CHANGES));
     }
+    if (query instanceof Query.Revisions revisions) {
+      return tooLong("the prefix", revisions.prefix(), MAX_KEY_BYTES);
+    }
     if (query instanceof Query.ListSessions list) {
       return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
     }

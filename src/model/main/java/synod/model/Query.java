@@ -129,11 +129,33 @@ public sealed interface Query {
    */
   record ListLeases(long after, int limit) implements Query {}
 
+  /**
+   * Reads only the store's current and compacted revisions. As a linearizable read, it also ensures
+   * that the replica is up to date.
+   *
+   * @param prefix the keys that the sender must be permitted to read; does not affect the answer
+   */
+  record Revisions(byte[] prefix) implements Query {
+    public Revisions {
+      Objects.requireNonNull(prefix, "prefix");
+    }
+
+    /** Creates a query for a sender that may read all keys. */
+    public Revisions() {
+      this(new byte[0]);
+    }
+  }
+
   /** The answer to a query, read from one consistent state of the store. */
   sealed interface Answer {
     /** The store's revision when the query was answered. */
     long revision();
   }
+
+  /**
+   * @param compacted the latest compacted revision; 0 if there is none
+   */
+  record RevisionsAnswer(long compacted, long revision) implements Answer {}
 
   /**
    * @param found the key's value and metadata, null if it doesn't exist

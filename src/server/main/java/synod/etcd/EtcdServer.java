@@ -316,7 +316,7 @@ public final class EtcdServer {
           .gateway()
           .submit(
               Principal.NODE,
-              new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0)),
+              new Operation.LinearizableRead(new Query.Revisions()),
               null,
               HEALTH_WITHIN)
           .handleAsync(

@@ -46,6 +46,9 @@ final class BlockingPredictor {
     if (query instanceof Query.Get get) {
       return !isInMemory(get.key(), true);
     }
+    if (query instanceof Query.Revisions) {
+      return false;
+    }
     return !(query instanceof Query.Range range
         && range.changes() == Query.Range.ALL_CHANGES
         && range.selection().range().isOneKey()

@@ -358,6 +358,9 @@ public final class KvStateMachine {
     if (query instanceof Query.ListLeases list) {
       return leases.list(list, revision);
     }
+    if (query instanceof Query.Revisions) {
+      return new Query.RevisionsAnswer(history.compacted(), revision);
+    }
     throw new IllegalArgumentException("no such query: " + query.getClass().getName());
   }
 

@@ -481,6 +481,7 @@ class CodecTest {
   Arbitrary<Query> queries() {
     return Arbitraries.oneOf(
         blobs().map(Query.Get::new),
+        blobs().map(Query.Revisions::new),
         Combinators.combine(selections(), longs(), Arbitraries.integers()).as(Query.Range::new),
         Combinators.combine(blobs(), blobs(), Arbitraries.integers()).as(Query.ListKeys::new),
         Combinators.combine(blobs(), longs(), Arbitraries.integers()).as(Query.ListChanges::new),
@@ -521,6 +522,7 @@ class CodecTest {
                 longs())
             .as(Query.RangeAnswer::new),
         Combinators.combine(longs(), longs()).as(Query.Unreadable::new),
+        Combinators.combine(longs(), longs()).as(Query.RevisionsAnswer::new),
         Combinators.combine(
                 openSessions().list().ofMaxSize(4), Arbitraries.of(true, false), longs())
             .as(Query.SessionsAnswer::new),

@@ -112,6 +112,9 @@ public final class ClientCodec {
     if (query instanceof Query.ListChanges list) {
       return list.prefix().length;
     }
+    if (query instanceof Query.Revisions revisions) {
+      return revisions.prefix().length;
+    }
     if (query instanceof Query.ListKeys list) {
       return list.prefix().length + list.after().length;
     }

@@ -20,6 +20,7 @@ public final class QueryCodec {
   private static final int RANGE = 5;
   private static final int GET_LEASE = 6;
   private static final int LIST_LEASES = 7;
+  private static final int GET_REVISIONS = 8;
 
   private static final int KEY = 1;
   private static final int PAGE = 2;
@@ -29,6 +30,7 @@ public final class QueryCodec {
   private static final int UNREADABLE = 6;
   private static final int LEASE = 7;
   private static final int LEASES = 8;
+  private static final int REVISIONS = 9;
 
   private QueryCodec() {}
 
@@ -49,6 +51,8 @@ public final class QueryCodec {
       to.oneByte(GET_LEASE).varint(get.id()).bytes(get.after()).varint(get.limit());
     } else if (query instanceof Query.ListLeases list) {
       to.oneByte(LIST_LEASES).varint(list.after()).varint(list.limit());
+    } else if (query instanceof Query.Revisions revisions) {
+      to.oneByte(GET_REVISIONS).bytes(revisions.prefix());
     } else {
       throw FieldCodec.unknown(query);
     }
@@ -69,6 +73,7 @@ public final class QueryCodec {
               FieldCodec.readSelection(from), from.varint() - 1, FieldCodec.readInt(from));
       case GET_LEASE -> new Query.GetLease(from.varint(), from.bytes(), FieldCodec.readInt(from));
       case LIST_LEASES -> new Query.ListLeases(from.varint(), FieldCodec.readInt(from));
+      case GET_REVISIONS -> new Query.Revisions(from.bytes());
       default -> throw from.malformed("no query of kind " + kind + " is known");
     };
   }
@@ -97,6 +102,8 @@ public final class QueryCodec {
     } else if (answer instanceof Query.LeasesAnswer page) {
       to.oneByte(LEASES).list(page.leases(), QueryCodec::writeOpenLease);
       to.bool(page.more()).varint(page.revision());
+    } else if (answer instanceof Query.RevisionsAnswer now) {
+      to.oneByte(REVISIONS).varint(now.compacted()).varint(now.revision());
     } else {
       throw FieldCodec.unknown(answer);
     }
@@ -131,6 +138,7 @@ public final class QueryCodec {
               from.varint());
       case LEASES ->
           new Query.LeasesAnswer(from.list(QueryCodec::readOpenLease), from.bool(), from.varint());
+      case REVISIONS -> new Query.RevisionsAnswer(from.varint(), from.varint());
       default -> throw from.malformed("no answer of kind " + kind + " is known");
     };
   }

@@ -284,7 +284,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       return;
     }
     if (!node.status().knowsAccess()) {
-      Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {0}, 0));
+      Operation read = new Operation.LinearizableRead(new Query.Revisions());
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
       node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
     } else {

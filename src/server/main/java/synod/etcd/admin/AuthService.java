@@ -58,9 +58,6 @@ public final class AuthService {
 
   private static final int TOKEN_KEY_BYTES = 32;
 
-  /** A read whose result is ignored; it only ensures that the replica is up to date. */
-  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
-
   private final SharedResources resources;
   private final MemberIds ids;
   private final Passwords passwords;
@@ -80,7 +77,11 @@ public final class AuthService {
   private CompletionStage<AccessControl> present(Answers<?> call) {
     return resources
         .gateway()
-        .submit(Principal.NODE, new Operation.LinearizableRead(ANY), null, call.timeout())
+        .submit(
+            Principal.NODE,
+            new Operation.LinearizableRead(new Query.Revisions()),
+            null,
+            call.timeout())
         .thenApply(
             outcome -> {
               Outcomes.answer(outcome);

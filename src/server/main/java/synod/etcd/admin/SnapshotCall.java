@@ -50,10 +50,13 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
   @Override
   public CompletionStage<Void> take(SnapshotRequest request) {
     // A linearizable read ensures that this replica has applied all acknowledged writes.
-    Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
     return resources
         .gateway()
-        .submit(call.principal(), new Operation.LinearizableRead(any), null, call.timeout())
+        .submit(
+            call.principal(),
+            new Operation.LinearizableRead(new Query.Revisions()),
+            null,
+            call.timeout())
         .thenCompose(
             outcome -> {
               Outcomes.answer(outcome);

@@ -39,8 +39,6 @@ import synod.server.SharedResources;
  * the leader changes. Confined to the event loop.
  */
 public final class KvService {
-  /** A query that matches no change, used to get the current and compacted revisions. */
-  private static final Query REVISIONS = new Query.ListChanges(new byte[0], Long.MAX_VALUE, 1);
 
   private final SharedResources resources;
   private final RangeReader ranges;
@@ -90,7 +88,7 @@ public final class KvService {
       RangeRequest request, Selection selection, Answers<?> call) {
     return request.getSerializable() && request.getRevision() <= 0
         ? range(request, selection, 0, call)
-        : read(Principal.NODE, REVISIONS, request.getSerializable(), call.timeout())
+        : read(Principal.NODE, new Query.Revisions(), request.getSerializable(), call.timeout())
             .thenCompose(
                 now -> {
                   if (request.getRevision() > 0 && request.getRevision() < compacted(now)) {
@@ -111,7 +109,7 @@ public final class KvService {
   }
 
   private static long compacted(Query.Answer now) {
-    return compacted(((Query.ChangesAnswer) now).compacted());
+    return compacted(((Query.RevisionsAnswer) now).compacted());
   }
 
   private CompletionStage<Answer<RangeResponse>> range(
@@ -220,7 +218,7 @@ public final class KvService {
 
   public CompletionStage<Answer<CompactionResponse>> compact(
       CompactionRequest request, Answers<?> call) {
-    return read(Principal.NODE, REVISIONS, false, call.timeout())
+    return read(Principal.NODE, new Query.Revisions(), false, call.timeout())
         .thenCompose(
             now -> {
               if (request.getRevision() <= compacted(now)) {

@@ -11,6 +11,9 @@ interface ChangeSource {
    */
   CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query);
 
+  /** Reads the current and compacted revisions. Fails like {@link #read}. */
+  CompletionStage<Query.RevisionsAnswer> revisions();
+
   /** Completes when the replica has reached this revision. */
   CompletionStage<?> reached(long revision);
 

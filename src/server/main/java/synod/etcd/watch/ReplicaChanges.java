@@ -12,6 +12,15 @@ import synod.server.SharedResources;
 public record ReplicaChanges(SharedResources resources) implements ChangeSource {
   @Override
   public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
+    return ask(query).thenApply(Query.ChangesAnswer.class::cast);
+  }
+
+  @Override
+  public CompletionStage<Query.RevisionsAnswer> revisions() {
+    return ask(new Query.Revisions()).thenApply(Query.RevisionsAnswer.class::cast);
+  }
+
+  private CompletionStage<Query.Answer> ask(Query query) {
     return resources
         .gateway()
         .submit(
@@ -20,7 +29,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
             new Operation.StaleRead(query, 0),
             null,
             resources.services().config().timing().requestTimeout())
-        .thenApply(outcome -> (Query.ChangesAnswer) Outcomes.answer(outcome));
+        .thenApply(Outcomes::answer);
   }
 
   @Override

@@ -63,15 +63,14 @@ public final class Watches {
   }
 
   /** Records the revision that a read has reported. */
-  void observe(Query.ChangesAnswer page) {
-    revision = Math.max(revision, page.revision());
+  void observe(Query.Answer answer) {
+    revision = Math.max(revision, answer.revision());
   }
 
   /** Reads the store's current and compacted revisions. */
-  CompletionStage<Query.ChangesAnswer> now() {
-    // No change has this revision, so the query returns only the revisions.
+  CompletionStage<Query.RevisionsAnswer> now() {
     return source
-        .read(new Query.ListChanges(ALL_KEYS, Long.MAX_VALUE, 1))
+        .revisions()
         .thenApply(
             answer -> {
               observe(answer);

@@ -29,9 +29,7 @@ public final class Readiness {
     CompletionStage<Outcome> submit(Operation operation, Duration timeout);
   }
 
-  /** Reads an arbitrary key, which most likely doesn't exist. */
-  private static final Operation READ =
-      new Operation.LinearizableRead(new Query.Get(new byte[] {0}));
+  private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
 
   private final NodeStatus status;
   private final Requests requests;

@@ -57,9 +57,8 @@ public final class SnapshotHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
     // A linearizable read ensures that this replica has applied all acknowledged writes.
-    Query any = new Query.ListKeys(new byte[0], new byte[0], 1);
     return gateway
-        .submit(options.read(target, any), null, timeout)
+        .submit(options.read(target, new Query.Revisions()), null, timeout)
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Answered)) {

@@ -23,9 +23,6 @@ public final class LoginHandler {
   public static final String PATH = "/v1/token";
   public static final Set<String> PARAMETERS = Set.of("timeout");
 
-  /** A read whose result is ignored; it only ensures that the replica is up to date. */
-  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
-
   private final ClientGateway gateway;
   private final Authorization authorization;
   private final Authenticator authenticator;
@@ -48,7 +45,7 @@ public final class LoginHandler {
     return gateway
         .submit(
             Principal.NODE,
-            new Operation.LinearizableRead(ANY),
+            new Operation.LinearizableRead(new Query.Revisions()),
             null,
             options.timeout(request, target))
         .thenCompose(

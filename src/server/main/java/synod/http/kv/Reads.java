@@ -26,9 +26,6 @@ public final class Reads {
   /** Maximum size of a value that is read without reserving memory. */
   static final int SMALL = 8 << 10;
 
-  /** A read that is used only to get the replica's revision; the key probably doesn't exist. */
-  private static final Query ANY = new Query.Get(new byte[] {0}, 0);
-
   /** How long a read waits in the gateway for a revision that is about to be applied. */
   private static final Duration EARLY_TIMEOUT = Duration.ofMillis(10);
 
@@ -115,8 +112,8 @@ public final class Reads {
             : ((Operation.LinearizableRead) read).query();
     Operation first =
         read instanceof Operation.StaleRead stale
-            ? new Operation.StaleRead(ANY, stale.minRevision())
-            : new Operation.LinearizableRead(ANY);
+            ? new Operation.StaleRead(new Query.Revisions(), stale.minRevision())
+            : new Operation.LinearizableRead(new Query.Revisions());
     return small(request, Principal.NODE, first, timeout)
         .thenCompose(
             outcome ->

@@ -107,8 +107,7 @@ public final class WatchHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] prefix = target.bytes("prefix");
     long from = from(request, target);
-    // No change has this revision, so the query returns only the current and compacted revisions.
-    Query where = new Query.ListChanges(prefix, Long.MAX_VALUE, 1);
+    Query where = new Query.Revisions(prefix);
     RequestOptions.check(KvLimits.check(where));
     // Without a revision, the watch begins after all writes acknowledged before the request.
     Operation first =
@@ -117,11 +116,14 @@ public final class WatchHandler {
         .submit(request.principal(), first, null, timeout)
         .thenApply(
             outcome -> {
-              Query.ChangesAnswer page = page(outcome).orElseThrow(() -> Problems.of(outcome));
-              if (from > 0 && from <= page.compacted()) {
-                throw compacted(page);
+              if (!(outcome instanceof Outcome.Answered answered
+                  && answered.answer() instanceof Query.RevisionsAnswer now)) {
+                throw Problems.of(outcome);
               }
-              return stream(new Scope(request, prefix), from == 0 ? page.revision() + 1 : from);
+              if (from > 0 && from <= now.compacted()) {
+                throw compacted(now.compacted(), now.revision());
+              }
+              return stream(new Scope(request, prefix), from == 0 ? now.revision() + 1 : from);
             });
   }
 
@@ -133,15 +135,15 @@ public final class WatchHandler {
         .orElse(target.number("from", 1, Long.MAX_VALUE, 0));
   }
 
-  private static Problem compacted(Query.ChangesAnswer page) {
+  private static Problem compacted(long compacted, long revision) {
     return new Problem(
             Problem.Type.COMPACTED,
             "changes up to revision "
-                + page.compacted()
+                + compacted
                 + " were compacted: read the keys again, and watch from the revision after the one"
                 + " that the answer names")
-        .with("compacted", page.compacted())
-        .with("revision", page.revision());
+        .with("compacted", compacted)
+        .with("revision", revision);
   }
 
   private HttpResponse stream(Scope scope, long from) {

@@ -96,14 +96,23 @@ final class FakeChanges implements ChangeSource {
 
   @Override
   public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
+    return ask(query).thenApply(Query.ChangesAnswer.class::cast);
+  }
+
+  @Override
+  public CompletionStage<Query.RevisionsAnswer> revisions() {
+    return ask(new Query.Revisions()).thenApply(Query.RevisionsAnswer.class::cast);
+  }
+
+  private CompletionStage<Query.Answer> ask(Query query) {
     reads++;
-    CompletableFuture<Query.ChangesAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<Query.Answer> answer = new CompletableFuture<>();
     pending.add(
         () -> {
           if (isAway) {
             answer.completeExceptionally(EtcdError.NO_LEADER);
           } else {
-            answer.complete((Query.ChangesAnswer) machine.read(query));
+            answer.complete(machine.read(query));
           }
         });
     return answer;
