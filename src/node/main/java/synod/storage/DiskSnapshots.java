@@ -168,7 +168,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
                   synchronized (incoming) {
                     if (offset > incoming.kept(snapshot)) {
                       // The earlier parts were discarded after this one was requested.
-                      throw new SnapshotException(snapshot + " has to be fetched anew");
+                      throw new SnapshotException(snapshot + " has to be fetched again");
                     }
                     kept = incoming.keep(snapshot, offset, bytes);
                   }

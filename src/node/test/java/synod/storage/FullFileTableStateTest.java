@@ -40,7 +40,7 @@ class FullFileTableStateTest {
     try {
       List<String> lines = process.inputReader().lines().toList();
       assertThat(lines).last().isEqualTo("sound");
-      assertThat(lines).as("it was opened anew").contains("failed");
+      assertThat(lines).as("it was reopened").contains("failed");
     } finally {
       process.destroyForcibly().waitFor();
     }
@@ -64,11 +64,11 @@ class FullFileTableStateTest {
         }
         leave(MOST);
         while (!attempt(() -> LongLog.apply(machine, 5))) {
-          // A flush in the background had failed, which only the next write is told.
+          // A flush in the background had failed, which only the next write reports.
         }
         requireSound();
       }
-      // May be the first that is told of a failed flush, too.
+      // This write may also be the first to report a failed flush.
       attempt(storage::close);
       System.out.println("sound");
     }

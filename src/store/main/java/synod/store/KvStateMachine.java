@@ -731,7 +731,7 @@ public final class KvStateMachine {
 
   private void requireUsable() {
     if (failed) {
-      throw new IllegalStateException("an earlier apply failed: open the store anew");
+      throw new IllegalStateException("an earlier apply failed: reopen the store");
     }
   }
 }

@@ -373,7 +373,7 @@ class KvStateMachinePropertiesTest {
         }
       }
     }
-    // A log may leave nothing behind that could be damaged.
+    // A log may leave no record that could be damaged.
     Assume.that(!records.isEmpty());
     OrderedStore.Change record = records.get(random.nextInt(records.size()));
     byte[] damaged = record.value().clone();

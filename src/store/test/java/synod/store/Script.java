@@ -67,10 +67,10 @@ final class Script {
                 .toList()));
   }
 
-  /** Stands for the revision that the key has when its turn comes. */
+  /** A placeholder for the key's revision when the command is applied. */
   private static final Condition CURRENT = new Condition.ModRevision(-1);
 
-  /** Stands for the epoch in which the command's turn comes. */
+  /** A placeholder for the epoch in which the command is applied. */
   private static final long CURRENT_EPOCH = -1;
 
   final Model model = new Model();
@@ -171,7 +171,7 @@ final class Script {
     if (command instanceof Command.Configure change && change.from() == CURRENT_EPOCH) {
       return new Command.Configure(model.epoch, change.members());
     }
-    // 0 stands for the next one.
+    // 0 means the next one.
     return command instanceof Command.SetAccess change && change.access().revision() == 0
         ? new Command.SetAccess(
             UsersModel.withRevision(change.access(), model.users.access.revision() + 1))

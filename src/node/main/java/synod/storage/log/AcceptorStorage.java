@@ -140,7 +140,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
       throw new StorageRefusedException(
           "the acceptor's log "
               + directory
-              + " has lost acknowledged writes: it ends behind write "
+              + " has lost acknowledged writes: it ends after write "
               + (found.nextFrame() - 1)
               + ", expected at least "
               + mark.sequence());
@@ -163,7 +163,7 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
               + segment.file()
               + " is damaged at byte "
               + found.end()
-              + " and goes on behind it; expected it intact, for these writes were acknowledged");
+              + " but continues after it; it must be intact, because these writes were acknowledged");
     }
   }
 

@@ -143,7 +143,7 @@ public final class Database implements AutoCloseable {
               + damage.file().getFileName()
               + " is damaged at byte "
               + damage.offset()
-              + " and goes on behind it; expected it intact, for these writes were synced");
+              + " but continues after it; it must be intact, because these writes were synced");
     }
     if (log.lastSequence() > 0) {
       checkReached(directory, log.lastSequence(), mark);
@@ -407,7 +407,7 @@ public final class Database implements AutoCloseable {
   private void attempt(Write write) {
     if (hasFailed()) {
       throw new TransientStorageFailure(
-          "can't write " + directory + " before it is opened anew", failure);
+          "can't write " + directory + " before it is reopened", failure);
     }
     try {
       call(
@@ -511,7 +511,7 @@ public final class Database implements AutoCloseable {
     private RocksIterator entry() {
       requireOpen();
       if (!standing) {
-        throw new IllegalStateException("the cursor stands on no entry");
+        throw new IllegalStateException("the cursor has no current entry");
       }
       return iterator;
     }

@@ -131,7 +131,7 @@ public final class PinnedFiles implements AutoCloseable {
       while (copied < source.length) {
         long now = from.transferTo(copied, source.length - copied, to);
         if (now == 0) {
-          throw new IOException(source.file + " has lost its end behind byte " + copied);
+          throw new IOException(source.file + " is cut off after byte " + copied);
         }
         copied += now;
       }

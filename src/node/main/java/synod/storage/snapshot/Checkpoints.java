@@ -364,7 +364,7 @@ public final class Checkpoints {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       while (part.hasRemaining()) {
         if (channel.read(part, at + part.position()) < 0) {
-          throw new IOException(file + " has lost its end behind byte " + (at + part.position()));
+          throw new IOException(file + " is cut off after byte " + (at + part.position()));
         }
       }
     }

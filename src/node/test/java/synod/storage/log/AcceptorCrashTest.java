@@ -78,7 +78,7 @@ class AcceptorCrashTest {
             () -> {
               System.out.println(written);
               if (durable.incrementAndGet() == haltAfter) {
-                // Not from here: the write behind this one is to be under way.
+                // Not from this thread, so that the next write is in flight.
                 new Thread(() -> Runtime.getRuntime().halt(HALTED)).start();
               }
             });

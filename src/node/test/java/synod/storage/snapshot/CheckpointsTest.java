@@ -93,7 +93,7 @@ class CheckpointsTest {
     assertThat(node.content()).hasSize(12);
   }
 
-  /** RocksDB may have begun to delete it when it was told to delete no more. */
+  /** RocksDB may have begun to delete it before deletions were disabled. */
   @Test
   void aLogThatVanishesWhilePinnedIsNotNeeded() throws Exception {
     node.apply("a", "1");

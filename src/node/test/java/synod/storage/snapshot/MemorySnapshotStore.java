@@ -54,7 +54,7 @@ public abstract class MemorySnapshotStore implements SnapshotStore {
         () -> {
           long kept = disk.keep(snapshot, offset, bytes);
           if (kept < offset) {
-            onFailed.accept("to be fetched anew");
+            onFailed.accept("to be fetched again");
           } else {
             onKept.accept(kept);
           }
