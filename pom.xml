@@ -112,8 +112,9 @@
     <test.jvm.flags/>
     <!-- Set by the coverage profile. -->
     <test.jvm.agent/>
-    <!-- Tests with these tags take too long for every change. The options of scripts/test select them in a second run. -->
-    <test.excluded>long,nightly</test.excluded>
+    <!-- Tests with these tags take too long for every change. The options of scripts/test add the slow ones to the first run, and
+         select the others in a second run. -->
+    <test.excluded>slow,long,nightly</test.excluded>
     <test.long.groups>long &amp; !nightly</test.long.groups>
     <test.long.skipped>true</test.long.skipped>
     <!-- Other tests in parallel would distort what most of the long ones measure. -->

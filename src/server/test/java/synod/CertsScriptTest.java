@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import synod.testkit.Certificates;
 import synod.testkit.Certificates.Ended;
 
 /** {@code scripts/certs} creates missing certificates, keeps existing ones, and reports errors. */
+@Tag("slow")
 class CertsScriptTest {
   @TempDir private Path directory;
 

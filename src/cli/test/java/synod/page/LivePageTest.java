@@ -34,6 +34,7 @@ import synod.testkit.PackagedNodes;
 /** The live page in a real browser, served by a cluster of real processes. */
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.Random.class)
+@Tag("slow")
 class LivePageTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

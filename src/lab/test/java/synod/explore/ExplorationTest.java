@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.explore.Explorer.Exploration;
@@ -14,6 +15,7 @@ import synod.explore.world.Worlds;
  * Every state of small worlds keeps every rule, and every known mistake shows in one of them.
  * scripts/explore does the same with larger worlds.
  */
+@Tag("slow")
 class ExplorationTest {
   private static final int LIMIT = 5_000_000;
 

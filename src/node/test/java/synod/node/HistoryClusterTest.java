@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import synod.model.request.Outcome;
 import synod.node.status.ReplicaView;
 
 /** The history of changes that a cluster keeps by itself. */
+@Tag("slow")
 class HistoryClusterTest {
   @TempDir Path directory;
 

@@ -30,6 +30,7 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /** Real nodes: machines are replaced while the store serves. */
+@Tag("slow")
 class MembersClusterTest {
   @TempDir Path directory;
 

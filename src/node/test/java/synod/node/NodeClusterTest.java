@@ -36,6 +36,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
 /** Real nodes with real sockets and disks: acknowledged writes survive all failures. */
+@Tag("slow")
 class NodeClusterTest {
   @TempDir Path directory;
 

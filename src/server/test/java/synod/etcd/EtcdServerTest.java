@@ -92,6 +92,7 @@ import synod.server.SharedResources;
 import synod.storage.snapshot.SnapshotFile;
 
 /** A node serves etcd clients over gRPC, which most of them use, and over JSON. */
+@Tag("slow")
 class EtcdServerTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
 

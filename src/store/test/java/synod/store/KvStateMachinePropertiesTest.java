@@ -20,6 +20,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
@@ -41,6 +42,7 @@ import synod.store.log.SessionCommand;
 
 /** Properties of the state machine for every log, checked against a simple model. */
 @PropertyDefaults(tries = 400, edgeCases = EdgeCasesMode.NONE)
+@Tag("slow")
 class KvStateMachinePropertiesTest {
   private static final long DAY = KvLimits.MAX_TTL_MILLIS;
 

@@ -129,7 +129,8 @@ class KvStateMachineTest {
     KvStateMachine onFailing = new KvStateMachine(failing);
     assertThatThrownBy(() -> onFailing.apply(1, List.of(NO_OP))).hasMessage("disk failed");
     assertThatThrownBy(() -> onFailing.apply(1, List.of(NO_OP))).hasMessageContaining("reopen");
-    assertThatThrownBy(() -> onFailing.lookup(new SessionId(1, 0), 1)).hasMessageContaining("reopen");
+    assertThatThrownBy(() -> onFailing.lookup(new SessionId(1, 0), 1))
+        .hasMessageContaining("reopen");
   }
 
   @Test

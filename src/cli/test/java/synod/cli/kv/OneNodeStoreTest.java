@@ -33,6 +33,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import synod.paxos.Role;
 
 /** Commands that need several requests, tested against a real single-node cluster. */
 @Timeout(60)
+@Tag("slow")
 class OneNodeStoreTest {
   @TempDir private static Path directory;
   private static Ports ports;

@@ -35,6 +35,7 @@ import synod.testkit.PackagedNodes;
 
 /** With real processes, acknowledged writes survive {@code kill -9} and nodes stop cleanly. */
 @Timeout(240)
+@Tag("slow")
 class RealClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 

@@ -39,6 +39,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ import synod.testkit.Certificates;
  * clients need a token and verify the server's certificate.
  */
 @Timeout(120)
+@Tag("slow")
 class SecureClusterTest {
   private static final int NODES = 4;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

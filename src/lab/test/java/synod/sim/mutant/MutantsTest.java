@@ -3,11 +3,13 @@ package synod.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.sim.Reduction;
 
 /** The simulation has teeth: each of these mistakes is caught within its budget of schedules. */
+@Tag("slow")
 class MutantsTest {
   static List<Mistake> mistakes() {
     return Mistake.ALL;

@@ -19,12 +19,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
 import synod.http.io.Json;
 
 /** Tests watches on a real single-node cluster. */
+@Tag("slow")
 class WatchHttpTest {
   @TempDir static Path directory;
   private static OneNode node;
