@@ -519,7 +519,7 @@ class GatewayTest {
   @Test
   void anIdleSessionIsKeptAlive() {
     serving();
-    long until = now + millis(Gateway.SESSION_TTL_MILLIS);
+    long until = now + millis(WriteBatcher.SESSION_TTL_MILLIS);
     int kept = 0;
     while (now < until) {
       now = gateway.wakeUpAt();
@@ -550,7 +550,7 @@ class GatewayTest {
       gateway.flush(now);
     }
 
-    assertThat(output.submits()).hasSize(Gateway.MAX_SUBMISSIONS);
+    assertThat(output.submits()).hasSize(WriteBatcher.MAX_SUBMISSIONS);
     output.commands().subList(0, 2).forEach(sent -> applied(sent.tag(), DONE));
     output.clear();
     gateway.flush(now);
@@ -609,7 +609,7 @@ class GatewayTest {
   @Test
   void readsThatWaitForTheReplicaHoldUpNoOthers() {
     serving();
-    for (int i = 0; i < Gateway.MAX_READ_ROUNDS; i++) {
+    for (int i = 0; i < ReadBatcher.MAX_ROUNDS; i++) {
       staleRead(1_000);
     }
     read(1_000);
@@ -626,7 +626,7 @@ class GatewayTest {
   @Test
   void roundsOfReadsInFlightAreBoundedAndLaterReadsShareTheNext() {
     serving();
-    for (int i = 0; i <= Gateway.MAX_READ_ROUNDS; i++) {
+    for (int i = 0; i <= ReadBatcher.MAX_ROUNDS; i++) {
       read(1_000);
       gateway.flush(now);
     }

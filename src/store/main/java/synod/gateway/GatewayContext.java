@@ -1,0 +1,88 @@
+package synod.gateway;
+
+import java.util.Comparator;
+import java.util.TreeSet;
+import synod.model.request.Outcome;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+
+/** The state that a gateway's reads and writes share: the leader and the unanswered requests. */
+final class GatewayContext {
+  /** The handle of a command that the gateway itself sends, and for which no client waits. */
+  static final long INTERNAL = -1;
+
+  /** A request that the gateway has accepted. */
+  abstract static class Accepted {
+    final long handle;
+    final long deadline;
+
+    Accepted(long handle, long deadline) {
+      this.handle = handle;
+      this.deadline = deadline;
+    }
+
+    /** Answers the request with a timeout and stops working on it. */
+    abstract void expire();
+  }
+
+  final long incarnation;
+  final PaxosSettings settings;
+  final Gateway.Output output;
+
+  /** The highest ballot of a known leader. */
+  Ballot leader = Ballot.NONE;
+
+  private long lastId;
+
+  /** The clients' unanswered requests, earliest deadline first. */
+  private final TreeSet<Accepted> unanswered =
+      new TreeSet<>(
+          Comparator.comparingLong((Accepted request) -> request.deadline)
+              .thenComparingLong(request -> request.handle));
+
+  GatewayContext(long incarnation, PaxosSettings settings, Gateway.Output output) {
+    this.incarnation = incarnation;
+    this.settings = settings;
+    this.output = output;
+  }
+
+  /** Returns a number that is unique within this incarnation, for a command or a message. */
+  long nextId() {
+    return ++lastId;
+  }
+
+  void sendToLeader(Message message) {
+    output.send(leader.proposer(), message);
+  }
+
+  void add(Accepted request) {
+    unanswered.add(request);
+  }
+
+  boolean isUnanswered(Accepted request) {
+    return unanswered.contains(request);
+  }
+
+  int inFlight() {
+    return unanswered.size();
+  }
+
+  /** Replies to the request's client, unless it has had its reply or the request is internal. */
+  void reply(Accepted request, Outcome outcome) {
+    if (unanswered.remove(request)) {
+      output.reply(request.handle, outcome);
+    }
+  }
+
+  /** The earliest deadline of a request; {@link Long#MAX_VALUE} if there are no requests. */
+  long nextDeadline() {
+    return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.first().deadline;
+  }
+
+  void expireOverdue(long now) {
+    while (!unanswered.isEmpty() && unanswered.first().deadline <= now) {
+      unanswered.first().expire();
+    }
+  }
+}

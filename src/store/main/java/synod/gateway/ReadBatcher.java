@@ -1,0 +1,186 @@
+package synod.gateway;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import synod.gateway.Gateway.LocalRead;
+import synod.model.Query;
+import synod.model.request.Outcome;
+import synod.paxos.Message;
+
+/**
+ * The read path of a {@link Gateway}. Linearizable reads are grouped into rounds: a round gets a
+ * read index from the leader, and this node's learner answers it after applying that slot. A stale
+ * read is a round of its own that goes directly to the learner.
+ */
+final class ReadBatcher {
+  /** Maximum number of rounds that wait for a read index. */
+  static final int MAX_ROUNDS = 2;
+
+  private final GatewayContext context;
+
+  /** Linearizable reads that are not in a round yet. */
+  private final Deque<Read> queued = new ArrayDeque<>();
+
+  private final TreeMap<Long, Round> rounds = new TreeMap<>();
+
+  private final class Read extends GatewayContext.Accepted {
+    final Query query;
+
+    Read(long handle, long deadline, Query query) {
+      super(handle, deadline);
+      this.query = query;
+    }
+
+    @Override
+    void expire() {
+      context.reply(
+          this,
+          new Outcome.Refused(
+              Outcome.Reason.UNAVAILABLE,
+              "no quorum confirmed the read, or the replica lags behind"));
+      queued.remove(this);
+      rounds.values().removeIf(round -> round.reads.stream().noneMatch(context::isUnanswered));
+    }
+  }
+
+  private static final class Round {
+    final long id;
+    final List<Read> reads;
+    final RetryTimer retry;
+
+    /**
+     * The queries that were sent to the learner; null until the leader has answered. They are not
+     * retried: within a process, a message is lost only if its role has stopped, and a learner
+     * announces its restart. Retries would only make a slow learner slower.
+     */
+    LocalRead local;
+
+    Round(long id, List<Read> reads, RetryTimer retry) {
+      this.id = id;
+      this.reads = reads;
+      this.retry = retry;
+    }
+  }
+
+  ReadBatcher(GatewayContext context) {
+    this.context = context;
+  }
+
+  void addLinearizable(long handle, long deadline, Query query) {
+    Read read = new Read(handle, deadline, query);
+    context.add(read);
+    queued.add(read);
+  }
+
+  void addStale(long handle, long deadline, Query query, long minRevision, long now) {
+    Read read = new Read(handle, deadline, query);
+    context.add(read);
+    askLearner(startRound(List.of(read), now), 0, minRevision);
+  }
+
+  int queued() {
+    return queued.size();
+  }
+
+  /** Rounds that wait for the learner, possibly for a long time, do not count towards the limit. */
+  boolean wantsFlush() {
+    return !queued.isEmpty() && awaitingLeader().count() < MAX_ROUNDS;
+  }
+
+  void flush(long now) {
+    if (wantsFlush()) {
+      Round round = startRound(List.copyOf(queued), now);
+      queued.clear();
+      context.output.batched(false, round.reads.size());
+      askLeader(round);
+    }
+  }
+
+  void indexReceived(long id, long slot) {
+    Round round = rounds.get(id);
+    if (round != null && round.local == null) {
+      askLearner(round, slot, 0);
+    }
+  }
+
+  void answered(long id, List<Query.Answer> answers, long appliedSlot) {
+    Round round = rounds.remove(id);
+    if (round != null) {
+      for (int i = 0; i < answers.size(); i++) {
+        context.reply(round.reads.get(i), new Outcome.Answered(answers.get(i), appliedSlot));
+      }
+    }
+  }
+
+  void refused(long id, String reason) {
+    Round round = rounds.remove(id);
+    if (round != null) {
+      Outcome refusal = new Outcome.Refused(Outcome.Reason.INVALID, reason);
+      round.reads.forEach(read -> context.reply(read, refusal));
+    }
+  }
+
+  void leaderChanged() {
+    awaitingLeader().forEach(this::askLeader);
+  }
+
+  void learnerRestarted() {
+    for (Round round : rounds.values()) {
+      if (round.local != null) {
+        context.output.read(round.local);
+      }
+    }
+  }
+
+  /** The time of the next retry; {@link Long#MAX_VALUE} if there is nothing to retry. */
+  long wakeUpAt() {
+    long next = Long.MAX_VALUE;
+    for (Round round : rounds.values()) {
+      if (round.local == null) {
+        next = Math.min(next, round.retry.dueAt());
+      }
+    }
+    return next;
+  }
+
+  /** Resends the requests for a read index that are due, and returns their number. */
+  int retry(long now) {
+    int retried = 0;
+    for (Round round : rounds.values()) {
+      if (round.local == null && round.retry.fire(now)) {
+        retried++;
+        askLeader(round);
+      }
+    }
+    return retried;
+  }
+
+  private Stream<Round> awaitingLeader() {
+    return rounds.values().stream().filter(round -> round.local == null);
+  }
+
+  private Round startRound(List<Read> reads, long now) {
+    Round round = new Round(context.nextId(), reads, new RetryTimer(context.settings, now));
+    rounds.put(round.id, round);
+    return round;
+  }
+
+  private void askLeader(Round round) {
+    context.sendToLeader(new Message.ReadIndexRequest(context.incarnation, round.id));
+  }
+
+  private void askLearner(Round round, long minSlot, long minRevision) {
+    round.local =
+        new LocalRead(
+            context.incarnation,
+            round.id,
+            minSlot,
+            minRevision,
+            round.reads.stream().mapToLong(read -> read.deadline).max().orElseThrow(),
+            round.reads.stream().map(read -> read.query).toList());
+    context.output.read(round.local);
+  }
+}

@@ -1,0 +1,330 @@
+package synod.gateway;
+
+import static synod.gateway.GatewayContext.INTERNAL;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.paxos.Message;
+import synod.store.log.AppliedCommand;
+import synod.store.log.CommandCodec;
+import synod.store.log.SessionCommand;
+
+/**
+ * The write path of a {@link Gateway}. It submits commands to the leader in batches, and resubmits
+ * each batch unchanged until this node's learner has applied its commands. Sessions make that safe:
+ * a write whose client has no session is stamped with the gateway's own session.
+ */
+final class WriteBatcher {
+  /** Maximum number of batches in flight. Further commands are queued for the next batch. */
+  static final int MAX_SUBMISSIONS = 4;
+
+  /** The TTL of the gateway's own session, in log time. */
+  static final long SESSION_TTL_MILLIS = 600_000;
+
+  private final GatewayContext context;
+  private final String node;
+
+  /** Queued writes that have their client's session, or that open a session. */
+  private final Deque<Write> stamped = new ArrayDeque<>();
+
+  /** Queued writes that need the gateway's session. */
+  private final Deque<Write> unstamped = new ArrayDeque<>();
+
+  /** Submitted writes, by tag. */
+  private final Map<Long, Write> sent = new HashMap<>();
+
+  private final TreeMap<Long, Submission> submissions = new TreeMap<>();
+
+  /** The gateway's own session; null while it is not open. */
+  private SessionId session;
+
+  private boolean opening;
+  private long lastSequence;
+  private long sessionUsedAt;
+
+  /** The sequence numbers in the gateway's session whose results are still awaited. */
+  private final TreeSet<Long> outstanding = new TreeSet<>();
+
+  private final class Write extends GatewayContext.Accepted {
+    final Command command;
+    final boolean inOwnSession;
+
+    /** The client's stamp, or the gateway's stamp once the write is submitted. */
+    Request.Stamp stamp;
+
+    /** Identifies the command's result; 0 until the write is submitted. */
+    long tag;
+
+    /** The batch that contains the write; null until the write is submitted. */
+    Submission submission;
+
+    Write(long handle, long deadline, Command command, Request.Stamp stamp) {
+      super(handle, deadline);
+      this.command = command;
+      this.stamp = stamp;
+      inOwnSession = stamp == null && !(command.bare() instanceof Command.OpenSession);
+    }
+
+    SessionCommand toSessionCommand() {
+      return stamp == null
+          ? new SessionCommand(tag, null, 0, 0, command)
+          : new SessionCommand(
+              tag, stamp.session(), stamp.sequence(), stamp.acknowledged(), command);
+    }
+
+    @Override
+    void expire() {
+      if (submission == null) {
+        context.reply(
+            this,
+            new Outcome.Refused(
+                Outcome.Reason.UNAVAILABLE,
+                "no leader took the request in time; it was not applied"));
+        stamped.remove(this);
+        unstamped.remove(this);
+      } else {
+        context.reply(this, new Outcome.Unknown("the write may or may not be applied"));
+        forget(this);
+      }
+    }
+  }
+
+  /**
+   * A batch in flight.
+   *
+   * @param tags the tags of the commands that are neither answered nor abandoned
+   */
+  private record Submission(Message.Submit message, TreeSet<Long> tags, RetryTimer retry) {}
+
+  WriteBatcher(GatewayContext context, String node) {
+    this.context = context;
+    this.node = node;
+  }
+
+  /** Queues a client's write. The stamp is null if the client has no session. */
+  void add(long handle, long deadline, Command command, Request.Stamp stamp) {
+    Write write = new Write(handle, deadline, command, stamp);
+    context.add(write);
+    (write.inOwnSession ? unstamped : stamped).add(write);
+  }
+
+  int queued() {
+    return stamped.size() + unstamped.size();
+  }
+
+  boolean isOwnSession(SessionId id) {
+    return id.equals(session);
+  }
+
+  // Sending
+
+  boolean wantsFlush() {
+    boolean canWrite =
+        !stamped.isEmpty() || (!unstamped.isEmpty() && (session != null ? hasRoom() : !opening));
+    return canWrite && submissions.size() < MAX_SUBMISSIONS;
+  }
+
+  void flush(long now) {
+    if (!unstamped.isEmpty() && session == null && !opening) {
+      opening = true;
+      stamped.add(internal(new Command.OpenSession(SESSION_TTL_MILLIS)));
+    }
+    while (submissions.size() < MAX_SUBMISSIONS) {
+      List<Write> batch = nextBatch(now);
+      if (batch.isEmpty()) {
+        return;
+      }
+      submit(batch, now);
+    }
+  }
+
+  private Write internal(Command command) {
+    return new Write(INTERNAL, Long.MAX_VALUE, command, null);
+  }
+
+  private List<Write> nextBatch(long now) {
+    List<Write> batch = new ArrayList<>();
+    int bytes = 0;
+    for (Write next = nextWrite(now); next != null; next = nextWrite(now)) {
+      batch.add(next);
+      bytes += next.command.payloadBytes();
+      if (bytes >= context.settings.maxBatchBytes()) {
+        break;
+      }
+    }
+    return batch;
+  }
+
+  /** Dequeues and stamps the next write that may be sent; returns null if there is none. */
+  private Write nextWrite(long now) {
+    Write write = stamped.poll();
+    if (write != null || unstamped.isEmpty() || session == null || !hasRoom()) {
+      return write;
+    }
+    write = unstamped.remove();
+    outstanding.add(++lastSequence);
+    write.stamp = new Request.Stamp(session, lastSequence, outstanding.first() - 1);
+    sessionUsedAt = now;
+    return write;
+  }
+
+  /** Whether the window of the gateway's session has room for another write. */
+  private boolean hasRoom() {
+    return outstanding.isEmpty()
+        || lastSequence + 1 - outstanding.first() < KvLimits.SESSION_WINDOW;
+  }
+
+  private void submit(List<Write> batch, long now) {
+    TreeSet<Long> tags = new TreeSet<>();
+    List<SessionCommand> commands = new ArrayList<>(batch.size());
+    for (Write write : batch) {
+      write.tag = context.nextId();
+      tags.add(write.tag);
+      sent.put(write.tag, write);
+      commands.add(write.toSessionCommand());
+    }
+    byte[] encoded = CommandCodec.encode(context.incarnation, node, commands);
+    Message.Submit message = new Message.Submit(context.incarnation, context.nextId(), encoded);
+    Submission submission = new Submission(message, tags, new RetryTimer(context.settings, now));
+    batch.forEach(write -> write.submission = submission);
+    submissions.put(message.id(), submission);
+    context.output.batched(true, commands.size());
+    context.sendToLeader(message);
+  }
+
+  void resubmitAll() {
+    submissions.values().forEach(submission -> context.sendToLeader(submission.message()));
+  }
+
+  // Results
+
+  void applied(List<AppliedCommand> results, long now) {
+    for (AppliedCommand applied : results) {
+      if (applied.incarnation() == context.incarnation && applied.origin().equals(node)) {
+        Write write = sent.get(applied.tag());
+        if (write != null) {
+          forget(write);
+          answer(write, applied, now);
+        }
+      }
+    }
+  }
+
+  private void answer(Write write, AppliedCommand applied, long now) {
+    Result result = applied.result();
+    if (result == null) {
+      context.reply(
+          write,
+          new Outcome.Unknown(
+              "this node has no memory for the write's result now; a retry in the same session"
+                  + " returns it"));
+    } else if (write.inOwnSession && result instanceof Result.SessionExpired) {
+      if (isInCurrentSession(write)) {
+        session = null;
+        outstanding.clear();
+      }
+      context.reply(
+          write,
+          new Outcome.Unknown(
+              "the gateway's session expired; the write may or may not be applied"));
+    } else if (write.handle == INTERNAL && result instanceof Result.SessionOpened opened) {
+      session = opened.session();
+      opening = false;
+      lastSequence = 0;
+      sessionUsedAt = now;
+    } else if (write.handle == INTERNAL && result instanceof Result.TooManySessions) {
+      opening = false;
+      while (!unstamped.isEmpty()) {
+        context.reply(
+            unstamped.remove(),
+            new Outcome.Refused(
+                Outcome.Reason.OVERLOADED, "the limit on open sessions is reached"));
+      }
+    } else {
+      context.reply(write, new Outcome.Written(result, applied.slot()));
+    }
+  }
+
+  /**
+   * Answers the clients of a batch that the leader refused. The outcome is unknown, because a
+   * leader running an older program, with fewer checks, may have accepted an earlier attempt. The
+   * gateway's internal commands are still retried with backoff, because replacements would be
+   * refused immediately too.
+   */
+  void refused(long id, String problem) {
+    Submission submission = submissions.get(id);
+    if (submission == null) {
+      return;
+    }
+    for (Write write : submission.tags().stream().map(sent::get).toList()) {
+      if (write.handle != INTERNAL) {
+        forget(write);
+        context.reply(write, new Outcome.Unknown("the leader could not use the write: " + problem));
+      }
+    }
+  }
+
+  /** Stops tracking a submitted write whose result is known or no longer awaited. */
+  private void forget(Write write) {
+    Submission submission = write.submission;
+    sent.remove(write.tag);
+    submission.tags().remove(write.tag);
+    if (submission.tags().isEmpty()) {
+      submissions.remove(submission.message().id());
+    }
+    if (isInCurrentSession(write)) {
+      outstanding.remove(write.stamp.sequence());
+    }
+  }
+
+  private boolean isInCurrentSession(Write write) {
+    return write.inOwnSession && isOwnSession(write.stamp.session());
+  }
+
+  // Timers
+
+  /** The time of the next retry or keep-alive; {@link Long#MAX_VALUE} if neither is pending. */
+  long wakeUpAt() {
+    long next = keepAliveAt();
+    for (Submission submission : submissions.values()) {
+      next = Math.min(next, submission.retry().dueAt());
+    }
+    return next;
+  }
+
+  /** Resubmits the batches that are due, and returns their number. */
+  int retry(long now) {
+    int retried = 0;
+    for (Submission submission : submissions.values()) {
+      if (submission.retry().fire(now)) {
+        retried++;
+        context.sendToLeader(submission.message());
+      }
+    }
+    return retried;
+  }
+
+  /** Queues a keep-alive if the gateway's session has been idle for a third of its TTL. */
+  void keepSessionAlive(long now) {
+    if (now >= keepAliveAt()) {
+      sessionUsedAt = now;
+      unstamped.add(internal(new Command.KeepAlive()));
+    }
+  }
+
+  private long keepAliveAt() {
+    return session == null ? Long.MAX_VALUE : sessionUsedAt + SESSION_TTL_MILLIS * 1_000_000 / 3;
+  }
+}
