@@ -5,6 +5,7 @@ import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.remote.artery.tcp.TcpFraming;
@@ -38,9 +39,11 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NetworkFaults;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.runtime.Supervision;
 import synod.node.service.NodeServices;
@@ -70,14 +73,30 @@ public final class Node {
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  private final NodeServices services;
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
+  private final ActorSystem<NodeGuardian.Command> system;
   private final Peers peers;
+  private final NodeServices services;
   private final CompletionStage<Done> terminated;
 
-  private Node(NodeServices services, Peers peers, CompletionStage<Done> terminated) {
-    this.services = services;
-    this.peers = peers;
-    this.terminated = terminated;
+  private Node(NodeContext node, DiskStorage storage, NodeLoop loop, Config akka) {
+    this.node = node;
+    roles = new LocalRoles(node);
+    participation = new Participation(node, roles);
+    warnOfOutdatedNodes();
+    observe(storage, loop);
+    CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
+    system = createSystem(akka, loop, spawned);
+    storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
+    NodeGuardian.Started started = spawned.join();
+    peers = started.peers();
+    peers.use(openChannels(loop));
+    addShutdownTasks();
+    CredentialRenewal.begin(system, node.config().security());
+    services = startServices(storage, started.chaos());
+    terminated = ended(started.rolesEnded()).whenComplete((done, error) -> close(loop, storage));
   }
 
   /**
@@ -102,11 +121,7 @@ public final class Node {
     DiskStorage storage = new DiskStorage(config);
     NodeLoop loop = new NodeLoop("synod-" + config.self().name());
     try {
-      if (!FrameReader.class.isAssignableFrom(TcpFraming.class)) {
-        LOG.warn(
-            "synod-node isn't before akka-remote on the class path: whoever reaches the Akka port"
-                + " can stop this node with a few bytes");
-      }
+      warnOfUnpatchedFraming();
       NodeContext node =
           new NodeContext(
               config,
@@ -115,89 +130,97 @@ public final class Node {
               System::currentTimeMillis,
               new SecureRandom(),
               formatVersion);
-      List<String> outdated = node.members().differencesOf(config.nodes());
-      if (!outdated.isEmpty()) {
-        LOG.warn(
-            "synod.cluster.nodes differs from the members of epoch {}: {}. The node goes by the"
-                + " members; a client with this file needs one node of it that is still there",
-            node.members().epoch(),
-            String.join(", ", outdated));
-      }
       node.events().listen(EventLogger::write);
       node.events().listen(listener);
-      loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));
-      storage.onWrite(
-          new AcceptorLogWriter.Listener() {
-            @Override
-            public void written(int writes, int records, long nanos) {
-              node.events().publish(new NodeEvent.LogFlushed(node.name(), records, nanos));
-            }
-
-            @Override
-            public void delayed(String reason) {
-              if (reason.isEmpty()) {
-                LOG.info("{}: the acceptor's log is written again", node.name());
-              } else {
-                LOG.warn(
-                    "{}: the acceptor's log has to wait: {}. The acceptor doesn't vote meanwhile",
-                    node.name(),
-                    reason);
-              }
-              node.votingDelayed(reason);
-            }
-          });
-      node.status().load().log(storage::writesQueued);
-      showStorage(node, storage);
-      CompletableFuture<ActorRef<ChaosMessage>> started = new CompletableFuture<>();
-      ActorSystem<NodeGuardian.Command> system =
-          ActorSystem.create(
-              NodeGuardian.create(node, AkkaMembershipListener.create(node), started),
-              config.clusterName(),
-              BootstrapSetup.create(withSeeds(akka, config.clusterName(), node.members()))
-                  .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
-      storage.onFailure(
-          cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
-      ActorRef<ChaosMessage> chaos = started.join();
-      node.peers().use(channels(loop, system, node));
-      addShutdownTasks(system, node);
-      CredentialRenewal.begin(system, config.security());
-      NodeServices services =
-          new NodeServices(
-              system,
-              config,
-              node::members,
-              node.status(),
-              node.events(),
-              node.roles().gateway().actor(),
-              chaos,
-              node.roles().learner().actor(),
-              system.systemActorOf(
-                  Supervision.resuming(ReconfigurationActor.create(node)),
-                  ReconfigurationActor.NAME,
-                  Props.empty()),
-              system.systemActorOf(
-                  Supervision.resuming(LeaderTransferActor.create(node)),
-                  LeaderTransferActor.NAME,
-                  Props.empty()),
-              storage.snapshots()::read,
-              system.systemActorOf(
-                  Supervision.resuming(RelayActor.create(config, node::members)),
-                  RelayActor.NAME,
-                  Props.empty()));
-      return new Node(
-          services,
-          node.peers(),
-          ended(system, node)
-              .whenComplete(
-                  (done, error) -> {
-                    loop.stop();
-                    storage.close();
-                  }));
+      return new Node(node, storage, loop, akka);
     } catch (RuntimeException e) {
-      loop.stop();
-      storage.close();
+      close(loop, storage);
       throw e;
     }
+  }
+
+  private static void close(NodeLoop loop, DiskStorage storage) {
+    loop.stop();
+    storage.close();
+  }
+
+  private static void warnOfUnpatchedFraming() {
+    if (!FrameReader.class.isAssignableFrom(TcpFraming.class)) {
+      LOG.warn(
+          "synod-node isn't before akka-remote on the class path: whoever reaches the Akka port"
+              + " can stop this node with a few bytes");
+    }
+  }
+
+  private void warnOfOutdatedNodes() {
+    List<String> outdated = participation.members().differencesOf(node.config().nodes());
+    if (!outdated.isEmpty()) {
+      LOG.warn(
+          "synod.cluster.nodes differs from the members of epoch {}: {}. The node goes by the"
+              + " members; a client with this file needs one node of it that is still there",
+          participation.members().epoch(),
+          String.join(", ", outdated));
+    }
+  }
+
+  /** Reports the load and the stalls of the disk and the event loop in events and the status. */
+  private void observe(DiskStorage storage, NodeLoop loop) {
+    loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));
+    storage.onWrite(
+        new AcceptorLogWriter.Listener() {
+          @Override
+          public void written(int writes, int records, long nanos) {
+            node.events().publish(new NodeEvent.LogFlushed(node.name(), records, nanos));
+          }
+
+          @Override
+          public void delayed(String reason) {
+            if (reason.isEmpty()) {
+              LOG.info("{}: the acceptor's log is written again", node.name());
+            } else {
+              LOG.warn(
+                  "{}: the acceptor's log has to wait: {}. The acceptor doesn't vote meanwhile",
+                  node.name(),
+                  reason);
+            }
+            roles.votingDelayed(reason);
+          }
+        });
+    node.status().load().log(storage::writesQueued);
+    showStorage(node, storage);
+  }
+
+  private ActorSystem<NodeGuardian.Command> createSystem(
+      Config akka, NodeLoop loop, CompletableFuture<NodeGuardian.Started> started) {
+    String cluster = node.config().clusterName();
+    var membership = AkkaMembershipListener.create(node, participation::members);
+    return ActorSystem.create(
+        NodeGuardian.create(node, roles, participation, membership, started),
+        cluster,
+        BootstrapSetup.create(withSeeds(akka, cluster, participation.members()))
+            .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
+  }
+
+  private NodeServices startServices(DiskStorage storage, ActorRef<ChaosMessage> chaos) {
+    return new NodeServices(
+        system,
+        node.config(),
+        participation::members,
+        node.status(),
+        node.events(),
+        roles.gateway().actor(),
+        chaos,
+        roles.learner().actor(),
+        spawn(
+            ReconfigurationActor.create(node, participation, roles.gateway()),
+            ReconfigurationActor.NAME),
+        spawn(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
+        storage.snapshots()::read,
+        spawn(RelayActor.create(node.config(), participation::members), RelayActor.NAME));
+  }
+
+  private <M> ActorRef<M> spawn(Behavior<M> behavior, String name) {
+    return system.systemActorOf(Supervision.resuming(behavior), name, Props.empty());
   }
 
   /** Those of the configuration may be gone, if the members were replaced since it was written. */
@@ -214,7 +237,7 @@ public final class Node {
   }
 
   /** Listens for the other nodes' channels. They learn the port from the first messages. */
-  private static PeerChannels channels(NodeLoop loop, ActorSystem<?> system, NodeContext node) {
+  private PeerChannels openChannels(NodeLoop loop) {
     NodeConfig config = node.config();
     InetSocketAddress address =
         new InetSocketAddress(config.listening().host(), config.channelPort());
@@ -224,18 +247,20 @@ public final class Node {
           node.name(),
           config.fingerprint(),
           address,
-          Peers.hosts(node),
+          peers.hosts(),
           config.security().tls().map(tls -> tls),
           system.dispatchers().lookup(NodeDispatchers.STORAGE),
           new PeerChannels.Local() {
             @Override
             public String clusterId() {
-              return node.standing().standing().isSettled() ? node.clusterId() : "";
+              return participation.standing().standing().isSettled()
+                  ? participation.clusterId()
+                  : "";
             }
 
             @Override
             public void receive(String from, Role role, Message message) {
-              node.roles().get(role).tell(new RoleMessage.FromPeer(from, message));
+              roles.get(role).tell(new RoleMessage.FromPeer(from, message));
             }
           });
     } catch (IOException e) {
@@ -248,18 +273,17 @@ public final class Node {
    * Completes when the actor system has ended, or {@link #REST_TIMEOUT} after its roles have: Akka
    * waits without limit for its connections to close, and with TLS they sometimes don't.
    */
-  private static CompletionStage<Done> ended(ActorSystem<?> system, NodeContext node) {
+  private CompletionStage<Done> ended(CompletionStage<Done> rolesEnded) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     system.getWhenTerminated().whenComplete((done, error) -> ended.complete(Done.done()));
-    node.rolesEnded()
-        .thenRunAsync(
-            () -> {
-              if (ended.complete(Done.done())) {
-                LOG.warn(
-                    "the connections to other nodes did not close in time, and are abandoned; no data is lost");
-              }
-            },
-            CompletableFuture.delayedExecutor(REST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    rolesEnded.thenRunAsync(
+        () -> {
+          if (ended.complete(Done.done())) {
+            LOG.warn(
+                "the connections to other nodes did not close in time, and are abandoned; no data is lost");
+          }
+        },
+        CompletableFuture.delayedExecutor(REST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     return ended;
   }
 
@@ -274,27 +298,19 @@ public final class Node {
    * while it still serves requests for long enough that clients can switch to other nodes. Then its
    * HTTP port is closed, and requests in flight are finished, those of Java clients last.
    */
-  private static void addShutdownTasks(ActorSystem<?> system, NodeContext node) {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+  private void addShutdownTasks() {
     String goingAway = CoordinatedShutdown.PhaseBeforeServiceUnbind();
-    shutdown.addTask(goingAway, "say so", () -> drain(node));
+    CoordinatedShutdown.get(system).addTask(goingAway, "say so", this::drain);
     addTask(
-        shutdown,
-        goingAway,
-        "hand over leadership",
-        system,
-        node.roles().proposer().actor(),
-        ProposerMessage.HandOver::new);
+        goingAway, "hand over leadership", roles.proposer().actor(), ProposerMessage.HandOver::new);
     addTask(
-        shutdown,
         CoordinatedShutdown.PhaseServiceStop(),
         "finish requests",
-        system,
-        node.roles().gateway().actor(),
+        roles.gateway().actor(),
         GatewayMessage.Drain::new);
   }
 
-  private static CompletionStage<Done> drain(NodeContext node) {
+  private CompletionStage<Done> drain() {
     node.status().update(NodeStatus.View::withStopping);
     return new CompletableFuture<Done>()
         .completeOnTimeout(
@@ -305,21 +321,20 @@ public final class Node {
    * Adds a shutdown step for a role, if the node runs it; a failure of the step doesn't stop the
    * shutdown.
    */
-  private static <M> void addTask(
-      CoordinatedShutdown shutdown,
-      String phase,
-      String name,
-      ActorSystem<?> system,
-      ActorRef<M> role,
-      Function<ActorRef<Done>, M> message) {
+  private <M> void addTask(
+      String phase, String name, ActorRef<M> role, Function<ActorRef<Done>, M> message) {
     if (role != null) {
-      shutdown.addTask(
-          phase,
-          name,
-          () ->
-              AskPattern.<M, Done>ask(
-                      role, message::apply, NodeConfig.SHUTDOWN_STEP_TIMEOUT, system.scheduler())
-                  .handle((done, error) -> Done.done()));
+      CoordinatedShutdown.get(system)
+          .addTask(
+              phase,
+              name,
+              () ->
+                  AskPattern.<M, Done>ask(
+                          role,
+                          message::apply,
+                          NodeConfig.SHUTDOWN_STEP_TIMEOUT,
+                          system.scheduler())
+                      .handle((done, error) -> Done.done()));
     }
   }
 
@@ -333,8 +348,7 @@ public final class Node {
 
   /** Leaves the cluster and stops; completes when the data directory is closed. */
   public CompletionStage<Done> stop() {
-    CoordinatedShutdown.get(services.system())
-        .runAll(CoordinatedShutdown.actorSystemTerminateReason());
+    CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.actorSystemTerminateReason());
     return terminated;
   }
 

@@ -9,11 +9,12 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import synod.node.actor.AcceptorActor;
 import synod.node.actor.ChaosActor;
 import synod.node.actor.GatewayActor;
@@ -24,11 +25,14 @@ import synod.node.cluster.FormationActor;
 import synod.node.cluster.HousekeepingActor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
+import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
@@ -53,44 +57,70 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     CHECK_SPACE
   }
 
+  /** What the guardian has created for use outside the actors. */
+  record Started(ActorRef<ChaosMessage> chaos, Peers peers, CompletionStage<Done> rolesEnded) {}
+
   private final NodeContext node;
+  private final LocalRoles roles;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();
 
-  private NodeGuardian(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      NodeContext node,
-      Behavior<AkkaMembershipListener.Command> membership,
-      CompletableFuture<ActorRef<ChaosMessage>> started) {
+  /** Completes when all roles and their blocking work have ended, so that storage is unused. */
+  private final CompletableFuture<Done> rolesEnded = new CompletableFuture<>();
+
+  private NodeGuardian(ActorContext<Command> context, NodeContext node, LocalRoles roles) {
     super(context);
     this.node = node;
-    node.peers(new Peers(context.getSystem(), node));
-    spawn(Role.LEARNER, LearnerActor.create(node), node.roles().learner());
-    spawn(Role.ACCEPTOR, AcceptorActor.create(node), node.roles().acceptor());
-    spawn(Role.PROPOSER, ProposerActor.create(node), node.roles().proposer());
-    spawn(Role.GATEWAY, GatewayActor.create(node), node.roles().gateway());
-    context.spawn(
-        Supervision.restarting(FormationActor.create(node)),
-        FormationActor.NAME,
-        NodeDispatchers.STORAGE);
-    context.spawn(Supervision.restarting(membership), "membership");
-    context.spawn(Supervision.restarting(HousekeepingActor.create(node)), HousekeepingActor.NAME);
-    started.complete(context.spawn(Supervision.resuming(ChaosActor.create(node)), "chaos"));
-    timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
+    this.roles = roles;
   }
 
   /**
    * @param membership watches the Akka cluster, if the actor system is part of one
-   * @param started completes with the chaos scheduler when the actors are there
+   * @param started completes when the actors have been spawned
    */
   static Behavior<Command> create(
       NodeContext node,
+      LocalRoles roles,
+      Participation participation,
       Behavior<AkkaMembershipListener.Command> membership,
-      CompletableFuture<ActorRef<ChaosMessage>> started) {
+      CompletableFuture<Started> started) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new NodeGuardian(context, timers, node, membership, started)));
+                timers -> {
+                  NodeGuardian guardian = new NodeGuardian(context, node, roles);
+                  started.complete(guardian.spawnAll(participation, membership));
+                  timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
+                  return guardian;
+                }));
+  }
+
+  private Started spawnAll(
+      Participation participation, Behavior<AkkaMembershipListener.Command> membership) {
+    ActorContext<Command> context = getContext();
+    Peers peers = new Peers(context.getSystem(), node, roles, participation);
+    // The learner advances the log's time; the proposer and housekeeping read it.
+    AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
+    spawn(
+        Role.LEARNER,
+        LearnerActor.create(node, roles, participation, peers, logTime::set),
+        roles.learner());
+    spawn(Role.ACCEPTOR, AcceptorActor.create(node, roles, participation, peers), roles.acceptor());
+    spawn(
+        Role.PROPOSER,
+        ProposerActor.create(node, roles, participation, peers, logTime::get),
+        roles.proposer());
+    spawn(Role.GATEWAY, GatewayActor.create(node, roles, participation, peers), roles.gateway());
+    context.spawn(
+        Supervision.restarting(FormationActor.create(node, roles, participation)),
+        FormationActor.NAME,
+        NodeDispatchers.STORAGE);
+    context.spawn(Supervision.restarting(membership), "membership");
+    context.spawn(
+        Supervision.restarting(HousekeepingActor.create(node, roles, participation, logTime::get)),
+        HousekeepingActor.NAME);
+    ActorRef<ChaosMessage> chaos =
+        context.spawn(Supervision.resuming(ChaosActor.create(node, roles)), "chaos");
+    return new Started(chaos, peers, rolesEnded);
   }
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
@@ -114,18 +144,19 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onStorageFailed(StorageFailed failure) {
-    node.storageLost(failure.cause());
+    roles.storageLost(failure.cause());
     return this;
   }
 
   private Behavior<Command> onTerminated(Terminated ended) {
     Role role = roleOf.get(ended.getRef());
-    node.lifecycle(role).ended("it ended with an error that this node's log may show");
-    if (role == Role.LEARNER && node.roles().proposer().actor() != null) {
+    roles.lifecycle(role).ended("it ended with an error that this node's log may show");
+    if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs its node's learner to supply chosen values to the others.
-      getContext().stop(node.roles().proposer().actor());
+      getContext().stop(roles.proposer().actor());
       String why = node.status().view().roles().get(Role.LEARNER).detail();
-      node.lifecycle(Role.PROPOSER)
+      roles
+          .lifecycle(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);
     }
     return this;
@@ -135,9 +166,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onPostStop() {
     CompletableFuture.allOf(
             roleOf.values().stream()
-                .map(role -> node.lifecycle(role).lastBlocking().toCompletableFuture())
+                .map(role -> roles.lifecycle(role).lastBlocking().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .whenComplete((ended, failure) -> node.rolesEnded().complete(Done.done()));
+        .whenComplete((ended, failure) -> rolesEnded.complete(Done.done()));
     return this;
   }
 
@@ -157,7 +188,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (low != node.status().view().lowSpace()) {
       node.status().update(view -> view.withLowSpace(low));
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
-      node.roles().acceptor().tell(new AcceptorMessage.SpaceChanged(low));
+      roles.acceptor().tell(new AcceptorMessage.SpaceChanged(low));
     }
     return this;
   }

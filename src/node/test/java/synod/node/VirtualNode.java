@@ -21,7 +21,9 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.Envelope;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Message;
@@ -37,8 +39,11 @@ public final class VirtualNode {
   private static final Duration ANY = Duration.ofSeconds(1);
 
   private final NodeContext node;
+  private final LocalRoles roles;
   private final ActorSystem<NodeGuardian.Command> system;
-  private final CompletableFuture<ActorRef<ChaosMessage>> chaos = new CompletableFuture<>();
+  private final CompletableFuture<NodeGuardian.Started> started = new CompletableFuture<>();
+  private final CompletableFuture<ActorRef<ChaosMessage>> chaos =
+      started.thenApply(NodeGuardian.Started::chaos);
 
   /**
    * Starts the node's actors; they do nothing before the actor system's dispatchers run.
@@ -54,10 +59,14 @@ public final class VirtualNode {
       Consumer<NodeEvent> listener,
       Config akka) {
     node = new NodeContext(config, storage, nanoTime, wallMillis, random);
+    roles = new LocalRoles(node);
     node.events().listen(listener);
     system =
         ActorSystem.create(
-            NodeGuardian.create(node, Behaviors.empty(), chaos), config.clusterName(), akka);
+            NodeGuardian.create(
+                node, roles, new Participation(node, roles), Behaviors.empty(), started),
+            config.clusterName(),
+            akka);
   }
 
   public NodeStatus.View view() {
@@ -79,7 +88,7 @@ public final class VirtualNode {
    * @param replyTo the path of the actor that gets the {@link GatewayMessage.Replies}
    */
   public void ask(String replyTo, Request request) {
-    node.roles()
+    roles
         .gateway()
         .tell(
             new GatewayMessage.Requests(
@@ -102,7 +111,7 @@ public final class VirtualNode {
 
   /** Makes a leader hand over leadership. */
   public void handOver() {
-    node.roles().proposer().tell(new ProposerMessage.HandOver(system.ignoreRef()));
+    roles.proposer().tell(new ProposerMessage.HandOver(system.ignoreRef()));
   }
 
   /** Reports a failed write. */

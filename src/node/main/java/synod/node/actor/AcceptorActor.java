@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import synod.node.message.AcceptorMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
@@ -24,19 +27,30 @@ import synod.storage.file.StorageFailure;
  */
 public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   private final NodeContext node;
+  private final Participation participation;
   private final Acceptor acceptor;
   private final BlockingWork work = new BlockingWork(false);
 
   /** Returns the supervised actor. An acceptor that cannot trust its log must not vote again. */
-  public static Behavior<AcceptorMessage> create(NodeContext node) {
-    var actor = RoleActor.create(node, Role.ACCEPTOR, AcceptorMessage.class, AcceptorActor::new);
+  public static Behavior<AcceptorMessage> create(
+      NodeContext node, LocalRoles roles, Participation participation, Peers peers) {
+    Supplier<RoleHandler<AcceptorMessage>> recover = () -> new AcceptorActor(node, participation);
+    var actor =
+        RoleActor.create(
+            node,
+            roles.lifecycle(Role.ACCEPTOR),
+            participation,
+            peers,
+            AcceptorMessage.class,
+            recover);
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  AcceptorActor(NodeContext node) {
+  AcceptorActor(NodeContext node, Participation participation) {
     this.node = node;
+    this.participation = participation;
     this.acceptor =
         new Acceptor(
             node.name(),
@@ -52,7 +66,9 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
    * @return a prepare that came too early, to be received now
    */
   private Optional<Message.Prepare> enter() {
-    return acceptor.enter(node.members().configuration(), node.isVoter() && node.isDiskConfirmed());
+    return acceptor.enter(
+        participation.members().configuration(),
+        participation.isVoter() && participation.isDiskConfirmed());
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
 
@@ -26,14 +27,19 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private record Due(Role role) implements ChaosMessage {}
 
   private final NodeContext node;
+  private final LocalRoles roles;
   private final TimerScheduler<ChaosMessage> timers;
   private final Map<Role, SplittableRandom> randoms = new EnumMap<>(Role.class);
   private NodeConfig.Chaos schedule;
 
   private ChaosActor(
-      ActorContext<ChaosMessage> context, TimerScheduler<ChaosMessage> timers, NodeContext node) {
+      ActorContext<ChaosMessage> context,
+      TimerScheduler<ChaosMessage> timers,
+      NodeContext node,
+      LocalRoles roles) {
     super(context);
     this.node = node;
+    this.roles = roles;
     this.timers = timers;
     this.schedule = node.config().chaos();
     long nodeSeed = schedule.seed() ^ ((long) node.name().hashCode() << 32);
@@ -43,9 +49,9 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     schedule.roles().forEach(this::scheduleNext);
   }
 
-  public static Behavior<ChaosMessage> create(NodeContext node) {
+  public static Behavior<ChaosMessage> create(NodeContext node, LocalRoles roles) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ChaosActor(context, timers, node)));
+        context -> Behaviors.withTimers(timers -> new ChaosActor(context, timers, node, roles)));
   }
 
   @Override
@@ -61,7 +67,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private Behavior<ChaosMessage> onKill(ChaosMessage.Kill kill) {
     Role role = kill.role();
     ChaosMessage.Answer answer;
-    if (node.roles().get(role).actor() == null) {
+    if (roles.get(role).actor() == null) {
       answer = new ChaosMessage.Answer(false, node.name() + " runs no " + role.label());
     } else if (!node.status().view().isUp(role)) {
       answer =
@@ -69,7 +75,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
               false, "the " + role.label() + " of " + node.name() + " is not up");
     } else {
       Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(role);
-      node.roles().get(role).tell(new RoleMessage.Stop(downtime));
+      roles.get(role).tell(new RoleMessage.Stop(downtime));
       answer =
           new ChaosMessage.Answer(
               true,
@@ -122,7 +128,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
     if (node.status().view().isUp(due.role())) {
-      node.roles().get(due.role()).tell(new RoleMessage.Stop(downtime));
+      roles.get(due.role()).tell(new RoleMessage.Stop(downtime));
     }
     return this;
   }

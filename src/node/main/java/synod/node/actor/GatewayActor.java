@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
@@ -21,7 +22,11 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
+import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
@@ -44,6 +49,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
           Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
   private final NodeContext node;
+  private final RoleRef<LearnerMessage> learner;
   private final long incarnation;
   private final Gateway gateway;
   private long lastHandle;
@@ -74,15 +80,25 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
    * Returns the supervised actor. The gateway has no durable state; a restart loses the requests in
    * flight.
    */
-  public static Behavior<GatewayMessage> create(NodeContext node) {
-    var actor = RoleActor.create(node, Role.GATEWAY, GatewayMessage.class, GatewayActor::new);
+  public static Behavior<GatewayMessage> create(
+      NodeContext node, LocalRoles roles, Participation participation, Peers peers) {
+    Supplier<RoleHandler<GatewayMessage>> recover = () -> new GatewayActor(node, roles.learner());
+    var actor =
+        RoleActor.create(
+            node,
+            roles.lifecycle(Role.GATEWAY),
+            participation,
+            peers,
+            GatewayMessage.class,
+            recover);
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  GatewayActor(NodeContext node) {
+  GatewayActor(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
+    this.learner = learner;
     this.incarnation = node.randomPositive();
     this.gateway =
         new Gateway(
@@ -221,7 +237,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
 
   @Override
   public void read(Gateway.LocalRead read) {
-    node.roles().learner().tell(new LearnerMessage.ReadHere(read));
+    learner.tell(new LearnerMessage.ReadHere(read));
   }
 
   @Override

@@ -7,6 +7,7 @@ import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +17,10 @@ import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
@@ -58,6 +62,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final long SCRUB_BYTES = 128 << 10;
 
   private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
+  private final Consumer<LogTime> logTime;
   private final SnapshotStore snapshots;
 
   // Replaced when a snapshot is installed.
@@ -75,18 +82,36 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    * Returns the supervised actor. A damaged replica must not serve, and a restart would not repair
    * it.
    */
-  public static Behavior<LearnerMessage> create(NodeContext node) {
-    var actor = RoleActor.create(node, Role.LEARNER, LearnerMessage.class, LearnerActor::new);
+  public static Behavior<LearnerMessage> create(
+      NodeContext node,
+      LocalRoles roles,
+      Participation participation,
+      Peers peers,
+      Consumer<LogTime> logTime) {
+    Supplier<RoleHandler<LearnerMessage>> recover =
+        () -> new LearnerActor(node, roles, participation, logTime);
+    var actor =
+        RoleActor.create(
+            node,
+            roles.lifecycle(Role.LEARNER),
+            participation,
+            peers,
+            LearnerMessage.class,
+            recover);
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  LearnerActor(NodeContext node) {
+  LearnerActor(
+      NodeContext node, LocalRoles roles, Participation participation, Consumer<LogTime> logTime) {
     this.node = node;
+    this.roles = roles;
+    this.participation = participation;
+    this.logTime = logTime;
     this.snapshots = node.storage().snapshots();
-    this.reads = new LocalReads(node);
-    this.snapshotting = new LearnerSnapshots(node);
+    this.reads = new LocalReads(node, roles.gateway());
+    this.snapshotting = new LearnerSnapshots(node, roles.learner());
     this.status = new LearnerStatus(node);
     begin();
     work.begin();
@@ -101,9 +126,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
           node.name(),
           machine.applied(),
           before);
-      node.roles().proposer().tell(new ProposerMessage.LearnerWentBack());
+      roles.proposer().tell(new ProposerMessage.LearnerWentBack());
     }
-    node.roles().gateway().tell(new GatewayMessage.LearnerResumed());
+    roles.gateway().tell(new GatewayMessage.LearnerResumed());
     work.runOrLeave(BlockingWork.ALWAYS, this::makeStateAvailable);
   }
 
@@ -121,7 +146,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   private void begin() {
     machine = open();
-    node.logTime(LogTime.of(machine, node.now()));
+    logTime.accept(LogTime.of(machine, node.now()));
     node.status().access(machine.access());
     if (hasNewEpoch()) {
       enterEpoch();
@@ -132,7 +157,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
             node.name(),
             config.has(Role.ACCEPTOR),
             config.has(Role.PROPOSER),
-            node.members().configuration(),
+            participation.members().configuration(),
             EntryCodec::endsEpoch,
             node.paxos(),
             machine.applied(),
@@ -150,7 +175,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
                   "this replica must not serve: " + reason + " (found before the last start)");
             });
     try {
-      Renumbering.carryOut(node.storage().state(), ClusterId.formedAtMillis(node.clusterId()));
+      Renumbering.carryOut(
+          node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
       return new KvStateMachine(node.storage().state(), node.formatVersion());
     } catch (CodecException e) {
       throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
@@ -190,7 +216,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
         snapshotting.verify(whole.snapshot());
       } else if (effect instanceof Effect.Send send
           && send.message() instanceof Message.Durable
-          && node.isNamesake()) {
+          && participation.isNamesake()) {
         continue; // acceptors would take it for the other disk's
       } else {
         others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(effect)));
@@ -234,7 +260,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
     } else if (isSound.isEmpty() && steps > 1) {
-      node.roles().learner().tell(new LearnerMessage.Scrub(steps - 1));
+      roles.learner().tell(new LearnerMessage.Scrub(steps - 1));
     }
   }
 
@@ -245,9 +271,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       // The version that this node reports must not go back after a crash.
       work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
     }
-    node.logTime(LogTime.of(machine, node.now()));
+    logTime.accept(LogTime.of(machine, node.now()));
     node.status().access(machine.access());
-    Optional<String> verdict = machine.agreement().verdict(node.members().nodesWith(Role.LEARNER));
+    Optional<String> verdict =
+        machine.agreement().verdict(participation.members().nodesWith(Role.LEARNER));
     if (verdict.isPresent()) {
       work.runOrLeave(BlockingWork.ALWAYS, () -> stopServing(verdict.get()));
       return List.of();
@@ -259,7 +286,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     // Responses take their revision from the status, which must not be older than any result.
     work.runOrLeave(BlockingWork.NEVER, this::settle);
     if (!ours.isEmpty()) {
-      node.roles().gateway().tell(new GatewayMessage.ResultsHere(ours));
+      roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
     work.runOrLeave(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
     long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
@@ -274,22 +301,22 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   // Epochs
 
   private boolean hasNewEpoch() {
-    return machine.epoch().number() > node.members().epoch();
+    return machine.epoch().number() > participation.members().epoch();
   }
 
   /** What the new members decide on rests on the log before it, even after a power cut of all. */
   private void enterEpoch() {
     node.storage().state().flush();
-    node.enter(machine.epoch());
+    participation.enter(machine.epoch());
   }
 
   private List<Effect> goOn() {
-    List<String> before = node.members().nodesWith(Role.LEARNER);
+    List<String> before = participation.members().nodesWith(Role.LEARNER);
     enterEpoch();
-    if (!before.containsAll(node.members().nodesWith(Role.LEARNER))) {
+    if (!before.containsAll(participation.members().nodesWith(Role.LEARNER))) {
       prepareForNewNode();
     }
-    return carryOut(learner.enter(node.members().configuration(), node.now()));
+    return carryOut(learner.enter(participation.members().configuration(), node.now()));
   }
 
   /**
@@ -345,7 +372,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     snapshots.install(snapshot);
     begin();
     settle();
-    node.roles().gateway().tell(new GatewayMessage.ResultsLost());
+    roles.gateway().tell(new GatewayMessage.ResultsLost());
     reads.answerReached(machine);
     makeStateAvailable();
     return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));

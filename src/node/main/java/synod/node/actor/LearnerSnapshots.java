@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import java.util.function.Consumer;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
 import synod.paxos.Snapshot;
@@ -15,10 +16,12 @@ import synod.storage.snapshot.SnapshotStore;
  */
 final class LearnerSnapshots {
   private final NodeContext node;
+  private final RoleRef<LearnerMessage> learner;
   private final SnapshotStore store;
 
-  LearnerSnapshots(NodeContext node) {
+  LearnerSnapshots(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
+    this.learner = learner;
     this.store = node.storage().snapshots();
   }
 
@@ -40,7 +43,7 @@ final class LearnerSnapshots {
     Consumer<LearnerMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
     store.take(
         snapshot -> {
-          node.roles().learner().tell(new LearnerMessage.SnapshotTaken(snapshot));
+          learner.tell(new LearnerMessage.SnapshotTaken(snapshot));
           answer.accept(new LearnerMessage.SnapshotReply(snapshot, null));
         },
         problem -> {
@@ -70,7 +73,7 @@ final class LearnerSnapshots {
         snapshot,
         part.offset(),
         part.bytes(),
-        upTo -> node.roles().learner().tell(new LearnerMessage.SnapshotKept(snapshot, upTo)),
+        upTo -> learner.tell(new LearnerMessage.SnapshotKept(snapshot, upTo)),
         unusable(snapshot));
   }
 
@@ -78,12 +81,11 @@ final class LearnerSnapshots {
   void verify(Snapshot snapshot) {
     store.verify(
         snapshot,
-        () -> node.roles().learner().tell(new LearnerMessage.SnapshotVerified(snapshot)),
+        () -> learner.tell(new LearnerMessage.SnapshotVerified(snapshot)),
         unusable(snapshot));
   }
 
   private Consumer<String> unusable(Snapshot snapshot) {
-    return reason ->
-        node.roles().learner().tell(new LearnerMessage.SnapshotUnusable(snapshot, reason));
+    return reason -> learner.tell(new LearnerMessage.SnapshotUnusable(snapshot, reason));
   }
 }

@@ -9,6 +9,7 @@ import synod.gateway.Gateway;
 import synod.model.Query;
 import synod.node.message.GatewayMessage;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.RoleRef;
 import synod.store.KvStateMachine;
 
 /**
@@ -17,12 +18,14 @@ import synod.store.KvStateMachine;
  */
 final class LocalReads {
   private final NodeContext node;
+  private final RoleRef<GatewayMessage> gateway;
 
   /** Reads of slots or revisions that aren't applied yet, by the gateway's id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
 
-  LocalReads(NodeContext node) {
+  LocalReads(NodeContext node, RoleRef<GatewayMessage> gateway) {
     this.node = node;
+    this.gateway = gateway;
   }
 
   void answerOrWait(Gateway.LocalRead read, KvStateMachine machine) {
@@ -32,16 +35,14 @@ final class LocalReads {
       return;
     }
     if (machine.neverHad(read.minRevision())) {
-      node.roles()
-          .gateway()
-          .tell(
-              new GatewayMessage.ReadRefused(
-                  read.incarnation(),
-                  read.id(),
-                  "revision "
-                      + read.minRevision()
-                      + " is of the time before this store was restored from a backup, and what it"
-                      + " changed isn't here: read without a least revision"));
+      gateway.tell(
+          new GatewayMessage.ReadRefused(
+              read.incarnation(),
+              read.id(),
+              "revision "
+                  + read.minRevision()
+                  + " is of the time before this store was restored from a backup, and what it"
+                  + " changed isn't here: read without a least revision"));
       return;
     }
     if (isReached(read, machine)) {
@@ -87,10 +88,7 @@ final class LocalReads {
   private void answer(Gateway.LocalRead read, KvStateMachine machine) {
     List<Query.Answer> answers = new ArrayList<>(read.queries().size());
     read.queries().forEach(query -> answers.add(machine.read(query)));
-    node.roles()
-        .gateway()
-        .tell(
-            new GatewayMessage.ReadAnswers(
-                read.incarnation(), read.id(), answers, machine.applied()));
+    gateway.tell(
+        new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, machine.applied()));
   }
 }

@@ -9,11 +9,16 @@ import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.message.ProposerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
+import synod.node.status.LogTime;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
@@ -40,23 +45,37 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
 
   /** Returns the supervised actor. A proposer that cannot record its round could reuse a ballot. */
-  public static Behavior<ProposerMessage> create(NodeContext node) {
-    var actor = RoleActor.create(node, Role.PROPOSER, ProposerMessage.class, ProposerActor::new);
+  public static Behavior<ProposerMessage> create(
+      NodeContext node,
+      LocalRoles roles,
+      Participation participation,
+      Peers peers,
+      Supplier<LogTime> logTime) {
+    Supplier<RoleHandler<ProposerMessage>> recover =
+        () -> new ProposerActor(node, participation, logTime);
+    var actor =
+        RoleActor.create(
+            node,
+            roles.lifecycle(Role.PROPOSER),
+            participation,
+            peers,
+            ProposerMessage.class,
+            recover);
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  ProposerActor(NodeContext node) {
+  ProposerActor(NodeContext node, Participation participation, Supplier<LogTime> logTime) {
     this.node = node;
     this.proposer =
         new Proposer(
             node.name(),
             node.incarnation(),
             node.storage().round(),
-            node.members().configuration(),
+            participation.members().configuration(),
             node.paxos(),
-            () -> new LogClock(() -> node.logTime().millis(), node::now)::entry,
+            () -> new LogClock(() -> logTime.get().millis(), node::now)::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());

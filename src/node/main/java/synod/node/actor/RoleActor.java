@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import synod.concurrent.Causes;
@@ -28,6 +27,8 @@ import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
 import synod.node.runtime.Reassembler;
 import synod.node.runtime.RoleLifecycle;
 import synod.node.status.NodeEvent;
@@ -109,8 +110,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private final NodeContext node;
   private final Role role;
   private final RoleLifecycle lifecycle;
+  private final Participation participation;
+  private final Peers peers;
   private final Class<M> protocol;
-  private final Function<NodeContext, RoleHandler<M>> factory;
+  private final Supplier<RoleHandler<M>> factory;
   private final TimerScheduler<Object> timers;
   private final Reassembler reassembler;
 
@@ -133,13 +136,17 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       NodeContext node,
-      Role role,
+      RoleLifecycle lifecycle,
+      Participation participation,
+      Peers peers,
       Class<M> protocol,
-      Function<NodeContext, RoleHandler<M>> factory) {
+      Supplier<RoleHandler<M>> factory) {
     super(context);
     this.node = node;
-    this.role = role;
-    this.lifecycle = node.lifecycle(role);
+    this.role = lifecycle.role();
+    this.lifecycle = lifecycle;
+    this.participation = participation;
+    this.peers = peers;
     this.protocol = protocol;
     this.factory = factory;
     this.timers = timers;
@@ -165,13 +172,24 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
    */
   static <M> Behavior<M> create(
       NodeContext node,
-      Role role,
+      RoleLifecycle lifecycle,
+      Participation participation,
+      Peers peers,
       Class<M> protocol,
-      Function<NodeContext, RoleHandler<M>> factory) {
+      Supplier<RoleHandler<M>> factory) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RoleActor<>(context, timers, node, role, protocol, factory)))
+                    timers ->
+                        new RoleActor<>(
+                            context,
+                            timers,
+                            node,
+                            lifecycle,
+                            participation,
+                            peers,
+                            protocol,
+                            factory)))
         .narrow();
   }
 
@@ -260,12 +278,13 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
 
   /** Whether this role must not participate because the node has lost its data. */
   private boolean isBarred() {
-    return node.isDiskLost() || (writes() && node.standing().standing() == Standing.FORGOTTEN);
+    return participation.isDiskLost()
+        || (writes() && participation.standing().standing() == Standing.FORGOTTEN);
   }
 
   private boolean isSettled() {
-    return node.standing().standing().isSettled()
-        && !(writes() && node.isVoter() && !node.isDiskConfirmed());
+    return participation.standing().standing().isSettled()
+        && !(writes() && participation.isVoter() && !participation.isDiskConfirmed());
   }
 
   private void begin() {
@@ -303,9 +322,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     if (earlierFailure != null) {
       throw cause(earlierFailure);
     }
-    block(
-        () -> factory.apply(node),
-        (created, failure) -> new Created(incarnation, created, failure));
+    block(factory, (created, failure) -> new Created(incarnation, created, failure));
   }
 
   private void resume(Created created) {
@@ -338,7 +355,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private void onUp(Object message) {
     long now = node.now();
     if (message instanceof Envelope envelope) {
-      if (node.peers().admits(envelope)) {
+      if (peers.admits(envelope)) {
         execute(handler.receive(envelope.from(), envelope.message(), now));
       }
     } else if (message instanceof RoleMessage.FromHere here) {
@@ -437,7 +454,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
 
   private void execute(Effect.Released effect) {
     if (effect instanceof Effect.Send send) {
-      node.peers().send(send.node(), send.role(), send.message());
+      peers.send(send.node(), send.role(), send.message());
     } else if (effect instanceof Effect.Publish publish) {
       node.events().publish(new NodeEvent.Protocol(node.name(), role, publish.event()));
     }

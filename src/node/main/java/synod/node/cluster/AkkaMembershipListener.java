@@ -11,6 +11,7 @@ import akka.cluster.typed.Down;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.runtime.NodeContext;
@@ -31,7 +32,7 @@ public final class AkkaMembershipListener {
 
   private AkkaMembershipListener() {}
 
-  public static Behavior<Command> create(NodeContext node) {
+  public static Behavior<Command> create(NodeContext node, Supplier<Members> members) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -40,8 +41,8 @@ public final class AkkaMembershipListener {
                   timers.startTimerWithFixedDelay(Command.LOOK, LOOK_INTERVAL);
                   return Behaviors.receiveMessage(
                       look -> {
-                        show(node, cluster.state());
-                        forgetFormerMembers(node, cluster);
+                        show(node, members.get(), cluster.state());
+                        forgetFormerMembers(node, members.get(), cluster);
                         return Behaviors.same();
                       });
                 }));
@@ -51,8 +52,7 @@ public final class AkkaMembershipListener {
    * As long as a former member is out of reach, others can't join in full. Only a node that hears
    * the present leader knows who that is: Akka shuts out the process that this names for good.
    */
-  private static void forgetFormerMembers(NodeContext node, Cluster cluster) {
-    Members members = node.members();
+  private static void forgetFormerMembers(NodeContext node, Members members, Cluster cluster) {
     NodeStatus.View view = node.status().view();
     if (members.epoch() == 0
         || !view.leadership().isHeard()
@@ -73,15 +73,16 @@ public final class AkkaMembershipListener {
     return node.akkaAddress(address.system()).equals(address.toString());
   }
 
-  private static void show(NodeContext node, ClusterEvent.CurrentClusterState state) {
+  private static void show(
+      NodeContext node, Members known, ClusterEvent.CurrentClusterState state) {
     Set<String> members = new TreeSet<>();
     for (Member member : state.getMembers()) {
       if (member.status().equals(MemberStatus.up())) {
-        members.add(name(node, member));
+        members.add(name(known, member));
       }
     }
     Set<String> unreachable = new TreeSet<>();
-    state.getUnreachable().forEach(member -> unreachable.add(name(node, member)));
+    state.getUnreachable().forEach(member -> unreachable.add(name(known, member)));
     NodeStatus.View seen = node.status().view();
     if (!members.equals(seen.members()) || !unreachable.equals(seen.unreachable())) {
       node.status().update(view -> view.withMembers(Set.copyOf(members), Set.copyOf(unreachable)));
@@ -89,9 +90,9 @@ public final class AkkaMembershipListener {
     }
   }
 
-  private static String name(NodeContext node, Member member) {
+  private static String name(Members known, Member member) {
     Address address = member.address();
-    return node.members().allKnown().stream()
+    return known.allKnown().stream()
         .filter(peer -> isAt(peer, address))
         .map(NodeConfig.Node::name)
         .findFirst()

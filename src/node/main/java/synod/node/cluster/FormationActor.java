@@ -20,7 +20,9 @@ import synod.node.config.ClusterId;
 import synod.node.config.Members;
 import synod.node.message.CborSerializable;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -90,6 +92,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
   private final TimerScheduler<Command> timers;
   private final Formation formation;
   private final long nonce;
@@ -105,9 +109,15 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private List<Object> marked;
 
   private FormationActor(
-      ActorContext<Command> context, TimerScheduler<Command> timers, NodeContext node) {
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeContext node,
+      LocalRoles roles,
+      Participation participation) {
     super(context);
     this.node = node;
+    this.roles = roles;
+    this.participation = participation;
     this.timers = timers;
     ActorRef<Command> self = context.getSelf();
     this.stopListening =
@@ -119,16 +129,19 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
                   }
                 });
     lookAtMembers();
-    this.formation = new Formation(node.name(), founders(), node.standing());
+    this.formation = new Formation(node.name(), founders(), participation.standing());
     this.nonce = node.randomPositive();
-    node.standing(formation.self());
+    participation.standing(formation.self());
     onAskAgain();
     timers.startTimerWithFixedDelay(Internal.MARK, node.config().housekeeping().compareInterval());
   }
 
-  public static Behavior<Command> create(NodeContext node) {
+  public static Behavior<Command> create(
+      NodeContext node, LocalRoles roles, Participation participation) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new FormationActor(context, timers, node)));
+        context ->
+            Behaviors.withTimers(
+                timers -> new FormationActor(context, timers, node, roles, participation)));
   }
 
   @Override
@@ -163,10 +176,10 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   /** Each disk has marks of its own, also if it takes the place of another under the same name. */
   private void lookAtMembers() {
-    members = node.members();
+    members = participation.members();
     marks =
         new DiskMarks(
-            node.isNamesake() ? node.storage().disk() : members.markedAs(node.name()),
+            participation.isNamesake() ? node.storage().disk() : members.markedAs(node.name()),
             members.quorumsOfDisks(),
             node.incarnation(),
             node.storage().histories(),
@@ -249,7 +262,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (isVoter()) {
       String reason =
           "waits to hear from more of the other acceptors whether this is the latest state of its disk";
-      node.votingDelayed(reason);
+      roles.votingDelayed(reason);
       getContext().getLog().info("this acceptor {}", reason);
     } else {
       getContext().getLog().info("the cluster has not formed: {}", formation.waitingFor());
@@ -257,13 +270,14 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private boolean isVoter() {
-    return node.isVoter() && !marks.isSetBack();
+    return participation.isVoter() && !marks.isSetBack();
   }
 
   /** Whether it is known what part this node takes. */
   private boolean isDecided() {
-    return node.isDiskLost()
-        || (formation.self().standing().isSettled() && (node.isDiskConfirmed() || !node.isVoter()));
+    return participation.isDiskLost()
+        || (formation.self().standing().isSettled()
+            && (participation.isDiskConfirmed() || !participation.isVoter()));
   }
 
   private void ask() {
@@ -280,10 +294,10 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private void proceed() {
-    if (members != node.members()) {
+    if (members != participation.members()) {
       lookAtMembers();
     }
-    for (var step = next(); step.isPresent() && !node.isDiskLost(); step = next()) {
+    for (var step = next(); step.isPresent() && !participation.isDiskLost(); step = next()) {
       if (step.get().standing() == Standing.FORGOTTEN) {
         String loss = loss(step.get().clusterId());
         if (!node.config().learnsAfterDiskLoss()) {
@@ -296,17 +310,17 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       }
       node.storage().advance(step.get());
       formation.advanced(step.get());
-      node.standing(step.get());
+      participation.standing(step.get());
       if (step.get().standing().isSettled()) {
-        node.roles().tellAll(new RoleMessage.Settled());
+        roles.tellAll(new RoleMessage.Settled());
       }
     }
     if (marked == null && isVoter() && marks.mayMark(node.now())) {
       mark();
     }
-    if (!node.isDiskConfirmed() && marks.mayVote()) {
-      node.diskConfirmed();
-      node.roles().tellAll(new RoleMessage.Settled());
+    if (!participation.isDiskConfirmed() && marks.mayVote()) {
+      participation.diskConfirmed();
+      roles.tellAll(new RoleMessage.Settled());
     }
   }
 
@@ -314,7 +328,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     Standing standing = formation.self().standing();
     if (standing == Standing.MEMBER && marks.isSetBack()) {
       return Optional.of(as(Standing.FORGOTTEN));
-    } else if (standing != Standing.MEMBER && standing.isSettled() && node.isVoter()) {
+    } else if (standing != Standing.MEMBER && standing.isSettled() && participation.isVoter()) {
       return Optional.of(as(Standing.MEMBER)); // admitted with the disk that it has
     }
     return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
@@ -338,7 +352,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   /** Leaves the node's standing as it is. */
   private void refuse(String loss) {
-    node.diskLost(
+    participation.diskLost(
         loss
             + ". Put "
             + (marks.isSetBack() ? "the latest directory" : "its directory")
@@ -346,7 +360,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
             + " have its disk admitted by \"synod member replace "
             + node.name()
             + "\"");
-    node.roles().tellAll(new RoleMessage.Settled());
+    roles.tellAll(new RoleMessage.Settled());
   }
 
   // Marks on this acceptor's disk
@@ -388,11 +402,12 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private boolean isKnown(String name) {
-    return node.members().known(name).isPresent();
+    return participation.members().known(name).isPresent();
   }
 
   private ActorRef<CborSerializable> peer(String name) {
     return ActorRefResolver.get(getContext().getSystem())
-        .resolveActorRef(Peers.path(node.config(), node.members().known(name).orElseThrow(), NAME));
+        .resolveActorRef(
+            Peers.path(node.config(), participation.members().known(name).orElseThrow(), NAME));
   }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import synod.model.AccessControl;
 import synod.model.Command;
 import synod.model.Principal;
@@ -26,8 +27,11 @@ import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
@@ -90,6 +94,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
+  private final Supplier<LogTime> logTime;
   private final TimerScheduler<Message> timers;
   private final ActorRef<LearnerMessage.Report> reports;
   private final ActorRef<GatewayMessage.Replies> answers;
@@ -114,9 +121,17 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private long reported = -1;
 
   private HousekeepingActor(
-      ActorContext<Message> context, TimerScheduler<Message> timers, NodeContext node) {
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      NodeContext node,
+      LocalRoles roles,
+      Participation participation,
+      Supplier<LogTime> logTime) {
     super(context);
     this.node = node;
+    this.roles = roles;
+    this.participation = participation;
+    this.logTime = logTime;
     this.timers = timers;
     busyUntil = node.now();
     reportAt = node.now();
@@ -138,9 +153,13 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     shareAccess();
   }
 
-  public static Behavior<Message> create(NodeContext node) {
+  public static Behavior<Message> create(
+      NodeContext node, LocalRoles roles, Participation participation, Supplier<LogTime> logTime) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new HousekeepingActor(context, timers, node)));
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new HousekeepingActor(context, timers, node, roles, participation, logTime)));
   }
 
   @Override
@@ -161,7 +180,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private Behavior<Message> onLook() {
-    node.roles().learner().tell(new LearnerMessage.Scrub(SCRUB_STEPS));
+    roles.learner().tell(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
@@ -169,7 +188,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (isCoordinator && !isBusy) {
       compact(replica);
     }
-    long untilTick = node.logTime().untilDue(node.now());
+    long untilTick = logTime.get().untilDue(node.now());
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
@@ -185,14 +204,14 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
     if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
-      node.roles().learner().tell(new LearnerMessage.ReportQuery(reports));
+      roles.learner().tell(new LearnerMessage.ReportQuery(reports));
     }
     return this;
   }
 
   private Behavior<Message> onTick() {
     long now = node.now();
-    if (isCoordinator() && now >= busyUntil && node.logTime().untilDue(now) <= 0) {
+    if (isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
       send(new Command.Tick());
     }
     return this;
@@ -218,7 +237,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       return node.config().has(Role.GATEWAY);
     }
     String leader = view.leader().proposer();
-    List<String> gateways = node.members().nodesWith(Role.GATEWAY);
+    List<String> gateways = participation.members().nodesWith(Role.GATEWAY);
     return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
   }
 
@@ -231,7 +250,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private void tellOthers(Message message) {
-    for (NodeConfig.Node other : node.members().nodes()) {
+    for (NodeConfig.Node other : participation.members().nodes()) {
       if (!other.name().equals(node.name())) {
         peer(other).tell(message);
       }
@@ -240,7 +259,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onAskVersion(AskVersion question) {
     if (question.fingerprint().equals(node.config().fingerprint())) {
-      node.members()
+      participation
+          .members()
           .known(question.from())
           .ifPresent(
               other ->
@@ -261,7 +281,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   /** Raises the format version if all nodes have announced a higher one. */
   private void raiseVersion() {
-    int common = announced.common(node.members().nodes());
+    int common = announced.common(participation.members().nodes());
     if (common > node.status().replica().clusterVersion()
         && isCoordinator()
         && node.now() >= busyUntil) {
@@ -286,12 +306,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (!node.status().knowsAccess()) {
       Operation read = new Operation.LinearizableRead(new Query.Revisions());
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
-      node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
+      roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
     } else {
       AccessControl access = node.status().access();
       Message state =
           new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
-      node.members().nodes().stream()
+      participation.members().nodes().stream()
           .filter(other -> !other.roles().contains(Role.GATEWAY))
           .forEach(other -> peer(other).tell(state));
     }
@@ -336,7 +356,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       DiskUse use = node.status().diskUse();
       long state = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, 0L);
       boolean fits = !use.low() && use.freeBytes() > state;
-      node.roles().learner().tell(new LearnerMessage.ReclaimSpace(use.overQuota() && fits));
+      roles.learner().tell(new LearnerMessage.ReclaimSpace(use.overQuota() && fits));
     }
   }
 
@@ -383,7 +403,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     Command authorized = node.status().access().authorized(Principal.NODE, false, command);
     Request request =
         new Request(++lastId, new Operation.Write(authorized), null, TIMEOUT.toMillis());
-    node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
+    roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Behavior<Message> onAnswered(Answered answer) {

@@ -12,6 +12,7 @@ import java.util.List;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LeaderMessage.Result;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -28,6 +29,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
 
   private final NodeContext node;
+  private final Peers peers;
   private final TimerScheduler<LeaderMessage> timers;
   private final List<Transfer> transfers = new ArrayList<>();
 
@@ -54,7 +56,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
       }
       if (now - askAt >= 0) {
         askAt = now + node.paxos().retransmitInterval().toNanos();
-        node.peers().send(move.to(), Role.PROPOSER, new Message.Handover(view.leader()));
+        peers.send(move.to(), Role.PROPOSER, new Message.Handover(view.leader()));
       }
       return false;
     }
@@ -69,15 +71,20 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   }
 
   private LeaderTransferActor(
-      ActorContext<LeaderMessage> context, TimerScheduler<LeaderMessage> timers, NodeContext node) {
+      ActorContext<LeaderMessage> context,
+      TimerScheduler<LeaderMessage> timers,
+      NodeContext node,
+      Peers peers) {
     super(context);
     this.timers = timers;
     this.node = node;
+    this.peers = peers;
   }
 
-  public static Behavior<LeaderMessage> create(NodeContext node) {
+  public static Behavior<LeaderMessage> create(NodeContext node, Peers peers) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new LeaderTransferActor(context, timers, node)));
+        context ->
+            Behaviors.withTimers(timers -> new LeaderTransferActor(context, timers, node, peers)));
   }
 
   @Override

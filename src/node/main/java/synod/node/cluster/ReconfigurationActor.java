@@ -36,7 +36,9 @@ import synod.node.message.MembersMessage.Changed;
 import synod.node.message.MembersMessage.Report;
 import synod.node.message.MembersMessage.Seen;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleRef;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeStatus;
 import synod.paxos.Quorums;
@@ -76,6 +78,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private record Answered(List<Reply> replies) implements MembersMessage.Internal {}
 
   private final NodeContext node;
+  private final Participation participation;
+  private final RoleRef<GatewayMessage> gateway;
   private final TimerScheduler<MembersMessage> timers;
   private final ActorRef<GatewayMessage.Replies> answers;
 
@@ -104,7 +108,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private final class Round implements Waiting {
     private final long nonce = node.randomPositive();
     private final long began = node.now();
-    private final Members members = node.members();
+    private final Members members = participation.members();
     private final List<String> asked;
     private final SortedMap<String, Report> reports = new TreeMap<>();
     private final Consumer<Seen> then;
@@ -140,9 +144,13 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private ReconfigurationActor(
       ActorContext<MembersMessage> context,
       TimerScheduler<MembersMessage> timers,
-      NodeContext node) {
+      NodeContext node,
+      Participation participation,
+      RoleRef<GatewayMessage> gateway) {
     super(context);
     this.node = node;
+    this.participation = participation;
+    this.gateway = gateway;
     this.timers = timers;
     this.answers =
         context.messageAdapter(
@@ -150,9 +158,12 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     timers.startTimerWithFixedDelay(Timer.SURVEY, SURVEY_INTERVAL);
   }
 
-  public static Behavior<MembersMessage> create(NodeContext node) {
+  public static Behavior<MembersMessage> create(
+      NodeContext node, Participation participation, RoleRef<GatewayMessage> gateway) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ReconfigurationActor(context, timers, node)));
+        context ->
+            Behaviors.withTimers(
+                timers -> new ReconfigurationActor(context, timers, node, participation, gateway)));
   }
 
   @Override
@@ -192,13 +203,13 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   /** All who ask meanwhile share a round, so that many of them cost no more than one. */
   private Behavior<MembersMessage> onLookAround(MembersMessage.Look look) {
-    if (!lookers.isEmpty() && lookedAt == node.members()) {
+    if (!lookers.isEmpty() && lookedAt == participation.members()) {
       lookers.add(look.replyTo());
       return this;
     }
     List<ActorRef<Seen>> together = new ArrayList<>(List.of(look.replyTo()));
     lookers = together;
-    lookedAt = node.members();
+    lookedAt = participation.members();
     return await(
         new Round(
             lookedAt.nodes().stream().map(NodeConfig.Node::name),
@@ -212,7 +223,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     // Until the cluster has formed, no disk has a vote.
     return node.status().view().membership() == NodeStatus.Membership.FORMING
         ? this
-        : await(new Round(node.members().nodes().stream().map(NodeConfig.Node::name), this::show));
+        : await(
+            new Round(
+                participation.members().nodes().stream().map(NodeConfig.Node::name), this::show));
   }
 
   private void show(Seen seen) {
@@ -232,7 +245,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private Behavior<MembersMessage> onAsk(MembersMessage.Ask question) {
     if (question.fingerprint().equals(fingerprint())
-        && node.members().known(question.from()).isPresent()) {
+        && participation.members().known(question.from()).isPresent()) {
       peer(question.from())
           .tell(new MembersMessage.Answer(fingerprint(), node.name(), question.nonce(), report()));
     }
@@ -245,14 +258,14 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
         Stream.of(Role.ACCEPTOR, Role.LEARNER)
             .map(view.roles()::get)
             .allMatch(role -> role != null && role.state() != NodeStatus.RoleState.FAILED);
-    Members members = node.members();
+    Members members = participation.members();
     return new Report(
         node.storage().disk(),
         members.epoch(),
         // The learner enters an epoch at once, and updates the status only after a piece of work.
         Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
-        node.isVoter(),
+        participation.isVoter(),
         view.leader().epoch());
   }
 
@@ -270,7 +283,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private Behavior<MembersMessage> onIntroduce(MembersMessage.Introduce question) {
     ActorRefResolver.get(getContext().getSystem())
         .<CborSerializable>resolveActorRef(question.replyTo())
-        .tell(RunningCluster.of(node.config(), node.members()));
+        .tell(RunningCluster.of(node.config(), participation.members()));
     return this;
   }
 
@@ -309,9 +322,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     byte[] bytes;
     try {
       next = next(change, seen);
-      bytes = next.encode(node.clusterId());
+      bytes = next.encode(participation.clusterId());
       // What one node can't read in the log, none can, and all would stop for good.
-      Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), node.clusterId());
+      Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), participation.clusterId());
     } catch (IllegalArgumentException | CodecException e) {
       answer(change, MembersMessage.Result.INVALID, e.getMessage());
       return;
@@ -327,7 +340,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     Command command = new Command.Configure(change.from(), bytes);
     long millis = Math.max(1, Duration.ofNanos(deadline - node.now()).toMillis());
     Request request = new Request(lastId, new Operation.Write(command), null, millis);
-    node.roles().gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
+    gateway.tell(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Members next(MembersMessage.Change change, Seen seen) {
@@ -396,7 +409,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   /** Only then is all that was chosen before held by enough of the new acceptors. */
   private boolean hasLeader(Proposed done, long epoch, long now) {
-    Members members = node.members();
+    Members members = participation.members();
     if (members.epoch() >= epoch && node.status().view().leader().epoch() >= epoch) {
       answer(done.change(), MembersMessage.Result.DONE, "");
       return true;
@@ -416,7 +429,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private Round askForLeader(Proposed done, long epoch) {
     return new Round(
-        node.members().nodes().stream().map(NodeConfig.Node::name),
+        participation.members().nodes().stream().map(NodeConfig.Node::name),
         seen -> {
           if (seen.reports().values().stream().anyMatch(one -> one.leaderEpoch() >= epoch)) {
             answer(done.change(), MembersMessage.Result.DONE, "");
@@ -432,7 +445,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       getContext().getLog().info("a change of members: {}, {}", result, detail);
     }
     lastDetail = detail;
-    change.replyTo().tell(new Changed(result, node.members(), detail));
+    change.replyTo().tell(new Changed(result, participation.members(), detail));
     return this;
   }
 
@@ -443,6 +456,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private ActorRef<CborSerializable> peer(String name) {
     return ActorRefResolver.get(getContext().getSystem())
         .resolveActorRef(
-            Peers.systemPath(node.config(), node.members().known(name).orElseThrow(), NAME));
+            Peers.systemPath(
+                node.config(), participation.members().known(name).orElseThrow(), NAME));
   }
 }

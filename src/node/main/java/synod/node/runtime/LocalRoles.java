@@ -1,5 +1,7 @@
 package synod.node.runtime;
 
+import java.util.EnumMap;
+import java.util.Map;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
@@ -7,14 +9,36 @@ import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.paxos.Role;
 
-/** The addresses of this node's four role actors, each typed by its protocol. */
-public record LocalRoles(
-    RoleRef<ProposerMessage> proposer,
-    RoleRef<AcceptorMessage> acceptor,
-    RoleRef<LearnerMessage> learner,
-    RoleRef<GatewayMessage> gateway) {
-  public LocalRoles() {
-    this(new RoleRef<>(), new RoleRef<>(), new RoleRef<>(), new RoleRef<>());
+/**
+ * This node's four roles: their addresses, typed by protocol, and their lifecycles. Thread-safe.
+ */
+public final class LocalRoles {
+  private final RoleRef<ProposerMessage> proposer = new RoleRef<>();
+  private final RoleRef<AcceptorMessage> acceptor = new RoleRef<>();
+  private final RoleRef<LearnerMessage> learner = new RoleRef<>();
+  private final RoleRef<GatewayMessage> gateway = new RoleRef<>();
+  private final Map<Role, RoleLifecycle> lifecycles = new EnumMap<>(Role.class);
+
+  public LocalRoles(NodeContext node) {
+    for (Role role : Role.values()) {
+      lifecycles.put(role, new RoleLifecycle(node, role, get(role)));
+    }
+  }
+
+  public RoleRef<ProposerMessage> proposer() {
+    return proposer;
+  }
+
+  public RoleRef<AcceptorMessage> acceptor() {
+    return acceptor;
+  }
+
+  public RoleRef<LearnerMessage> learner() {
+    return learner;
+  }
+
+  public RoleRef<GatewayMessage> gateway() {
+    return gateway;
   }
 
   /** Returns a role's address for the messages that all roles accept. */
@@ -31,5 +55,25 @@ public record LocalRoles(
     for (Role role : Role.values()) {
       get(role).tell(message);
     }
+  }
+
+  public RoleLifecycle lifecycle(Role role) {
+    return lifecycles.get(role);
+  }
+
+  /** Permanently stops the roles that write to stable storage, because it has failed. */
+  public void storageLost(RuntimeException cause) {
+    lifecycle(Role.ACCEPTOR).storageLost(cause);
+    lifecycle(Role.PROPOSER).storageLost(cause);
+  }
+
+  /**
+   * Shows in the status why the acceptor and the proposer are waiting, such as a stalled disk.
+   *
+   * @param reason empty when the delay is over
+   */
+  public void votingDelayed(String reason) {
+    lifecycle(Role.ACCEPTOR).delayed(reason);
+    lifecycle(Role.PROPOSER).delayed(reason);
   }
 }

@@ -28,6 +28,8 @@ public final class Peers {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
   private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
   private final String fingerprint;
   private final ActorRefResolver resolver;
   private final Fragmenter parts;
@@ -44,11 +46,15 @@ public final class Peers {
 
   private record Address(String node, Role role) {}
 
-  public Peers(ActorSystem<?> system, NodeContext node) {
+  public Peers(
+      ActorSystem<?> system, NodeContext node, LocalRoles roles, Participation participation) {
     this.node = node;
+    this.roles = roles;
+    this.participation = participation;
     this.fingerprint = node.config().fingerprint();
     this.resolver = ActorRefResolver.get(system);
     this.parts = new Fragmenter(system, node.config().limits().partBytes());
+    participation.onMembersChanged(this::membersChanged);
   }
 
   /** From now on messages take a channel to each node to which one is up, and Akka otherwise. */
@@ -62,17 +68,17 @@ public final class Peers {
   }
 
   /** Nodes may have other addresses than before, and others may take part. */
-  void membersChanged() {
+  private void membersChanged() {
     remote.clear();
     refused.clear();
     if (channels != null) {
-      channels.connectTo(hosts(node));
+      channels.connectTo(hosts());
     }
   }
 
   /** Of the other nodes, by name. */
-  public static Map<String, String> hosts(NodeContext node) {
-    return node.members().allKnown().stream()
+  public Map<String, String> hosts() {
+    return participation.members().allKnown().stream()
         .filter(peer -> !peer.name().equals(node.name()))
         .collect(Collectors.toMap(NodeConfig.Node::name, NodeConfig.Node::host));
   }
@@ -82,7 +88,7 @@ public final class Peers {
    */
   public void send(String to, Role role, Message message) {
     if (to.equals(node.name())) {
-      node.roles().get(role).tell(new RoleMessage.FromHere(message));
+      roles.get(role).tell(new RoleMessage.FromHere(message));
       return;
     }
     NetworkFaults present = disturbance;
@@ -102,7 +108,7 @@ public final class Peers {
         new Envelope(
             Envelope.VERSION,
             fingerprint,
-            node.clusterId(),
+            participation.clusterId(),
             node.name(),
             fast == null ? 0 : fast.port(),
             message);
@@ -117,10 +123,10 @@ public final class Peers {
    * refused.
    */
   public boolean admits(Envelope envelope) {
-    boolean known = node.members().known(envelope.from()).isPresent();
+    boolean known = participation.members().known(envelope.from()).isPresent();
     boolean alike = envelope.fingerprint().equals(fingerprint);
     boolean isReadable = envelope.version() == Envelope.VERSION;
-    if (known && isReadable && alike && envelope.clusterId().equals(node.clusterId())) {
+    if (known && isReadable && alike && envelope.clusterId().equals(participation.clusterId())) {
       if (channels != null) {
         channels.listens(envelope.from(), envelope.channelPort());
       }
@@ -147,7 +153,8 @@ public final class Peers {
 
   /** Null for a node that isn't known. */
   private ActorRef<CborSerializable> resolve(Address address) {
-    return node.members()
+    return participation
+        .members()
         .known(address.node())
         .map(
             there ->

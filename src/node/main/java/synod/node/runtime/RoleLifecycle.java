@@ -17,6 +17,7 @@ import synod.storage.file.TransientStorageFailure;
 public final class RoleLifecycle {
   private final NodeContext node;
   private final Role role;
+  private final RoleRef<? super RoleMessage> address;
   private long incarnations;
 
   /** The end of the downtime that the next incarnation has to wait for; null if there is none. */
@@ -31,9 +32,14 @@ public final class RoleLifecycle {
   /** Whether the role takes no part, even if it restarts. */
   private volatile boolean barred;
 
-  RoleLifecycle(NodeContext node, Role role) {
+  RoleLifecycle(NodeContext node, Role role, RoleRef<? super RoleMessage> address) {
+    this.address = address;
     this.node = node;
     this.role = role;
+  }
+
+  public Role role() {
+    return role;
   }
 
   // Between incarnations
@@ -82,7 +88,7 @@ public final class RoleLifecycle {
    */
   void storageLost(RuntimeException cause) {
     storageFailure = cause;
-    node.roles().get(role).tell(new RoleMessage.StorageLost(cause));
+    address.tell(new RoleMessage.StorageLost(cause));
   }
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */

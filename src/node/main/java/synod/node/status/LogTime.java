@@ -13,6 +13,9 @@ import synod.store.log.LogClock;
  * @param seenAt when that entry was applied, in nanoseconds of the node's clock
  */
 public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
+  /** The time of a replica that has not been opened yet. */
+  public static final LogTime INITIAL = new LogTime(0, Long.MAX_VALUE, 0);
+
   /**
    * Maximum time between two entries while leases exist. Log time advances by at most {@link
    * LogClock#MAX_STEP_MILLIS} per entry, so longer gaps would make leases expire late.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
@@ -21,6 +22,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
@@ -40,21 +42,21 @@ class ChaosActorTest {
               .withFallback(ConfigFiles.DEFAULT.load()));
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<ChaosMessage.Answer> answers = kit.createTestProbe();
+  private final NodeContext node =
+      new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> 0, () -> 0, new Random(1));
+  private final LocalRoles roles = new LocalRoles(node);
 
   @AfterEach
   void end() {
     kit.shutdownTestKit();
   }
 
-  /** A node whose roles are probes, all of them up. */
-  private NodeContext node() {
-    NodeContext node =
-        new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> 0, () -> 0, new Random(1));
+  @BeforeEach
+  void startRoles() {
     for (Role role : Role.values()) {
-      node.roles().get(role).bind(kit.system().ignoreRef());
-      node.lifecycle(role).resumed(1);
+      roles.get(role).bind(kit.system().ignoreRef());
+      roles.lifecycle(role).resumed(1);
     }
-    return node;
   }
 
   private void configure(ActorRef<ChaosMessage> chaos, Set<Role> roles) {
@@ -70,22 +72,20 @@ class ChaosActorTest {
 
   @Test
   void itIsOffByDefault() {
-    NodeContext node = node();
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
-    node.roles().acceptor().bind(acceptor.getRef());
-    kit.spawn(ChaosActor.create(node));
+    roles.acceptor().bind(acceptor.getRef());
+    kit.spawn(ChaosActor.create(node, roles));
 
     time.expectNoMessageFor(MINUTE, acceptor);
   }
 
   @Test
   void itStopsTheChosenRolesAndNoOther() {
-    NodeContext node = node();
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
     TestProbe<LearnerMessage> learner = kit.createTestProbe();
-    node.roles().acceptor().bind(acceptor.getRef());
-    node.roles().learner().bind(learner.getRef());
-    configure(kit.spawn(ChaosActor.create(node)), Set.of(Role.ACCEPTOR));
+    roles.acceptor().bind(acceptor.getRef());
+    roles.learner().bind(learner.getRef());
+    configure(kit.spawn(ChaosActor.create(node, roles)), Set.of(Role.ACCEPTOR));
 
     time.timePasses(MINUTE);
     Duration downtime = ((RoleMessage.Stop) acceptor.receiveMessage()).downtime();
@@ -100,10 +100,9 @@ class ChaosActorTest {
 
   /** Of the acceptor, until the tenth stop. */
   private List<Duration> downtimes() {
-    NodeContext node = node();
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
-    node.roles().acceptor().bind(acceptor.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
+    roles.acceptor().bind(acceptor.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
     configure(chaos, Set.of(Role.ACCEPTOR));
     List<Duration> downtimes = new ArrayList<>();
     while (downtimes.size() < 10) {
@@ -111,6 +110,7 @@ class ChaosActorTest {
       downtimes.add(((RoleMessage.Stop) acceptor.receiveMessage()).downtime());
       configured(chaos); // so that the next stop is scheduled before time passes
     }
+    kit.stop(chaos);
     return downtimes;
   }
 
@@ -122,10 +122,9 @@ class ChaosActorTest {
 
   @Test
   void itCanBeSwitchedOff() {
-    NodeContext node = node();
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
-    node.roles().acceptor().bind(acceptor.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
+    roles.acceptor().bind(acceptor.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
     configure(chaos, Set.of(Role.ACCEPTOR));
     configure(chaos, Set.of());
 
@@ -135,16 +134,15 @@ class ChaosActorTest {
 
   @Test
   void aSingleShotHitsOnlyARoleThatIsUp() {
-    NodeContext node = node();
     TestProbe<ProposerMessage> proposer = kit.createTestProbe();
-    node.roles().proposer().bind(proposer.getRef());
-    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node));
+    roles.proposer().bind(proposer.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
 
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, Duration.ofSeconds(3), answers.getRef()));
     assertThat(answers.receiveMessage().accepted()).isTrue();
     assertThat(proposer.receiveMessage()).isEqualTo(new RoleMessage.Stop(Duration.ofSeconds(3)));
 
-    node.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
+    roles.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
     chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, null, answers.getRef()));
     ChaosMessage.Answer refused = answers.receiveMessage();
     assertThat(refused.accepted()).isFalse();

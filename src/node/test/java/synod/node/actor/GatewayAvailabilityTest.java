@@ -16,6 +16,7 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
@@ -27,6 +28,7 @@ class GatewayAvailabilityTest {
 
   private final NodeContext node =
       new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> NOW, () -> 1, new Random(1));
+  private final LocalRoles roles = new LocalRoles(node);
   private final TestInbox<LearnerMessage> learner = TestInbox.create();
   private final TestInbox<GatewayMessage.Replies> client = TestInbox.create();
   private final TestInbox<Done> leaving = TestInbox.create();
@@ -34,8 +36,8 @@ class GatewayAvailabilityTest {
 
   @BeforeEach
   void start() {
-    node.roles().learner().bind(learner.getRef());
-    gateway = new GatewayActor(node);
+    roles.learner().bind(learner.getRef());
+    gateway = new GatewayActor(node, roles.learner());
   }
 
   /** As the actor does it with each message. */
@@ -84,7 +86,8 @@ class GatewayAvailabilityTest {
 
   @Test
   void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
-    node.lifecycle(Role.LEARNER)
+    roles
+        .lifecycle(Role.LEARNER)
         .failed(new TransientStorageFailure("no files", null), RoleActor.STORAGE_RETRY);
     read(1);
     assertThat(client.receiveMessage().replies())
@@ -94,7 +97,7 @@ class GatewayAvailabilityTest {
                 new Outcome.Refused(
                     Outcome.Reason.UNAVAILABLE, "the learner of this node has to wait: no files")));
 
-    node.lifecycle(Role.LEARNER).resumed(2);
+    roles.lifecycle(Role.LEARNER).resumed(2);
     read(2);
     answer();
     assertThat(client.receiveMessage().replies().get(0).id()).isEqualTo(2);

@@ -29,7 +29,10 @@ class LearnerActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
   private final ActorRef<LearnerMessage> learner =
-      node.start(Role.LEARNER, LearnerActor.create(node.context));
+      node.start(
+          Role.LEARNER,
+          LearnerActor.create(
+              node.context, node.roles, node.participation, node.peers, logTime -> {}));
 
   @Test
   void answersAReadOnceItHasAppliedTheRequiredSlot() {

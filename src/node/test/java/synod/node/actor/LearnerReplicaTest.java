@@ -17,7 +17,9 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -56,7 +58,7 @@ class LearnerReplicaTest {
   @Test
   void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
     NodeContext node = node(new FakeStorage());
-    LearnerActor learner = new LearnerActor(node);
+    LearnerActor learner = learner(node, new LocalRoles(node));
     Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
 
     learner.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
@@ -91,8 +93,9 @@ class LearnerReplicaTest {
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
     NodeContext node = node(storage);
     TestInbox<LearnerMessage> self = TestInbox.create();
-    node.roles().learner().bind(self.getRef());
-    LearnerActor learner = new LearnerActor(node);
+    LocalRoles roles = new LocalRoles(node);
+    roles.learner().bind(self.getRef());
+    LearnerActor learner = learner(node, roles);
 
     learner.onMessage(new LearnerMessage.Scrub(steps), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
@@ -115,7 +118,12 @@ class LearnerReplicaTest {
   }
 
   private static LearnerActor learner(FakeStorage storage) {
-    return new LearnerActor(node(storage));
+    NodeContext node = node(storage);
+    return learner(node, new LocalRoles(node));
+  }
+
+  private static LearnerActor learner(NodeContext node, LocalRoles roles) {
+    return new LearnerActor(node, roles, new Participation(node, roles), logTime -> {});
   }
 
   private static NodeContext node(FakeStorage storage) {

@@ -13,6 +13,7 @@ import synod.model.Command;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.status.LogTime;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -26,13 +27,16 @@ class ProposerActorTest {
   private final TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
   private final TestProbe<LearnerMessage> learner = node.probe(node.roles.learner());
   private final ActorRef<ProposerMessage> proposer =
-      node.start(Role.PROPOSER, ProposerActor.create(node.context));
+      node.start(
+          Role.PROPOSER,
+          ProposerActor.create(
+              node.context, node.roles, node.participation, node.peers, () -> LogTime.INITIAL));
 
   @Test
   void becomesLeaderAndGetsACommandChosen() {
     // The election timeout expires. The log is empty, and the acceptor hears no leader either.
     long nonce = node.passTimeUntil(acceptor, Message.PreCampaign.class).nonce();
-    proposer.tell(paxos(new Message.Progress(1, 0, node.context.members().configuration())));
+    proposer.tell(paxos(new Message.Progress(1, 0, node.participation.members().configuration())));
     proposer.tell(paxos(new Message.PreCampaignReply(nonce, true, Ballot.NONE)));
 
     // Phase 1: prepare and promise.

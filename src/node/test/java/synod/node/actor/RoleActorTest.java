@@ -44,9 +44,12 @@ import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
+import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
@@ -77,6 +80,9 @@ public class RoleActorTest {
   private final FakeStorage storage = new FakeStorage();
   private final NodeContext node =
       new NodeContext(config(), storage, nanos::get, () -> nanos.get() / 1_000_000, new Random(1));
+  private final LocalRoles roles = new LocalRoles(node);
+  private final Participation participation = new Participation(node, roles);
+  private final Peers peers = new Peers(kit.system(), node, roles, participation);
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LearnerMessage> learner = kit.createTestProbe("learner");
   private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
@@ -119,9 +125,8 @@ public class RoleActorTest {
 
   @BeforeEach
   void connect() {
-    node.peers(new Peers(kit.system(), node));
-    node.roles().proposer().bind(proposer.getRef());
-    node.roles().learner().bind(learner.getRef());
+    roles.proposer().bind(proposer.getRef());
+    roles.learner().bind(learner.getRef());
     node.events().listen(events::add);
   }
 
@@ -132,26 +137,47 @@ public class RoleActorTest {
 
   private ActorRef<RoleMessage> start(Role role) {
     return switch (role) {
-      case PROPOSER -> start(role, ProposerActor.create(node), node.roles().proposer()).narrow();
-      case ACCEPTOR -> start(role, AcceptorActor.create(node), node.roles().acceptor()).narrow();
+      case PROPOSER ->
+          start(
+                  role,
+                  ProposerActor.create(node, roles, participation, peers, () -> LogTime.INITIAL),
+                  roles.proposer())
+              .narrow();
+      case ACCEPTOR ->
+          start(role, AcceptorActor.create(node, roles, participation, peers), roles.acceptor())
+              .narrow();
       case LEARNER -> startLearner().narrow();
       case GATEWAY -> startGateway().narrow();
     };
   }
 
   private ActorRef<LearnerMessage> startLearner() {
-    return start(Role.LEARNER, LearnerActor.create(node), node.roles().learner());
+    return start(
+        Role.LEARNER,
+        LearnerActor.create(node, roles, participation, peers, logTime -> {}),
+        roles.learner());
   }
 
   private ActorRef<GatewayMessage> startGateway() {
-    return start(Role.GATEWAY, GatewayActor.create(node), node.roles().gateway());
+    return start(
+        Role.GATEWAY, GatewayActor.create(node, roles, participation, peers), roles.gateway());
   }
 
   private <M> ActorRef<M> start(Role role, Behavior<M> behavior, RoleRef<M> address) {
-    node.diskConfirmed();
+    participation.diskConfirmed();
     address.bind(kit.spawn(behavior, role.label()));
     awaitState(role, NodeStatus.RoleState.UP);
     return address.actor();
+  }
+
+  private Behavior<RoleMessage> asGateway(RoleHandler<RoleMessage> handler) {
+    return RoleActor.create(
+        node,
+        roles.lifecycle(Role.GATEWAY),
+        participation,
+        peers,
+        RoleMessage.class,
+        () -> handler);
   }
 
   private void awaitState(Role role, NodeStatus.RoleState state) {
@@ -177,7 +203,7 @@ public class RoleActorTest {
     TestCluster.await(
         () -> {
           pass(RoleActor.RESTART_DELAY);
-          return node.lifecycle(Role.ACCEPTOR).downtimeLeft() == 0;
+          return roles.lifecycle(Role.ACCEPTOR).downtimeLeft() == 0;
         },
         "the supervisor has restarted the role");
   }
@@ -336,8 +362,7 @@ public class RoleActorTest {
             settled.incrementAndGet();
           }
         };
-    ActorRef<RoleMessage> actor =
-        kit.spawn(RoleActor.create(node, Role.GATEWAY, RoleMessage.class, here -> busy), "busy");
+    ActorRef<RoleMessage> actor = kit.spawn(asGateway(busy), "busy");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
     RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
     actor.tell(message);
@@ -374,9 +399,7 @@ public class RoleActorTest {
             closed.complete(null);
           }
         };
-    ActorRef<RoleMessage> actor =
-        kit.spawn(
-            RoleActor.create(node, Role.GATEWAY, RoleMessage.class, here -> blocking), "blocking");
+    ActorRef<RoleMessage> actor = kit.spawn(asGateway(blocking), "blocking");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
 
     kit.stop(actor);
@@ -504,7 +527,7 @@ public class RoleActorTest {
   void storageThatFailsBetweenTwoIncarnationsStopsTheRoleForGood() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     stop(acceptor, Role.ACCEPTOR);
-    node.storageLost(new StorageFailure("disk gone", null));
+    roles.storageLost(new StorageFailure("disk gone", null));
     passRestart();
 
     kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
@@ -577,7 +600,7 @@ public class RoleActorTest {
    */
   private Ballot campaign(ActorRef<RoleMessage> real) {
     Queue<Ballot> prepared = new ConcurrentLinkedQueue<>();
-    node.roles()
+    roles
         .acceptor()
         .bind(
             kit.spawn(
@@ -587,7 +610,8 @@ public class RoleActorTest {
                       if (message instanceof Message.PreCampaign question) {
                         real.tell(
                             new RoleMessage.FromHere(
-                                new Message.Progress(1, 0, node.members().configuration())));
+                                new Message.Progress(
+                                    1, 0, participation.members().configuration())));
                         real.tell(
                             new RoleMessage.FromHere(
                                 new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
@@ -608,7 +632,7 @@ public class RoleActorTest {
   @Test
   void aRestartedLearnerContinuesAfterItsLastAppliedSlot() {
     TestProbe<GatewayMessage> gateway = kit.createTestProbe();
-    node.roles().gateway().bind(gateway.getRef());
+    roles.gateway().bind(gateway.getRef());
     ActorRef<LearnerMessage> real = startLearner();
     learn(real, 1);
     TestCluster.await(() -> node.status().view().appliedSlot() == 1, "slot 1 is applied");
@@ -631,7 +655,7 @@ public class RoleActorTest {
   @Test
   void aLearnerDoesNothingForReadsThatNobodyWaitsForAnyMore() {
     TestProbe<GatewayMessage> gateway = kit.createTestProbe();
-    node.roles().gateway().bind(gateway.getRef());
+    roles.gateway().bind(gateway.getRef());
     ActorRef<LearnerMessage> real = startLearner();
 
     real.tell(localRead(1, nanos.get()));
@@ -654,7 +678,7 @@ public class RoleActorTest {
   @Test
   void aLearnerOfARestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
     TestProbe<GatewayMessage> gateway = kit.createTestProbe();
-    node.roles().gateway().bind(gateway.getRef());
+    roles.gateway().bind(gateway.getRef());
     Renumbering.require(storage.state());
     ActorRef<LearnerMessage> real = startLearner();
 
@@ -717,8 +741,9 @@ public class RoleActorTest {
   @Test
   void anAcceptorThatLostItsDataTakesNoPart() {
     storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
-    node.standing(storage.standing());
-    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(node), "acceptor");
+    participation.standing(storage.standing());
+    ActorRef<AcceptorMessage> acceptor =
+        kit.spawn(AcceptorActor.create(node, roles, participation, peers), "acceptor");
 
     acceptor.tell(prepare(LOW));
     proposer.expectNoMessage(Duration.ofMillis(200));
@@ -733,7 +758,7 @@ public class RoleActorTest {
     TestCluster.await(() -> storage.inFlight() == 1, "its promise is being written");
 
     storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
-    node.standing(storage.standing());
+    participation.standing(storage.standing());
     acceptor.tell(new RoleMessage.Settled());
     awaitState(Role.ACCEPTOR, NodeStatus.RoleState.RECOVERING);
     storage.release();
@@ -744,12 +769,13 @@ public class RoleActorTest {
 
   @Test
   void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
-    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(node), "acceptor");
-    node.roles().acceptor().bind(acceptor);
+    ActorRef<AcceptorMessage> acceptor =
+        kit.spawn(AcceptorActor.create(node, roles, participation, peers), "acceptor");
+    roles.acceptor().bind(acceptor);
     acceptor.tell(prepare(LOW));
     proposer.expectNoMessage(Duration.ofMillis(200));
 
-    node.diskConfirmed();
+    participation.diskConfirmed();
     acceptor.tell(new RoleMessage.Settled());
     awaitState(Role.ACCEPTOR, NodeStatus.RoleState.UP);
     stop(acceptor, Role.ACCEPTOR);

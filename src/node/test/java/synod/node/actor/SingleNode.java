@@ -19,6 +19,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
 import synod.paxos.Message;
@@ -43,11 +44,12 @@ final class SingleNode implements AfterEachCallback {
   final FakeStorage disk = new FakeStorage();
   final NodeContext context =
       new NodeContext(RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1));
-  final LocalRoles roles = context.roles();
+  final LocalRoles roles = new LocalRoles(context);
+  final Participation participation = new Participation(context, roles);
+  final Peers peers = new Peers(kit.system(), context, roles, participation);
 
   SingleNode() {
-    context.peers(new Peers(kit.system(), context));
-    context.diskConfirmed();
+    participation.diskConfirmed();
   }
 
   /** Spawns a role and waits until it is up. */

@@ -20,7 +20,9 @@ import synod.node.message.LeaderMessage;
 import synod.node.message.LeaderMessage.Result;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -48,10 +50,11 @@ class LeaderTransferActorTest {
 
   @BeforeEach
   void start() {
-    node.peers(new Peers(kit.system(), node));
-    node.roles().proposer().bind(proposer.getRef());
+    LocalRoles roles = new LocalRoles(node);
+    Peers peers = new Peers(kit.system(), node, roles, new Participation(node, roles));
+    roles.proposer().bind(proposer.getRef());
     leaderIs(OTHER);
-    actor = kit.spawn(LeaderTransferActor.create(node));
+    actor = kit.spawn(LeaderTransferActor.create(node, peers));
   }
 
   @AfterEach

@@ -1,0 +1,134 @@
+package synod.node.runtime;
+
+import synod.node.config.Members;
+import synod.node.message.RoleMessage;
+import synod.node.status.NodeEvent;
+import synod.node.status.NodeStatus;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.Formation.Standing;
+import synod.store.Epoch;
+
+/**
+ * This node's place in its cluster: who the members are, and whether its acceptor may vote. The
+ * learner advances the members, the formation actor decides the rest, and any thread may read.
+ */
+public final class Participation {
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private volatile Formation.Report standing;
+
+  /** Invariant: never goes back, and all slots before its epoch are applied here and durable. */
+  private volatile Members members;
+
+  private volatile Runnable onMembersChanged = () -> {};
+  private volatile boolean diskLost;
+  private volatile boolean diskConfirmed;
+
+  /** Reads the standing and the members from storage. Blocks. */
+  public Participation(NodeContext node, LocalRoles roles) {
+    this.node = node;
+    this.roles = roles;
+    this.standing = node.storage().standing();
+    this.members = Members.of(Epoch.load(node.storage().state()), node.config(), clusterId());
+    if (members.epoch() > 0) {
+      node.storage().state().flush();
+    }
+  }
+
+  /** Sets the action that runs when the members change, before any actor is notified. */
+  void onMembersChanged(Runnable action) {
+    onMembersChanged = action;
+  }
+
+  /** The members of the latest epoch that this node has reached. */
+  public Members members() {
+    return members;
+  }
+
+  /** Enters a new epoch. All earlier slots must be applied and durable. Blocks. */
+  public void enter(Epoch epoch) {
+    Members next = Members.of(epoch, node.config(), clusterId());
+    members = next;
+    showMembership();
+    onMembersChanged.run();
+    node.events().publish(new NodeEvent.EpochBegan(node.name(), next));
+    roles.tellAll(new RoleMessage.Settled());
+  }
+
+  /**
+   * Whether the current epoch names a different disk for this node's acceptor. If so, another node
+   * with the same name may be running, and this node must not speak for it.
+   */
+  public boolean isNamesake() {
+    return !members
+        .disks()
+        .getOrDefault(node.name(), node.storage().disk())
+        .equals(node.storage().disk());
+  }
+
+  /**
+   * Whether this node's acceptor, with its current disk, has a vote in the current epoch. Before it
+   * votes, the disk must also be {@linkplain #isDiskConfirmed confirmed}.
+   */
+  public boolean isVoter() {
+    return members.admits(
+        node.name(), node.storage().disk(), standing.standing() == Standing.MEMBER);
+  }
+
+  public Formation.Report standing() {
+    return standing;
+  }
+
+  public String clusterId() {
+    return standing.clusterId();
+  }
+
+  public void standing(Formation.Report report) {
+    standing = report;
+    NodeStatus.Membership membership = showMembership();
+    if (report.standing().isSettled()) {
+      node.events().publish(new NodeEvent.Formed(node.name(), report.clusterId(), membership));
+    }
+  }
+
+  private NodeStatus.Membership showMembership() {
+    NodeStatus.Membership membership =
+        switch (standing.standing()) {
+          case UNFORMED, FORMING, JOINED -> NodeStatus.Membership.FORMING;
+          case MEMBER, LEARNER ->
+              members.node(node.name()).isPresent()
+                  ? NodeStatus.Membership.MEMBER
+                  : NodeStatus.Membership.REMOVED;
+          case FORGOTTEN -> NodeStatus.Membership.FORGOTTEN;
+        };
+    node.status().update(view -> view.withMembership(membership, clusterId()));
+    return membership;
+  }
+
+  /**
+   * Whether enough other acceptors know this acceptor's disk and none knows a later state of it.
+   * The acceptor and the proposer wait for this once per process.
+   *
+   * @see synod.paxos.acceptor.DiskMarks
+   */
+  public boolean isDiskConfirmed() {
+    return diskConfirmed;
+  }
+
+  public void diskConfirmed() {
+    diskConfirmed = true;
+  }
+
+  /** Whether this node refuses to participate because it has lost its disk. */
+  public boolean isDiskLost() {
+    return diskLost;
+  }
+
+  /** Takes all roles out of service, across restarts, because this node has lost its disk. */
+  public void diskLost(String reason) {
+    if (!diskLost) {
+      diskLost = true;
+      node.config().self().roles().forEach(role -> roles.lifecycle(role).bar(reason));
+    }
+  }
+}
