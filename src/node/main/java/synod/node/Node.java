@@ -64,12 +64,12 @@ import synod.wire.PeerChannels;
  * A running node. All of its actors live in one actor system of its own; several nodes may run in
  * one process.
  *
- * <p>May be used by any thread.
+ * <p>Thread-safe.
  */
 public final class Node {
 
-  /** Timeout for the actor system to end after the node's roles have. */
-  private static final Duration REST_TIMEOUT = Duration.ofSeconds(3);
+  /** Time that the actor system has to terminate after the node's roles have ended. */
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -103,8 +103,8 @@ public final class Node {
    * Opens the data directory and starts the actors. Blocks while the disk is read. The node serves
    * when its cluster has formed and a leader is known: see {@link NodeStatus.View#ready()}.
    *
-   * @param akka the actor system's whole configuration, as {@link ConfigReader} makes it
-   * @param listener of all events, from the first on; see {@link NodeEvents}
+   * @param akka the actor system's complete configuration, from {@link ConfigReader}
+   * @param listener receives every event from startup; see {@link NodeEvents}
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    * @throws RuntimeException if the Akka port can't be bound
    */
@@ -147,7 +147,7 @@ public final class Node {
   private static void warnOfUnpatchedFraming() {
     if (!FrameReader.class.isAssignableFrom(TcpFraming.class)) {
       LOG.warn(
-          "synod-node isn't before akka-remote on the class path: whoever reaches the Akka port"
+          "synod-node isn't before akka-remote on the class path: anyone who reaches the Akka port"
               + " can stop this node with a few bytes");
     }
   }
@@ -223,7 +223,7 @@ public final class Node {
     return system.systemActorOf(Supervision.resuming(behavior), name, Props.empty());
   }
 
-  /** Those of the configuration may be gone, if the members were replaced since it was written. */
+  /** Uses the current acceptors as seed nodes, since the configured ones may have been replaced. */
   private static Config withSeeds(Config akka, String cluster, Members members) {
     if (members.epoch() == 0) {
       return akka;
@@ -236,7 +236,9 @@ public final class Node {
     return akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
   }
 
-  /** Listens for the other nodes' channels. They learn the port from the first messages. */
+  /**
+   * Listens for channels from other nodes, which learn the port from this node's first messages.
+   */
   private PeerChannels openChannels(NodeLoop loop) {
     NodeConfig config = node.config();
     InetSocketAddress address =
@@ -270,8 +272,8 @@ public final class Node {
   }
 
   /**
-   * Completes when the actor system has ended, or {@link #REST_TIMEOUT} after its roles have: Akka
-   * waits without limit for its connections to close, and with TLS they sometimes don't.
+   * Completes when the actor system has ended, or {@link #TERMINATION_TIMEOUT} after its roles
+   * have: Akka waits without limit for its connections to close, and with TLS they sometimes don't.
    */
   private CompletionStage<Done> ended(CompletionStage<Done> rolesEnded) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -283,7 +285,7 @@ public final class Node {
                 "the connections to other nodes did not close in time, and are abandoned; no data is lost");
           }
         },
-        CompletableFuture.delayedExecutor(REST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        CompletableFuture.delayedExecutor(TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     return ended;
   }
 
@@ -300,7 +302,7 @@ public final class Node {
    */
   private void addShutdownTasks() {
     String goingAway = CoordinatedShutdown.PhaseBeforeServiceUnbind();
-    CoordinatedShutdown.get(system).addTask(goingAway, "say so", this::drain);
+    CoordinatedShutdown.get(system).addTask(goingAway, "announce shutdown", this::drain);
     addTask(
         goingAway, "hand over leadership", roles.proposer().actor(), ProposerMessage.HandOver::new);
     addTask(
@@ -358,7 +360,7 @@ public final class Node {
   }
 
   private static void showStorage(NodeContext node, DiskStorage storage) {
-    // Known from the first answer on; NodeGuardian looks again every second.
+    // Set now so that the first response has it; NodeGuardian refreshes it every second.
     node.status().diskUse(storage.diskUse());
     // Response headers and watches need the revision even before the learner has started.
     long revision = StoredPosition.read(storage.state()).revision();

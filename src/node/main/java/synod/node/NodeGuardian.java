@@ -39,7 +39,7 @@ import synod.storage.file.DiskUse;
 
 /**
  * The root of a node's actors: starts the roles that the configuration names, formation,
- * membership, upkeep and chaos, and watches how full the disk is. A role that has stopped for good
+ * membership, housekeeping and chaos, and monitors disk usage. A role that has stopped permanently
  * is not restarted; if that is the learner, the proposer is stopped too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
@@ -162,7 +162,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return this;
   }
 
-  /** Called after all child actors have ended; what they began on other threads may not have. */
+  /** Called after all child actors have ended. Their blocking work may still be running. */
   private Behavior<Command> onPostStop() {
     CompletableFuture.allOf(
             roleOf.values().stream()

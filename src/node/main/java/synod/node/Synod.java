@@ -30,7 +30,7 @@ import synod.storage.DataDirectory;
  * }
  * }</pre>
  *
- * <p>May be used by any thread.
+ * <p>Thread-safe.
  */
 public final class Synod implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(20);
@@ -49,7 +49,7 @@ public final class Synod implements AutoCloseable {
    * @param settings the settings below {@code synod} are used, the rest is ignored; missing ones
    *     have the defaults of Synod's own application.conf
    * @param faces the replica's interfaces in addition to the one for Java clients; may be none
-   * @throws ConfigurationException with everything that is wrong with the settings
+   * @throws ConfigurationException if the settings are invalid; it lists every problem
    * @throws StartException if an address can't be listened on
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    */
@@ -60,9 +60,9 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * Starts a replica with a configuration that is read already.
+   * Starts a replica with a configuration that has already been read.
    *
-   * @param akka the actor system's whole configuration, as {@link ConfigReader} makes it
+   * @param akka the actor system's complete configuration, from {@link ConfigReader}
    */
   public static Synod start(NodeConfig config, Config akka, Endpoint... faces) {
     Addresses.check(config.listening(), faces.length > 0);
@@ -92,17 +92,17 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * A client within this JVM, which asks the replica's own gateway without a network. It is closed
-   * by its {@code close}, or with the replica.
+   * Returns a client that calls this replica's gateway directly, without a network. It is closed by
+   * its {@code close} method or together with the replica.
    */
   public SynodClient client() {
     return new SynodClient(new LocalWorker(services()));
   }
 
   /**
-   * Waits until the replica is ready; one without a gateway is ready at once.
+   * Waits until the replica is ready; a replica without a gateway is ready immediately.
    *
-   * @return false if it ended before, or the thread was interrupted
+   * @return false if the replica ended first or the thread was interrupted
    */
   public boolean awaitReady() {
     boolean servesClients = services().config().has(Role.GATEWAY);
@@ -117,8 +117,8 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * For tests of applications: loses or delays messages that this replica's roles send to those of
-   * others, from now on. What it receives is disturbed where it is sent.
+   * For application tests: drops or delays the messages that this replica's roles send to other
+   * replicas. To affect incoming messages, call this method on their sender.
    */
   public void disturb(NetworkFaults disturbance) {
     node.disturb(disturbance);

@@ -26,7 +26,7 @@ import synod.paxos.Message;
  */
 class LateActorTest {
   @Test
-  void anActorThatCameLateIsReachedForGood() throws Exception {
+  void anActorThatStartedLateStaysReachable() throws Exception {
     List<Integer> ports = FreePorts.find(2);
     ActorTestKit here = ActorTestKit.create("synod", config(ports.get(0)));
     ActorTestKit there = ActorTestKit.create("synod", config(ports.get(1)));

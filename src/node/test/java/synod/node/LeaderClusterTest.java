@@ -22,12 +22,12 @@ class LeaderClusterTest {
   @TempDir Path directory;
 
   private static LeaderMessage.Moved move(
-      TestCluster cluster, String asked, String to, Duration patience) {
+      TestCluster cluster, String asked, String to, Duration timeout) {
     NodeServices services = cluster.node(asked).services();
     return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(
             services.leadership(),
-            replyTo -> new LeaderMessage.Move(to, patience, replyTo),
-            TestCluster.PATIENCE,
+            replyTo -> new LeaderMessage.Move(to, timeout, replyTo),
+            TestCluster.TIMEOUT,
             services.system().scheduler())
         .toCompletableFuture()
         .join();
@@ -43,7 +43,7 @@ class LeaderClusterTest {
           long before = cluster.status(asked).leader().round();
           boolean leads = cluster.status(asked).leader().proposer().equals(to);
 
-          LeaderMessage.Moved moved = move(cluster, asked, to, TestCluster.PATIENCE);
+          LeaderMessage.Moved moved = move(cluster, asked, to, TestCluster.TIMEOUT);
 
           assertThat(moved.result())
               .isEqualTo(leads ? LeaderMessage.Result.LED_ALREADY : LeaderMessage.Result.MOVED);
@@ -64,7 +64,7 @@ class LeaderClusterTest {
   @Test
   void aLeaderWhoseSuccessorIsAwayGoesOn() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, PATIENT).startAll()) {
-      assertThat(move(cluster, "n1", "n1", TestCluster.PATIENCE).leader().proposer())
+      assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).leader().proposer())
           .isEqualTo("n1");
       cluster.stop("n3");
       long round = cluster.status("n1").leader().round();
@@ -77,7 +77,7 @@ class LeaderClusterTest {
 
       cluster.stop("n2");
       TestCluster.await(() -> !cluster.status("n1").leadership().isHeard(), "n1 hears no quorum");
-      assertThat(move(cluster, "n1", "n1", TestCluster.PATIENCE).result())
+      assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).result())
           .isEqualTo(LeaderMessage.Result.NO_LEADER);
     }
   }

@@ -94,7 +94,7 @@ class NodeClusterTest {
     }
   }
 
-  /** In the log, each of these would stop every replica for good. */
+  /** In the log, each of these would stop every replica permanently. */
   @Test
   void commandsThatNoReplicaCouldApplyNeverReachTheLog() throws Exception {
     SessionCommand raise =
@@ -170,7 +170,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAcceptorThatLostItsDiskDoesNothingUnlessItIsToldTo() throws Exception {
+  void anAcceptorThatLostItsDiskStaysOutUnlessConfiguredToLearn() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertApplied(cluster.put("n1", "a", "1"));
       cluster.stop("n3");
@@ -237,7 +237,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskDoesNothingUnlessItIsToldTo() throws Exception {
+  void anAcceptorWithAnOlderCopyOfItsDiskStaysOutUnlessConfiguredToLearn() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       Path latest = directory.resolve("latest");
       putBackAnOlderCopy(cluster, latest);

@@ -74,7 +74,7 @@ public final class NodeControls {
         view.leader(), false, view.progress().chosenSlot(), view.appliedSlot(), view.revision());
   }
 
-  /** The node was told to stop. */
+  /** The node is shutting down. */
   public static View stopping(View view) {
     return view.withStopping();
   }

@@ -44,7 +44,7 @@ import synod.paxos.Role;
 
 /** Whole nodes, with real actors, disks and sockets, in this process and on free ports. */
 public final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Path directory;
   private final Config config;
@@ -186,7 +186,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public void stop(String name) throws Exception {
-    running.remove(name).stop().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    running.remove(name).stop().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   public Node node(String name) {
@@ -222,7 +222,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public CompletableFuture<Outcome> send(String name, Command command) {
-    return send(name, new Request(1, new Operation.Write(command), null, PATIENCE.toMillis()));
+    return send(name, new Request(1, new Operation.Write(command), null, TIMEOUT.toMillis()));
   }
 
   private CompletableFuture<Outcome> send(String name, Request request) {
@@ -231,7 +231,7 @@ public final class TestCluster implements AutoCloseable {
             services.gateway(),
             (ActorRef<GatewayMessage.Replies> replyTo) ->
                 new GatewayMessage.Requests(List.of(request), replyTo),
-            PATIENCE,
+            TIMEOUT,
             services.system().scheduler())
         .toCompletableFuture()
         .thenApply(answer -> answer.replies().get(0).outcome());
@@ -261,7 +261,7 @@ public final class TestCluster implements AutoCloseable {
         AskPattern.<ChaosMessage, ChaosMessage.Answer>ask(
                 services.chaos(),
                 replyTo -> new ChaosMessage.Kill(role, downtime, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 services.system().scheduler())
             .toCompletableFuture()
             .join();
@@ -275,7 +275,7 @@ public final class TestCluster implements AutoCloseable {
     return AskPattern.<LearnerMessage, LearnerMessage.StateDigest>ask(
             services.learner(),
             LearnerMessage.DigestQuery::new,
-            PATIENCE,
+            TIMEOUT,
             services.system().scheduler())
         .toCompletableFuture()
         .join();
@@ -292,8 +292,8 @@ public final class TestCluster implements AutoCloseable {
             services.membership(),
             replyTo ->
                 new MembersMessage.Change(
-                    members(name).epoch(), nodes, 0, 0, Map.of(), PATIENCE, replyTo),
-            PATIENCE.multipliedBy(2),
+                    members(name).epoch(), nodes, 0, 0, Map.of(), TIMEOUT, replyTo),
+            TIMEOUT.multipliedBy(2),
             services.system().scheduler())
         .toCompletableFuture()
         .join();
@@ -304,7 +304,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static void await(BooleanSupplier condition, String what) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("waited in vain: " + what);

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * The simulation of real actors has teeth: each of these mistakes in a shell is caught within its
- * budget of schedules.
+ * Checks that the simulation of real actors finds bugs: each of these deliberate mistakes in an
+ * actor is caught within its budget of schedules.
  */
 class BrokenShellsTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -80,7 +80,7 @@ class BrokenShellsTest {
             "stage == Stage.UP && message instanceof DowntimeOver"));
   }
 
-  /** A few in a hundred schedules show them; RoleActorTest has the same cases alone. */
+  /** Only a few schedules in a hundred expose these; RoleActorTest tests them directly. */
   static Stream<Arguments> rareMistakes() {
     return Stream.of(
         mistake(

@@ -139,7 +139,7 @@ final class Host extends Computer {
     later(NOTICED_WITHIN, this::checkStorageIsGivenUp);
   }
 
-  /** Whoever writes to a disk that failed must have stopped for good, and say so. */
+  /** Roles that write to a failed disk must have stopped permanently and report it. */
   private void checkStorageIsGivenUp() {
     if (sim.queue().now() < pausedUntil() + NOTICED_WITHIN) {
       later(NOTICED_WITHIN, this::checkStorageIsGivenUp);
@@ -180,7 +180,7 @@ final class Host extends Computer {
     }
   }
 
-  /** The node tells what happened. */
+  /** Handles an event of the node. */
   void happened(NodeEvent event) {
     sim.trace().add(2, index() * 100L + event.getClass().getSimpleName().hashCode() % 100);
     if (event instanceof NodeEvent.Protocol step) {

@@ -15,8 +15,8 @@ import synod.sim.SimulationFailure;
 
 /**
  * The simulation on a node that makes a deliberate mistake: a class of {@code synod.node} is
- * compiled from its source with some of its words replaced, and loaded, with everything of Synod's,
- * apart from the sound one. So production code carries no switch for it.
+ * compiled from its source with some text replaced, and loaded with the rest of Synod in a separate
+ * class loader. Production code therefore needs no switch for it.
  */
 final class SabotagedNode extends ClassLoader {
   private static final Path SOURCES = Path.of("src/node/main/java/synod/node");
@@ -29,8 +29,8 @@ final class SabotagedNode extends ClassLoader {
   }
 
   /**
-   * @param words pairs: what stands in the source, just once, and what is to stand there
-   * @param directory an empty one for the class
+   * @param words pairs of a snippet that occurs exactly once in the source and its replacement
+   * @param directory an empty directory for the compiled class
    */
   SabotagedNode(String className, Path directory, String... words) {
     super("sabotaged", SabotagedNode.class.getClassLoader());

@@ -11,8 +11,8 @@ import com.typesafe.config.Config;
 import scala.Option;
 
 /**
- * The mailboxes of a simulated process: the simulation sees what its actors say to each other. Akka
- * makes it by its name in the configuration.
+ * The mailboxes of a simulated process: they let the simulation observe the messages between its
+ * actors. Akka instantiates this class from the configuration.
  */
 public final class WatchedMailbox
     implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {

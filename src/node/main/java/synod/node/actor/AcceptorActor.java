@@ -62,9 +62,7 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
     acceptor.setLowSpace(node.status().view().lowSpace());
   }
 
-  /**
-   * @return a prepare that came too early, to be received now
-   */
+  /** Enters the current epoch. Returns a prepare that arrived too early and can be handled now. */
   private Optional<Message.Prepare> enter() {
     return acceptor.enter(
         participation.members().configuration(),
@@ -73,7 +71,7 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
 
   @Override
   public List<Effect> membersChanged(long now) {
-    return work.doOrLeave(
+    return work.doOrDefer(
         BlockingWork.NEVER,
         () ->
             enter().map(early -> receive(early.ballot().proposer(), early, now)).orElse(List.of()));
@@ -81,7 +79,7 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
 
   @Override
   public List<Effect> receive(String from, Message message, long now) {
-    return work.doOrLeave(
+    return work.doOrDefer(
         () -> acceptor.readsLog(message), () -> acceptor.receive(from, message, now));
   }
 
@@ -97,7 +95,7 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
 
   @Override
   public List<Effect> flush(long now) {
-    return work.doOrLeave(BlockingWork.NEVER, () -> acceptor.flush(now));
+    return work.doOrDefer(BlockingWork.NEVER, () -> acceptor.flush(now));
   }
 
   @Override

@@ -7,47 +7,47 @@ import java.util.function.Supplier;
 import synod.paxos.Effect;
 
 /**
- * The work of a role that is left for a thread that may block on the disk. What comes after it is
- * left too, so that everything is done in order, and all of it together, however much has come.
+ * Work of a role that is deferred to a storage thread because it may block on the disk. All later
+ * work is deferred too, which preserves the order, and the whole queue runs as one batch.
  */
 final class BlockingWork {
   static final BooleanSupplier ALWAYS = () -> true;
   static final BooleanSupplier NEVER = () -> false;
 
-  private final List<Supplier<List<Effect>>> left = new ArrayList<>();
+  private final List<Supplier<List<Effect>>> deferred = new ArrayList<>();
 
-  /** Whether this runs on a thread that may block, so that nothing has to be left. */
+  /** Whether this runs on a thread that may block, so that nothing has to be deferred. */
   private boolean mayBlock;
 
   /**
-   * @param mayBlock whether the role is being made, which may block
+   * @param mayBlock whether work may block until {@link #begin} is called
    */
   BlockingWork(boolean mayBlock) {
     this.mayBlock = mayBlock;
   }
 
-  /** From now on work that may block is left. */
+  /** Starts to defer work that may block. */
   void begin() {
     mayBlock = false;
   }
 
   /**
-   * Does some work, unless it has to be left.
+   * Runs the work now, or defers it.
    *
-   * @param blocks whether the work may block; only asked if that matters
-   * @return its effects, none if it was left
+   * @param blocks whether the work may block; evaluated only if that matters
+   * @return the work's effects, or an empty list if it was deferred
    */
-  List<Effect> doOrLeave(BooleanSupplier blocks, Supplier<List<Effect>> work) {
-    if (mayBlock || (left.isEmpty() && !blocks.getAsBoolean())) {
+  List<Effect> doOrDefer(BooleanSupplier blocks, Supplier<List<Effect>> work) {
+    if (mayBlock || (deferred.isEmpty() && !blocks.getAsBoolean())) {
       return work.get();
     }
-    left.add(work);
+    deferred.add(work);
     return List.of();
   }
 
-  /** Does some work without effects, unless it has to be left. */
-  void runOrLeave(BooleanSupplier blocks, Runnable work) {
-    doOrLeave(
+  /** Like {@link #doOrDefer}, for work that has no effects. */
+  void runOrDefer(BooleanSupplier blocks, Runnable work) {
+    doOrDefer(
         blocks,
         () -> {
           work.run();
@@ -57,11 +57,11 @@ final class BlockingWork {
 
   /** See {@link RoleHandler#takeBlocking}. */
   Supplier<List<Effect>> take() {
-    if (left.isEmpty()) {
+    if (deferred.isEmpty()) {
       return null;
     }
-    List<Supplier<List<Effect>>> taken = List.copyOf(left);
-    left.clear();
+    List<Supplier<List<Effect>>> taken = List.copyOf(deferred);
+    deferred.clear();
     return () -> {
       mayBlock = true;
       List<Effect> effects = new ArrayList<>();

@@ -8,8 +8,8 @@ import synod.store.KvStateMachine;
 import synod.store.StateDigest;
 
 /**
- * Computes digests of the state for those who ask, in steps, since each reads the whole state. One
- * is computed at a time; requests that arrive meanwhile share the next one.
+ * Computes state digests on request, in steps, since a digest reads the whole state. Only one
+ * digest is computed at a time; requests that arrive meanwhile share the next one.
  */
 final class Digests {
   /** About a millisecond's work. */

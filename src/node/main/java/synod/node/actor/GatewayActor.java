@@ -60,18 +60,18 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   private List<Effect> effects = new ArrayList<>();
 
   /**
-   * Those to be told when no request is in flight any more. Unless it is empty, new requests are
+   * The actors to notify when no request is in flight. While there are any, new requests are
    * refused.
    */
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
 
-  /** Replies that are sent together when the current message is handled. */
+  /** Replies that are sent together after the current message has been handled. */
   private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
 
   /** The number of refusals among those replies. */
   private final Map<Outcome.Reason, Integer> refused = new EnumMap<>(Outcome.Reason.class);
 
-  /** The number of writes with an unknown outcome among them. */
+  /** The number of writes with an unknown outcome among those replies. */
   private int unknown;
 
   private record Asker(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
@@ -164,8 +164,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   /**
-   * The reason if this node's learner is stopped: nothing can be answered then, so that clients
-   * should try another node at once.
+   * Returns why this node's learner is stopped, if it is. No request can be answered then, so
+   * clients should try another node immediately.
    */
   private Optional<String> stoppedLearner() {
     NodeStatus.RoleView learner = node.status().view().roles().get(Role.LEARNER);

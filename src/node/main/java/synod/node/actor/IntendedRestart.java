@@ -1,6 +1,6 @@
 package synod.node.actor;
 
-/** Thrown by a role to be restarted by its supervisor, though nothing is wrong with it. */
+/** Thrown by a healthy role to make its supervisor restart it. */
 final class IntendedRestart extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

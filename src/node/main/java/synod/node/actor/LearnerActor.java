@@ -56,8 +56,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final int ENTRY_OVERHEAD = 64;
 
   /**
-   * Bytes that one step of the scrub reads, while the node applies and answers nothing: about a
-   * millisecond's work if the records are small.
+   * Bytes read per scrub step, during which the learner neither applies entries nor answers reads.
+   * This takes about a millisecond if the records are small.
    */
   private static final long SCRUB_BYTES = 128 << 10;
 
@@ -122,20 +122,20 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     long before = node.status().view().appliedSlot();
     if (machine.applied() < before) {
       LOG.info(
-          "{}: the state was opened anew at slot {} and learns again up to {}",
+          "{}: the state was reopened at slot {} and learns again up to {}",
           node.name(),
           machine.applied(),
           before);
       roles.proposer().tell(new ProposerMessage.LearnerWentBack());
     }
     roles.gateway().tell(new GatewayMessage.LearnerResumed());
-    work.runOrLeave(BlockingWork.ALWAYS, this::makeStateAvailable);
+    work.runOrDefer(BlockingWork.ALWAYS, this::makeStateAvailable);
   }
 
   /**
-   * Others may need what nobody else holds, in the worst case to come to an epoch that this node
-   * has come to. The log that led here may be trimmed, and there may be no next entry that makes a
-   * snapshot due.
+   * Takes a snapshot if the log since the last one is trimmed. Other nodes may need state that only
+   * this node holds, in the worst case to reach its epoch, and no further entry may arrive to
+   * trigger a snapshot.
    */
   private void makeStateAvailable() {
     long newest = snapshots.newest().map(Snapshot::slot).orElse(0L);
@@ -166,7 +166,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
             node.now());
   }
 
-  /** Stops the role for good if its state is unreadable or damaged: a restart wouldn't help. */
+  /** Opens the state machine. Stops the role permanently if its state is unreadable or damaged. */
   private KvStateMachine open() {
     DamageMark.read(node.storage().state())
         .ifPresent(
@@ -192,7 +192,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
         message instanceof Message.FetchChosen
             || message instanceof Message.FetchSnapshot
             || message instanceof Message.SnapshotOffer;
-    return work.doOrLeave(() -> readsDisk, () -> carryOut(learner.receive(from, message, now)));
+    return work.doOrDefer(() -> readsDisk, () -> carryOut(learner.receive(from, message, now)));
   }
 
   @Override
@@ -201,15 +201,15 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   /**
-   * Carries out the effects on this replica, in their order.
+   * Executes the effects that concern this replica, in order.
    *
-   * @return the others
+   * @return the remaining effects
    */
   private List<Effect> carryOut(List<Effect> effects) {
     List<Effect> others = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       if (effect instanceof Effect.Apply values) {
-        others.addAll(work.doOrLeave(() -> machine.mayBlock(values.values()), () -> apply(values)));
+        others.addAll(work.doOrDefer(() -> machine.mayBlock(values.values()), () -> apply(values)));
       } else if (effect instanceof Effect.KeepSnapshotPart part) {
         snapshotting.keep(part);
       } else if (effect instanceof Effect.InstallSnapshot whole) {
@@ -217,9 +217,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       } else if (effect instanceof Effect.Send send
           && send.message() instanceof Message.Durable
           && participation.isNamesake()) {
-        continue; // acceptors would take it for the other disk's
+        continue; // acceptors would attribute it to the other disk
       } else {
-        others.addAll(work.doOrLeave(BlockingWork.NEVER, () -> List.of(effect)));
+        others.addAll(work.doOrDefer(BlockingWork.NEVER, () -> List.of(effect)));
       }
     }
     return others;
@@ -228,7 +228,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   @Override
   public List<Effect> onMessage(LearnerMessage message, long now) {
     if (message instanceof LearnerMessage.ReadHere here) {
-      work.runOrLeave(
+      work.runOrDefer(
           () -> LocalReads.mayBlock(here.read(), machine),
           () -> reads.answerOrWait(here.read(), machine));
     } else if (message instanceof LearnerMessage.DigestQuery query) {
@@ -236,17 +236,17 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     } else if (message instanceof LearnerMessage.ReportQuery query) {
       query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
     } else if (message instanceof LearnerMessage.Scrub scrub) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
     } else if (message instanceof LearnerMessage.TakeSnapshot take) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()));
     } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
     } else if (message instanceof LearnerMessage.SnapshotTaken taken) {
-      return work.doOrLeave(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
+      return work.doOrDefer(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
     } else if (message instanceof LearnerMessage.SnapshotKept kept) {
       return carryOut(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
     } else if (message instanceof LearnerMessage.SnapshotVerified verified) {
-      return work.doOrLeave(BlockingWork.ALWAYS, () -> put(verified.snapshot(), now));
+      return work.doOrDefer(BlockingWork.ALWAYS, () -> put(verified.snapshot(), now));
     } else if (message instanceof LearnerMessage.SnapshotUnusable unusable) {
       return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), now);
     } else {
@@ -269,14 +269,14 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     List<AppliedCommand> ours = applied(values);
     if (machine.version() > version) {
       // The version that this node reports must not go back after a crash.
-      work.runOrLeave(BlockingWork.ALWAYS, () -> node.storage().state().flush());
+      work.runOrDefer(BlockingWork.ALWAYS, () -> node.storage().state().flush());
     }
     logTime.accept(LogTime.of(machine, node.now()));
     node.status().access(machine.access());
     Optional<String> verdict =
         machine.agreement().verdict(participation.members().nodesWith(Role.LEARNER));
     if (verdict.isPresent()) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> stopServing(verdict.get()));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> stopServing(verdict.get()));
       return List.of();
     }
     if (node.events().entriesWanted()) {
@@ -284,18 +284,20 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
     }
     // Responses take their revision from the status, which must not be older than any result.
-    work.runOrLeave(BlockingWork.NEVER, this::settle);
+    work.runOrDefer(BlockingWork.NEVER, this::settle);
     if (!ours.isEmpty()) {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
-    work.runOrLeave(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
+    work.runOrDefer(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
     long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
     if (snapshotting.isDue(bytes)) {
-      work.runOrLeave(BlockingWork.ALWAYS, () -> snapshotting.take(null));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(null));
     } else if (machine.wantsWrite()) {
-      work.runOrLeave(BlockingWork.ALWAYS, machine::write);
+      work.runOrDefer(BlockingWork.ALWAYS, machine::write);
     }
-    return hasNewEpoch() ? work.doOrLeave(BlockingWork.ALWAYS, this::goOn) : List.of();
+    return hasNewEpoch()
+        ? work.doOrDefer(BlockingWork.ALWAYS, this::continueInNewEpoch)
+        : List.of();
   }
 
   // Epochs
@@ -304,13 +306,16 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     return machine.epoch().number() > participation.members().epoch();
   }
 
-  /** What the new members decide on rests on the log before it, even after a power cut of all. */
+  /**
+   * Flushes first: the new members' decisions depend on the earlier log, even if all nodes lose
+   * power.
+   */
   private void enterEpoch() {
     node.storage().state().flush();
     participation.enter(machine.epoch());
   }
 
-  private List<Effect> goOn() {
+  private List<Effect> continueInNewEpoch() {
     List<String> before = participation.members().nodesWith(Role.LEARNER);
     enterEpoch();
     if (!before.containsAll(participation.members().nodesWith(Role.LEARNER))) {
@@ -320,8 +325,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   /**
-   * Where the log is trimmed, a new node begins with a snapshot. One that is taken while it starts
-   * spares it the entries since the last, which take longer to apply than a snapshot to copy.
+   * If the log is trimmed, a new node starts from a snapshot. A fresh snapshot spares it the
+   * entries since the previous one, which take longer to apply than a snapshot takes to copy.
    */
   private void prepareForNewNode() {
     if (machine.log(1, 1).isEmpty() && !snapshots.isTaking()) {
@@ -333,16 +338,14 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     try {
       return machine.apply(values.firstSlot(), values.values(), node.name()::equals, RESULT_BYTES);
     } catch (CodecException e) {
-      // All replicas see the same bytes: if this one skipped them, it would diverge from those that
-      // can read them.
+      // If this replica skipped the entry, it would diverge from the replicas that can read it.
       throw new InvariantViolation(
           "the log can't be read at slot " + machine.applied() + ": " + e.getMessage());
     }
   }
 
   /**
-   * Stops this replica for good: also after a restart of the process, until its state is fetched
-   * from another node.
+   * Stops this replica, even across process restarts, until its state is fetched from another node.
    */
   private void stopServing(String reason) {
     DamageMark.write(node.storage().state(), reason);
@@ -353,8 +356,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   // Snapshots
 
   /**
-   * Trims the log up to the oldest snapshot: a node that fetches that one needs the entries after
-   * it.
+   * Trims the log up to the oldest snapshot: a node that fetches that snapshot needs the entries
+   * after it.
    */
   private List<Effect> taken(Snapshot snapshot) {
     machine.trimLog(Math.min(snapshots.oldestSlot(), machine.applied()) + 1);
@@ -387,7 +390,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   @Override
   public List<Effect> flush(long now) {
-    work.runOrLeave(BlockingWork.ALWAYS, () -> digests.step(machine));
+    work.runOrDefer(BlockingWork.ALWAYS, () -> digests.step(machine));
     return List.of();
   }
 

@@ -11,8 +11,8 @@ import synod.paxos.Snapshot;
 import synod.storage.snapshot.SnapshotStore;
 
 /**
- * The learner's work on snapshots that another thread does: taking its own, and storing and
- * verifying the one that it fetches. The learner's actor is sent a message when that is done.
+ * Takes the learner's snapshots, and stores and verifies the snapshots that it fetches. The work
+ * runs on another thread, which notifies the learner's actor when it is done.
  */
 final class LearnerSnapshots {
   private final NodeContext node;
@@ -28,7 +28,7 @@ final class LearnerSnapshots {
   /**
    * Whether a snapshot is due.
    *
-   * @param bytes of the log, applied since the last call
+   * @param bytes the number of log bytes applied since the last call
    */
   boolean isDue(long bytes) {
     return store.isDue(bytes);
@@ -37,7 +37,7 @@ final class LearnerSnapshots {
   /**
    * Takes a snapshot. Blocks until the state is durable.
    *
-   * @param asker gets the result; null if nobody asked
+   * @param asker receives the result; may be null
    */
   void take(ActorRef<LearnerMessage.SnapshotReply> asker) {
     Consumer<LearnerMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;

@@ -9,13 +9,13 @@ import synod.paxos.learner.Learner;
 import synod.store.KvStateMachine;
 
 /**
- * Shows in the node's status how far the learner is, the state of its replica, and whether it hears
- * a leader.
+ * Publishes in the node's status the learner's progress, the state of its replica, and whether it
+ * hears a leader.
  */
 final class LearnerStatus {
   /**
    * A leader that is silent for this many election timeouts has lost its quorum or this node, since
-   * another would have taken over from one that died.
+   * a dead leader would have been replaced by then.
    */
   private static final int LEADER_SILENCE = 2;
 

@@ -29,7 +29,7 @@ final class LocalReads {
   }
 
   void answerOrWait(Gateway.LocalRead read, KvStateMachine machine) {
-    // Nobody waits any more for the reads of an earlier incarnation of the gateway.
+    // Reads from an earlier incarnation of the gateway no longer have a caller.
     waiting.values().removeIf(old -> old.incarnation() != read.incarnation() || isOverdue(old));
     if (isOverdue(read)) {
       return;

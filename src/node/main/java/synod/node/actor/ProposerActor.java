@@ -41,7 +41,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   private final Proposer proposer;
   private boolean led;
 
-  /** Those to be told when leadership was handed over, or nobody took it. */
+  /** The actors to notify when the leadership transfer has succeeded or failed. */
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
 
   /** Returns the supervised actor. A proposer that cannot record its round could reuse a ballot. */
@@ -93,7 +93,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     return proposer.receive(from, message, now);
   }
 
-  /** Refuses commands that would stop every replica for good if they were in the log. */
+  /** Refuses commands that would permanently stop every replica if they were in the log. */
   private static List<Effect> refuse(String gateway, Message.Submit submit, String problem) {
     LOG.warn(
         "commands from the gateway of {} are refused, since no replica could apply them: {}",

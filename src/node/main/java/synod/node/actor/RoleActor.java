@@ -231,7 +231,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
       }
       return this;
     } catch (InvariantViolation | StorageFailure breach) {
-      lifecycle.failedForGood(String.valueOf(breach.getMessage()));
+      lifecycle.failedPermanently(String.valueOf(breach.getMessage()));
       throw breach;
     } catch (TransientStorageFailure shortage) {
       lifecycle.failed(shortage, STORAGE_RETRY);

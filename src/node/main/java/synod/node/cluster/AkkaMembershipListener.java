@@ -24,7 +24,7 @@ import synod.node.status.NodeStatus;
  */
 public final class AkkaMembershipListener {
   /** The maximum age of the published membership. */
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   public enum Command {
     LOOK
@@ -38,7 +38,7 @@ public final class AkkaMembershipListener {
             Behaviors.withTimers(
                 timers -> {
                   Cluster cluster = Cluster.get(context.getSystem());
-                  timers.startTimerWithFixedDelay(Command.LOOK, LOOK_INTERVAL);
+                  timers.startTimerWithFixedDelay(Command.LOOK, POLL_INTERVAL);
                   return Behaviors.receiveMessage(
                       look -> {
                         show(node, members.get(), cluster.state());
@@ -49,8 +49,9 @@ public final class AkkaMembershipListener {
   }
 
   /**
-   * As long as a former member is out of reach, others can't join in full. Only a node that hears
-   * the present leader knows who that is: Akka shuts out the process that this names for good.
+   * Downs unreachable former members, which would keep new nodes from fully joining. Akka bans a
+   * downed process permanently, so this is done only by a node that hears the current leader and
+   * therefore knows the current members.
    */
   private static void forgetFormerMembers(NodeContext node, Members members, Cluster cluster) {
     NodeStatus.View view = node.status().view();

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import synod.node.config.NodeConfig;
 
 /**
- * The format versions that the nodes' programs support, by the answers to the latest question only:
- * a node may have restarted with an older program since an earlier one. Belongs to one thread.
+ * The format versions that the nodes' programs support, from the latest poll only, because a node
+ * may have been downgraded since an earlier poll. Not thread-safe.
  */
 final class AnnouncedVersions {
   private final Map<String, Integer> versions = new TreeMap<>();

@@ -18,14 +18,14 @@ import synod.node.security.OwnCertificate;
  * expires soon is logged once a day.
  */
 public final class CredentialRenewal {
-  /** A certificate that ends within this time is to be renewed. */
+  /** A certificate that expires within this time is due for renewal. */
   public static final Duration SOON = Duration.ofDays(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(CredentialRenewal.class);
   private static final Duration EVERY = Duration.ofSeconds(10);
   private static final Duration REMIND_EVERY = Duration.ofDays(1);
 
-  /** How files are read again. */
+  /** Reloads files and returns whether they have changed. */
   private interface Files {
     boolean renew() throws IOException;
   }
@@ -41,7 +41,7 @@ public final class CredentialRenewal {
     this.security = security;
   }
 
-  /** Looks at the files for as long as the actor system lives. */
+  /** Checks the files periodically until the actor system terminates. */
   public static void begin(ActorSystem<?> system, NodeConfig.Security security) {
     if (security.firstToExpire().isEmpty() && security.tokens().isEmpty()) {
       return;
@@ -56,7 +56,7 @@ public final class CredentialRenewal {
             system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
-  /** Whether a certificate is to be renewed. */
+  /** Whether a certificate is due for renewal. */
   public static boolean isDue(Instant expiry, Instant now) {
     return now.plus(SOON).isAfter(expiry);
   }

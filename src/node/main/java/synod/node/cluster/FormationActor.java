@@ -33,10 +33,10 @@ import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
 
 /**
- * Forms the cluster or finds the one that has formed ({@link Formation}), and decides whether this
- * node's acceptor may vote: it must know of no later state of its disk ({@link DiskMarks}). Asks
- * the other acceptors until then, and answers other nodes for as long as this one runs. Writes the
- * node's identity, which blocks.
+ * Forms a new cluster or finds the existing one ({@link Formation}), and decides whether this
+ * node's acceptor may vote, which requires that no later state of its disk is known ({@link
+ * DiskMarks}). Polls the other acceptors until both are decided, and always answers their polls.
+ * Blocks while it writes the node's identity.
  */
 public final class FormationActor extends AbstractBehavior<FormationActor.Command> {
   /** The name of this actor below the guardian. */
@@ -44,10 +44,10 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
 
-  /** The interval once this node votes, while others lack the latest mark on its disk. */
-  private static final Duration TELL_INTERVAL = Duration.ofSeconds(1);
+  /** The poll interval once this node votes, while other nodes lack the latest mark on its disk. */
+  private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1);
 
-  /** Rounds of questions between two log messages that say what this node waits for. */
+  /** Number of polls between log messages that report what this node is waiting for. */
   private static final long ROUNDS_UNTIL_NOTICE = 50;
 
   interface Command {}
@@ -80,14 +80,14 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   /**
-   * @param question to be answered now; null if there is none
+   * @param question the question to answer now that the records are durable; may be null
    */
   private record Recorded(List<DurableRecord> records, Ask question) implements Command {}
 
   private enum Internal implements Command {
     ASK_AGAIN,
     MARK,
-    /** Other members take part, or with other disks. */
+    /** The members or their disks have changed. */
     MEMBERS_CHANGED
   }
 
@@ -100,7 +100,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private final Runnable stopListening;
   private long rounds;
 
-  /** The members whose disks the marks are of. */
+  /** The members to which the disk marks refer. */
   private Members members;
 
   private DiskMarks marks;
@@ -174,7 +174,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return founders;
   }
 
-  /** Each disk has marks of its own, also if it takes the place of another under the same name. */
+  /** Each disk has marks of its own, even if it replaces another disk under the same node name. */
   private void lookAtMembers() {
     members = participation.members();
     marks =
@@ -254,7 +254,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (!isDecided || (isVoter() && !marks.isKnownToAll())) {
       ask();
     }
-    timers.startSingleTimer(Internal.ASK_AGAIN, isDecided ? TELL_INTERVAL : ASK_INTERVAL);
+    timers.startSingleTimer(Internal.ASK_AGAIN, isDecided ? ANNOUNCE_INTERVAL : ASK_INTERVAL);
     return this;
   }
 
@@ -273,7 +273,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return participation.isVoter() && !marks.isSetBack();
   }
 
-  /** Whether it is known what part this node takes. */
+  /** Whether this node's standing in the cluster is decided. */
   private boolean isDecided() {
     return participation.isDiskLost()
         || (formation.self().standing().isSettled()
@@ -329,7 +329,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (standing == Standing.MEMBER && marks.isSetBack()) {
       return Optional.of(as(Standing.FORGOTTEN));
     } else if (standing != Standing.MEMBER && standing.isSettled() && participation.isVoter()) {
-      return Optional.of(as(Standing.MEMBER)); // admitted with the disk that it has
+      return Optional.of(as(Standing.MEMBER)); // admitted with its current disk
     }
     return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
   }
@@ -350,7 +350,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
                 + "): this acceptor has lost its data");
   }
 
-  /** Leaves the node's standing as it is. */
+  /** Takes the node out of service without changing its stored standing. */
   private void refuse(String loss) {
     participation.diskLost(
         loss

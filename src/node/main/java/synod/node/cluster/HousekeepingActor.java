@@ -40,17 +40,17 @@ import synod.storage.file.DiskUse;
 import synod.storage.rocksdb.StateStorage;
 
 /**
- * The cluster's upkeep, through commands in the log: every node reports its replica's state for the
- * others to compare; the leader's node raises the format version when all nodes have announced a
- * higher one, compacts the history when it has grown too long, and lets the log's time go on while
- * there are leases and nobody writes. Outside the log, a node whose disk quota is used up tells all
- * others, so that their gateways refuse puts, and all nodes reclaim disk space. Lost messages are
- * retried; all actions are idempotent.
+ * Performs cluster maintenance through commands in the log: every node reports its replica's state
+ * for the others to compare; the leader's node raises the format version when all nodes have
+ * announced a higher one, compacts the history when it has grown too long, and advances the log's
+ * time while there are leases but no writes. Outside the log, a node whose disk quota is exhausted
+ * notifies all other nodes, so that their gateways refuse puts, and all nodes reclaim disk space.
+ * Lost messages are retried; all actions are idempotent.
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
-  public static final String NAME = "upkeep";
+  public static final String NAME = "housekeeping";
 
-  /** The interval at which it checks for work. */
+  /** The interval between checks for work. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Steps of the scrub in an interval; together they read about 1 MiB. */
@@ -59,7 +59,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** A command that isn't answered after this long may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long a node's report that it is over its quota counts. */
+  /** How long a node's report that it is over its quota stays valid. */
   private static final Duration QUOTA_REMEMBERED = INTERVAL.multipliedBy(5);
 
   /** The id of the read that shows that the replica is up to date. */
@@ -73,7 +73,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   record Version(String fingerprint, String from, int version)
       implements Message, CborSerializable {}
 
-  /** The sender's disk quota is used up. Repeated for as long as it is. */
+  /** The sender's disk quota is exhausted. Repeated while the condition lasts. */
   public record OverQuota(String fingerprint, String from) implements Message, CborSerializable {}
 
   /** Informs a node without a gateway, which cannot find out itself, whether users are enabled. */
@@ -86,10 +86,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private enum Internal implements Message {
     LOOK,
-    /** An entry is due because of leases, unless one has come meanwhile. */
+    /** Leases need a new log entry, unless another entry has been applied meanwhile. */
     TICK,
 
-    /** The gateway is back, and has lost any command in flight. */
+    /** The gateway has restarted and lost any command in flight. */
     GATEWAY_RESUMED
   }
 
@@ -381,7 +381,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
   }
 
-  /** Half of the limits, so that a compaction is due only now and then. */
+  /** The number of revisions to keep: half of the limits, so that compactions are infrequent. */
   private long kept(ReplicaView replica, long revisions) {
     NodeConfig.Housekeeping settings = node.config().housekeeping();
     double share = (double) settings.historyBytes() / Math.max(1, replica.historyBytes());
@@ -408,7 +408,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onAnswered(Answered answer) {
     for (Reply reply : answer.replies().replies()) {
-      getContext().getLog().debug("upkeep command {}: {}", reply.id(), reply.outcome());
+      getContext().getLog().debug("housekeeping command {}: {}", reply.id(), reply.outcome());
       if (reply.id() == CATCH_UP && reply.outcome() instanceof Outcome.Answered) {
         node.status().accessIsCurrent(true);
         shareAccess();

@@ -19,9 +19,9 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * Transfers leadership to a chosen node, from any node: asks that node's proposer to take over, as
- * a leader does that is stopping, until it leads. The old leader goes on until a higher ballot
- * deposes it, so that a node which doesn't answer leaves no gap.
+ * Transfers leadership to a chosen node, from any node: repeatedly asks that node's proposer to
+ * take over, as a stopping leader does. The old leader continues until a higher ballot deposes it,
+ * so an unresponsive target causes no outage.
  */
 public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   public static final String NAME = "leader";
@@ -41,7 +41,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     Transfer(LeaderMessage.Move move) {
       this.move = move;
       askAt = node.now();
-      deadline = askAt + move.patience().toNanos();
+      deadline = askAt + move.timeout().toNanos();
     }
 
     /** Repeats the request if it is due; ends the transfer if it succeeded or timed out. */

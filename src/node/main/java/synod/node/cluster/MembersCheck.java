@@ -15,11 +15,11 @@ import synod.node.message.MembersMessage;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 
-/** Finds out why some nodes can't be the members of a cluster, or not yet. */
+/** Checks whether a set of nodes can become the members of a cluster. */
 public final class MembersCheck {
   private MembersCheck() {}
 
-  /** Everything that is wrong with them by themselves. */
+  /** Returns the problems of the node list itself, regardless of the cluster's state. */
   public static List<String> problems(List<NodeConfig.Node> nodes) {
     List<String> problems = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -65,10 +65,10 @@ public final class MembersCheck {
   }
 
   /**
-   * Why it would be unwise to let these members take over now: they might stand still for good,
-   * since only they could replace themselves again. Empty if it wouldn't.
+   * Returns why these members should not take over now, or an empty string. Without a working
+   * quorum they would stall permanently, since only they can change the members again.
    *
-   * @param highest slot known to be chosen
+   * @param highest the highest slot known to be chosen
    */
   public static String objection(Members next, MembersMessage.Seen seen, long highest) {
     int needed = Math.max(next.quorums().phase1(), next.quorums().phase2());
@@ -77,7 +77,8 @@ public final class MembersCheck {
     for (String acceptor : next.quorums().acceptors()) {
       MembersMessage.Report report = seen.reports().get(acceptor);
       String why = whyUnfit(report, next.disks().get(acceptor), highest);
-      // It has answered at its old address. A sole acceptor needs none to take the change back.
+      // It answered at its old address. A sole acceptor can undo the change without being
+      // reachable.
       if (why.isEmpty() && needed > 1 && moves(acceptor, seen.members(), next)) {
         why = "isn't known to be at its new address";
       }

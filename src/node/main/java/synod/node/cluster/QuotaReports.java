@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Other nodes that have said that their disk quota is used up. They repeat it for as long as it is.
- * Belongs to one thread.
+ * The other nodes that have reported an exhausted disk quota. They repeat the report while the
+ * condition lasts. Not thread-safe.
  */
 final class QuotaReports {
   private final Map<String, Long> until = new TreeMap<>();
   private final long valid;
 
   /**
-   * @param valid how long a report counts: several may be lost
+   * @param valid how long a report stays valid; long enough to cover several lost reports
    */
   QuotaReports(Duration valid) {
     this.valid = valid.toNanos();
@@ -25,7 +25,7 @@ final class QuotaReports {
     until.put(node, now + valid);
   }
 
-  /** The nodes with a report that still counts. */
+  /** The nodes with a report that is still valid. */
   SortedSet<String> nodes(long now) {
     until.values().removeIf(end -> end - now <= 0);
     return new TreeSet<>(until.keySet());

@@ -9,11 +9,11 @@ import java.time.Duration;
  * reclaim until the store changes again.
  */
 final class ReclaimSchedule {
-  /** Between two rounds, so that the disk has time for other work. */
+  /** The pause between rounds, so that the disk has time for other work. */
   static final Duration INTERVAL = Duration.ofSeconds(3);
 
   /**
-   * One to write the memory's contents to a table, one to merge it, two for snapshots, and one in
+   * One round to flush memory to a table, one to merge that table, two for snapshots, and one in
    * reserve.
    */
   static final int ROUNDS = 5;
@@ -23,10 +23,10 @@ final class ReclaimSchedule {
   private long nextAt = Long.MIN_VALUE / 2;
 
   /**
-   * To be called at intervals.
+   * Must be called periodically.
    *
    * @param isNeeded whether any node's quota is used up
-   * @param state of the store: unequal to the last one if the store or its history has changed
+   * @param state any value that changes when the store or its history changes
    * @param now in nanoseconds
    * @return whether a round is due now
    */

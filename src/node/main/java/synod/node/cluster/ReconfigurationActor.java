@@ -46,9 +46,9 @@ import synod.paxos.Role;
 import synod.store.Epoch;
 
 /**
- * Replaces the members of the cluster, from any node: asks all of them how far they are, and has a
- * {@link Command.Configure} applied if the new ones are fit to go on. Also surveys the members at
- * intervals, for the log and the metrics.
+ * Replaces the members of the cluster, from any node: asks all of them for their progress, and
+ * submits a {@link Command.Configure} if the new members can form a working quorum. Also surveys
+ * the members periodically, for the log and the metrics.
  */
 public final class ReconfigurationActor extends AbstractBehavior<MembersMessage> {
   public static final String NAME = "members";
@@ -59,12 +59,12 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
   /** How long to wait for nodes that may be down. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The same for those that Akka's failure detector has given up; they may just be back. */
-  private static final Duration PATIENCE_WITH_UNREACHABLE = Duration.ofMillis(100);
+  /** The timeout for nodes that Akka considers unreachable, which may have just returned. */
+  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMillis(100);
 
-  /** Former members that are remembered, so that they hear that they are out. */
+  /** Maximum number of former members to remember, so that they learn of their removal. */
   private static final int FORMER = 8;
 
   private static final String KEEP_RUNNING =
@@ -83,19 +83,25 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private final TimerScheduler<MembersMessage> timers;
   private final ActorRef<GatewayMessage.Replies> answers;
 
-  /** What waits for something; each is told to look, and says whether it is over. */
+  /** Pending operations, which are polled until they are over. */
   private final List<Waiting> waiting = new ArrayList<>();
 
-  /** Those who wait for the latest round of {@link MembersMessage.Look}; empty once it is over. */
+  /**
+   * The actors that wait for the latest round of {@link MembersMessage.Look}; empty once it is
+   * over.
+   */
   private List<ActorRef<Seen>> lookers = List.of();
 
-  /** The members that it asks. */
+  /** The members that this round asks. */
   private Members lookedAt;
 
   private final Map<Long, Proposed> proposed = new TreeMap<>();
   private long lastId;
 
-  /** Why the last change wasn't made. Commands that wait for a new node ask again and again. */
+  /**
+   * Why the last change wasn't made. Logged once, since commands that wait for a new node keep
+   * retrying.
+   */
   private String lastDetail = "";
 
   private interface Waiting {
@@ -136,8 +142,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
     private boolean isAwaited(String name, long now) {
       boolean isUnreachable = node.status().view().unreachable().contains(name);
-      Duration patience = isUnreachable ? PATIENCE_WITH_UNREACHABLE : PATIENCE;
-      return !reports.containsKey(name) && now - began < patience.toNanos();
+      Duration timeout = isUnreachable ? UNREACHABLE_TIMEOUT : ANSWER_TIMEOUT;
+      return !reports.containsKey(name) && now - began < timeout.toNanos();
     }
   }
 
@@ -182,7 +188,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private Behavior<MembersMessage> onLook() {
     long now = node.now();
-    // What ends may begin something else that waits.
+    // An operation that ends may add another one.
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
     all.stream().filter(one -> !one.isOver(now)).forEach(waiting::add);
@@ -199,9 +205,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     return onLook();
   }
 
-  // How far nodes are
+  // The nodes' progress
 
-  /** All who ask meanwhile share a round, so that many of them cost no more than one. */
+  /** Concurrent requests share one round, so that many cost no more than one. */
   private Behavior<MembersMessage> onLookAround(MembersMessage.Look look) {
     if (!lookers.isEmpty() && lookedAt == participation.members()) {
       lookers.add(look.replyTo());
@@ -230,7 +236,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private void show(Seen seen) {
     if (seen.isOutdated(node.config())) {
-      return; // a node that catches up would warn of members that are past
+      return; // a node that is catching up would warn about outdated members
     }
     MemberStates states = MemberStates.of(seen);
     if (node.status().memberStates().filter(states::equals).isEmpty()) {
@@ -262,7 +268,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     return new Report(
         node.storage().disk(),
         members.epoch(),
-        // The learner enters an epoch at once, and updates the status only after a piece of work.
+        // The learner enters an epoch at once, but updates the status only after its current batch.
         Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
         participation.isVoter(),
@@ -295,9 +301,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       return answer(change, MembersMessage.Result.INVALID, String.join("; ", problems));
     }
 
-    long deadline = node.now() + change.patience().toNanos();
+    long deadline = node.now() + change.timeout().toNanos();
     Stream<String> names = change.nodes().stream().map(NodeConfig.Node::name);
-    // As of now, like the reports: one that is dead keeps the others' waiting meanwhile.
+    // Read now, like the reports, since waiting for a dead node would make them look outdated.
     long chosen = node.status().view().progress().chosenSlot();
     return await(new Round(names, seen -> propose(change, seen, chosen, deadline)));
   }
@@ -323,7 +329,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     try {
       next = next(change, seen);
       bytes = next.encode(participation.clusterId());
-      // What one node can't read in the log, none can, and all would stop for good.
+      // Check that the entry can be decoded: an unreadable entry would stop every node permanently.
       Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), participation.clusterId());
     } catch (IllegalArgumentException | CodecException e) {
       answer(change, MembersMessage.Result.INVALID, e.getMessage());
@@ -407,7 +413,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
         "no answer in time: the change may still take effect" + KEEP_RUNNING);
   }
 
-  /** Only then is all that was chosen before held by enough of the new acceptors. */
+  /**
+   * Only when the new epoch has a leader do enough new acceptors hold all earlier chosen values.
+   */
   private boolean hasLeader(Proposed done, long epoch, long now) {
     Members members = participation.members();
     if (members.epoch() >= epoch && node.status().view().leader().epoch() >= epoch) {
@@ -420,7 +428,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
           "epoch " + epoch + " has begun, but no leader of it is heard" + KEEP_RUNNING);
       return true;
     } else if (members.epoch() >= epoch && members.node(node.name()).isEmpty()) {
-      // Leaders don't talk to a node that has no part any more.
+      // Leaders do not contact a removed node, so it has to ask.
       waiting.add(askForLeader(done, epoch));
       return true;
     }

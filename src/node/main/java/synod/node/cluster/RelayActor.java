@@ -22,25 +22,25 @@ import synod.node.message.RelayMessage;
 import synod.node.runtime.Peers;
 
 /**
- * Sends nodes' reports on themselves to the nodes where somebody watches the cluster, batched over
- * a short time, and forwards requests from one node to another. Uses the nodes' own connections,
- * with their certificates. Idle while nobody watches; lost messages aren't repeated.
+ * Sends this node's status reports to the nodes where a client watches the cluster, batched over a
+ * short time, and forwards requests from one node to another. Uses the nodes' own connections, with
+ * their certificates. Idle while nobody watches; lost messages aren't repeated.
  */
 public final class RelayActor extends AbstractBehavior<RelayMessage> {
   public static final String NAME = "relay";
 
-  /** Between two reports: the delay with which events are seen. */
+  /** The interval between reports, and thus the delay before watchers see an event. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(200);
 
   /** A watching node renews its subscription this often; it expires after three times as long. */
   private static final Duration RENEWAL = Duration.ofSeconds(1);
 
   /** After this time without news a node sends an empty report, as a keep-alive. */
-  private static final Duration SIGN_OF_LIFE = Duration.ofMillis(600);
+  private static final Duration KEEP_ALIVE = Duration.ofMillis(600);
 
   private static final byte[] NOTHING = {};
 
-  /** Limit on requests that wait for their answers. */
+  /** Maximum number of unanswered requests. */
   private static final int MAX_ASKED = 100;
 
   private final NodeConfig config;
@@ -49,7 +49,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   private final TimerScheduler<RelayMessage> timers;
   private final Map<NodeConfig.Node, ActorRef<CborSerializable>> peers = new HashMap<>();
 
-  /** Nodes that watch this one, with the time at which that ends unless they renew it. */
+  /** The nodes that watch this node, with the expiry times of their subscriptions. */
   private final Map<String, Long> watchers = new HashMap<>();
 
   private final Map<Long, CompletableFuture<byte[]>> asked =
@@ -83,7 +83,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   }
 
   /**
-   * @param members the present ones
+   * @param members supplies the current members
    */
   public static Behavior<RelayMessage> create(NodeConfig config, Supplier<Members> members) {
     return Behaviors.setup(
@@ -131,7 +131,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     }
     byte[] report = showing.report();
     if (report.length > 0 || signOfLifeAt - now <= 0) {
-      signOfLifeAt = now + SIGN_OF_LIFE.toNanos();
+      signOfLifeAt = now + KEEP_ALIVE.toNanos();
       watchers.keySet().forEach(node -> send(node, RelayMessage.Kind.REPORT, 0, report));
       if (watchingHere) {
         showing.received(config.self().name(), report);

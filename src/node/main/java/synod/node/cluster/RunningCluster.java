@@ -30,7 +30,7 @@ import synod.node.message.MembersMessage;
 public record RunningCluster(String joins, List<Member> members) implements CborSerializable {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
-  /** Every member has heard of the latest change of members after this time. */
+  /** Every member learns of a membership change within this time. */
   private static final Duration NEWS_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -55,13 +55,13 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
   }
 
   /**
-   * Asks members in turn until one gives an answer that is wanted. Blocks, and uses the new node's
-   * port for other members meanwhile.
+   * Asks members in turn until one gives an acceptable answer. Blocks, and occupies the new node's
+   * Akka port meanwhile.
    *
-   * @param config of the new node
-   * @param akka its actor system's whole configuration, as {@link ConfigReader} makes it
+   * @param config the new node's configuration
+   * @param akka its actor system's complete configuration, from {@link ConfigReader}
    * @param addresses of members, each as {@code HOST:PORT}
-   * @return the last answer if none was wanted in time; empty if nobody has answered
+   * @return the last answer if no acceptable one arrived in time; empty if no member answered
    * @throws StartException if the port can't be listened on
    */
   public static Optional<RunningCluster> find(
@@ -69,7 +69,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
       Config akka,
       List<String> addresses,
       Predicate<RunningCluster> isWanted,
-      Duration patience) {
+      Duration timeout) {
     Addresses.check(config.listening(), false);
     ActorSystem<Void> system =
         ActorSystem.create(
@@ -77,7 +77,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
             config.clusterName(),
             akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(List.of())));
     try {
-      long deadline = System.nanoTime() + patience.toNanos();
+      long deadline = System.nanoTime() + timeout.toNanos();
       Optional<RunningCluster> last = Optional.empty();
       while (System.nanoTime() - deadline < 0) {
         for (String address : addresses) {

@@ -4,7 +4,7 @@ import synod.node.config.NodeConfig;
 import synod.paxos.Message;
 
 /**
- * A message of the protocol on its way to the same role's actor of another node.
+ * A Paxos message that Akka carries to a role's actor on another node.
  *
  * @param version the format of the messages; any other than {@link #VERSION} is refused. A new kind
  *     of message, or a field that older programs may ignore, does not need a new version

@@ -10,9 +10,9 @@ public sealed interface LeaderMessage {
    * Transfer leadership to a node, which must run a proposer.
    *
    * @param to the node's name, which may be this one's
-   * @param patience the timeout of the transfer
+   * @param timeout how long to wait for the transfer
    */
-  record Move(String to, Duration patience, ActorRef<Moved> replyTo) implements LeaderMessage {}
+  record Move(String to, Duration timeout, ActorRef<Moved> replyTo) implements LeaderMessage {}
 
   /** Time to check whether the transfers are complete. */
   enum Timer implements LeaderMessage {
@@ -23,7 +23,7 @@ public sealed interface LeaderMessage {
   enum Result {
     MOVED,
     LED_ALREADY,
-    /** This node hears no leader with a quorum: there is none to hand over. */
+    /** This node hears no leader with a quorum, so there is no leadership to transfer. */
     NO_LEADER,
     /** The node didn't take over in time. It still may, if the last request reaches it. */
     NOT_IN_TIME

@@ -3,8 +3,8 @@ package synod.node.message;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The live view of the cluster: a node's reports to those who watch, and the reports that it
- * receives from others. Only the module above knows the format of the bytes. Called by the {@link
+ * The live view of the cluster: a node's reports to its watchers, and the reports that it receives
+ * from other nodes. Only the server module knows the format of the bytes. Called by the {@link
  * synod.node.cluster.RelayActor} alone, one call at a time; every method returns at once.
  */
 public interface LiveView {
@@ -27,15 +27,13 @@ public interface LiveView {
   void askedForProgress(long moment);
 
   /**
-   * The news since the last call.
+   * Returns the updates since the last call.
    *
-   * @return empty if there is none
+   * @return empty if there are none
    */
   byte[] report();
 
-  /**
-   * The information that those who start watching now need, and that later reports don't contain.
-   */
+  /** Returns the information that a new watcher needs and that later reports do not contain. */
   byte[] past();
 
   /**
@@ -50,7 +48,7 @@ public interface LiveView {
   /**
    * Carries out another node's request.
    *
-   * @return the answer; if it fails, the other node gets none
+   * @return the answer; if it fails, the other node gets no answer
    */
   CompletionStage<byte[]> answer(byte[] request);
 }

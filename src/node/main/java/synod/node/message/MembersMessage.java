@@ -8,19 +8,19 @@ import java.util.SortedMap;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 
-/** A message to the actor that changes the members of the cluster, or to that of another node. */
+/** The protocol of the actors that change the cluster's members. */
 public sealed interface MembersMessage {
-  /** Ask all nodes how far they are. Answered within a second. */
+  /** Asks all nodes for their progress. Answered within a second. */
   record Look(ActorRef<Seen> replyTo) implements MembersMessage {}
 
   /**
-   * @param members the present ones, as far as this node knows
-   * @param reports by name, of the nodes that have answered
+   * @param members the current members, as far as this node knows
+   * @param reports the reports of the nodes that answered, by node name
    */
   record Seen(Members members, SortedMap<String, Report> reports) {
     /**
-     * Whether there are later members than these: another node has come to them, or the node that
-     * has looked is still catching up with the epochs before it joined.
+     * Whether these members have been superseded: another node has reached a later epoch, or the
+     * asking node is still replaying the epochs before it joined.
      */
     public boolean isOutdated(NodeConfig looker) {
       return reports.values().stream().anyMatch(report -> report.epoch() > members.epoch())
@@ -30,14 +30,14 @@ public sealed interface MembersMessage {
   }
 
   /**
-   * How far a node is.
+   * A node's progress and health.
    *
    * @param disk the id of its acceptor's disk
-   * @param epoch that it has come to
+   * @param epoch the latest epoch that it has reached
    * @param applied the last slot that it has applied
-   * @param isSound whether it runs an acceptor and a learner, and neither is out of order
-   * @param hasVote whether its acceptor has a vote in the epoch that the node has come to
-   * @param leaderEpoch of the latest leader that it has heard of
+   * @param isSound whether it runs an acceptor and a learner, and neither has failed
+   * @param hasVote whether its acceptor has a vote in that epoch
+   * @param leaderEpoch the epoch of the latest leader that it knows
    */
   record Report(
       String disk, long epoch, long applied, boolean isSound, boolean hasVote, long leaderEpoch) {}
@@ -45,12 +45,11 @@ public sealed interface MembersMessage {
   /**
    * Replace all members.
    *
-   * @param from the epoch whose members are to be replaced: in another one nothing is done
-   * @param phase1 size of a phase-1 quorum; 0, like the next, for the present one if the number of
-   *     acceptors stays the same, and otherwise for a majority
-   * @param disks the acceptors' disks. Those that aren't named have a vote with the disk that they
-   *     have now
-   * @param patience how long to wait for the outcome
+   * @param from the epoch whose members are to be replaced; in any other epoch nothing changes
+   * @param phase1 the size of a phase-1 quorum. For both phases, 0 keeps the current size if the
+   *     number of acceptors stays the same, and means a majority otherwise
+   * @param disks the acceptors' disks. Acceptors that are not listed vote with their current disk
+   * @param timeout how long to wait for the outcome
    */
   record Change(
       long from,
@@ -58,45 +57,45 @@ public sealed interface MembersMessage {
       int phase1,
       int phase2,
       Map<String, String> disks,
-      Duration patience,
+      Duration timeout,
       ActorRef<Changed> replyTo)
       implements MembersMessage {}
 
-  /** What became of a change. */
+  /** The outcome of a change. */
   enum Result {
     /**
      * A leader of the new epoch is heard: machines that are no longer named may be switched off.
      */
     DONE,
-    /** These members can't be a cluster. */
+    /** These members cannot form a cluster. */
     INVALID,
-    /** The members were replaced by somebody else meanwhile. */
+    /** A concurrent change has replaced the members. */
     OTHER_EPOCH,
-    /** It would be unsafe or of no use now. Nothing has changed. */
+    /** The change would be unsafe or pointless now. Nothing has changed. */
     REFUSED,
-    /** It may have been done, or may be yet. All machines must go on running. */
+    /** The change may have taken effect, or may still. All machines must keep running. */
     UNKNOWN
   }
 
   /**
-   * @param members the present ones, as far as this node knows
-   * @param detail why it wasn't done; empty if it was
+   * @param members the current members, as far as this node knows
+   * @param detail why the change was not made; empty on success
    */
   record Changed(Result result, Members members, String detail) {}
 
-  /** From the actor to itself. */
+  /** A message from the actor to itself. */
   non-sealed interface Internal extends MembersMessage {}
 
-  /** Another node asks how far this one is. */
+  /** Another node asks for this node's progress. */
   record Ask(String fingerprint, String from, long nonce)
       implements MembersMessage, CborSerializable {}
 
-  /** Its answer. */
+  /** The answer to an {@link Ask}. */
   record Answer(String fingerprint, String from, long nonce, Report report)
       implements MembersMessage, CborSerializable {}
 
   /**
-   * A program that isn't a member yet asks who they are. Answered with a {@link
+   * A process that is not yet a member asks for the members. Answered with a {@link
    * synod.node.cluster.RunningCluster}.
    *
    * @param replyTo an actor reference as text

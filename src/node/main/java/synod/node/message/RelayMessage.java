@@ -8,7 +8,7 @@ public sealed interface RelayMessage {
   /** The source of this node's reports is ready. */
   record Open(LiveView showing) implements RelayMessage {}
 
-  /** Somebody watches the cluster at this node, or nobody does any more. */
+  /** Whether any client is watching the cluster through this node. */
   record WatchingHere(boolean watching) implements RelayMessage {}
 
   /**
@@ -21,7 +21,7 @@ public sealed interface RelayMessage {
   /** Time to report. */
   record Tick() implements RelayMessage {}
 
-  /** This node has carried out another one's request. */
+  /** This node has executed another node's request. */
   record Answered(FromNode request, byte[] answer) implements RelayMessage {}
 
   /** The kind of a message between relays. */
@@ -36,7 +36,7 @@ public sealed interface RelayMessage {
   /**
    * @param fingerprint of the sender's configuration: see {@link NodeConfig#fingerprint()}
    * @param from the sender's node
-   * @param id of a request, given back with its answer; of {@link Kind#WATCH} the moment, see
+   * @param id identifies a request and its answer; for {@link Kind#WATCH}, the moment passed to
    *     {@link LiveView#askedForProgress}; 0 otherwise
    */
   record FromNode(String fingerprint, String from, Kind kind, long id, byte[] bytes)

@@ -15,7 +15,7 @@ import synod.node.message.Fragment;
 
 /**
  * Sends messages to other actor systems, large ones in parts: the transport drops a frame above its
- * maximum size. A lost part loses the message. May be shared by threads.
+ * maximum size. A lost part loses the message. Thread-safe.
  */
 public final class Fragmenter {
   private final Serialization serialization;

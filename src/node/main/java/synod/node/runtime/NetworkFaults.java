@@ -1,6 +1,6 @@
 package synod.node.runtime;
 
-/** The network between replicas, as a test of an application wants it: messages late, or lost. */
+/** Lets an application's test delay or drop the messages between replicas. */
 @FunctionalInterface
 public interface NetworkFaults {
   /**

@@ -8,9 +8,7 @@ public final class NodeDispatchers {
   public static final DispatcherSelector STORAGE =
       DispatcherSelector.fromConfig("synod.storage-dispatcher");
 
-  /**
-   * The thread of the roles, which is the one that serves the channels. Nothing on it may block.
-   */
+  /** The thread that runs the roles and serves the channels. Nothing on it may block. */
   public static final DispatcherSelector LOOP =
       DispatcherSelector.fromConfig("synod.loop-dispatcher");
 

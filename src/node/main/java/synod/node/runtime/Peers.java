@@ -22,7 +22,7 @@ import synod.wire.PeerChannels;
 /**
  * Sends messages from this node's roles to the roles of all nodes. Remote roles are addressed by
  * their configured address, so that a node is reachable as soon as it has restarted; local ones
- * directly. May be shared by threads.
+ * directly. Thread-safe.
  */
 public final class Peers {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
@@ -38,10 +38,10 @@ public final class Peers {
   /** Nodes whose messages were refused: each is logged once. */
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-  /** Null while this node has none: Akka carries every message then. */
+  /** Null until the channels are open; until then Akka carries every message. */
   private volatile PeerChannels channels;
 
-  /** Null if messages go straight to the others. */
+  /** Null unless a test injects network faults. */
   private volatile NetworkFaults disturbance;
 
   private record Address(String node, Role role) {}
@@ -57,7 +57,9 @@ public final class Peers {
     participation.onMembersChanged(this::membersChanged);
   }
 
-  /** From now on messages take a channel to each node to which one is up, and Akka otherwise. */
+  /**
+   * Sends later messages over a channel if one to their node is connected, and over Akka otherwise.
+   */
   public void use(PeerChannels opened) {
     channels = opened;
     membersChanged();
@@ -67,7 +69,7 @@ public final class Peers {
     disturbance = chosen;
   }
 
-  /** Nodes may have other addresses than before, and others may take part. */
+  /** Discards cached addresses, since members may have moved, joined or left. */
   private void membersChanged() {
     remote.clear();
     refused.clear();
@@ -76,7 +78,7 @@ public final class Peers {
     }
   }
 
-  /** Of the other nodes, by name. */
+  /** The hosts of the other nodes, by node name. */
   public Map<String, String> hosts() {
     return participation.members().allKnown().stream()
         .filter(peer -> !peer.name().equals(node.name()))
@@ -151,7 +153,7 @@ public final class Peers {
     return false;
   }
 
-  /** Null for a node that isn't known. */
+  /** Returns null for an unknown node. */
   private ActorRef<CborSerializable> resolve(Address address) {
     return participation
         .members()

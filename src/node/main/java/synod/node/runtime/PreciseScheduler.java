@@ -36,7 +36,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
       try {
         timers.take().fire();
       } catch (InterruptedException e) {
-        // Left behind by a timer's action. Without this thread the node would stand still.
+        // A timer's action left the interrupt flag set. The node would stall without this thread.
       }
     }
   }
@@ -55,7 +55,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return timer;
   }
 
-  /** With the interval between the end of one run and the next, like all of Akka's own timers. */
+  /** The interval runs from the end of one execution to the next, as with Akka's own timers. */
   @Override
   @SuppressWarnings("deprecation") // the class wants it
   public Cancellable schedule(
@@ -68,7 +68,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return PER_SECOND_MAX;
   }
 
-  /** Drops all timers but those that Akka wants to run at the end, which stop its threads. */
+  /** Drops all timers except Akka's shutdown tasks, which stop its threads. */
   @Override
   public void close() {
     closed = true;
@@ -107,7 +107,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
       }
     }
 
-    /** Leaves it in the queue until it is due, without its action. */
+    /** Clears the action; the timer stays in the queue until it is due. */
     @Override
     public boolean cancel() {
       if (action.getAndSet(null) == null) {

@@ -15,13 +15,13 @@ import synod.node.message.Fragment;
 
 /**
  * Reassembles messages that {@link Fragmenter} split. Buffers a bounded number of bytes: the oldest
- * incomplete messages are dropped for newer ones. Belongs to one thread.
+ * incomplete messages are dropped for newer ones. Not thread-safe.
  */
 public final class Reassembler {
   private static final Logger LOG = LoggerFactory.getLogger(Reassembler.class);
   private static final long MAX_HELD_BYTES = 5L << 20;
 
-  /** Limit on the parts of a message; a part that claims more is dropped. */
+  /** Maximum number of parts per message; a part that claims more is dropped. */
   private static final int MAX_COUNT = 4_096;
 
   /** Approximate memory for a part in addition to its bytes. */

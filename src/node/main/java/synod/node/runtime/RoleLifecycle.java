@@ -10,9 +10,8 @@ import synod.paxos.Role;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * One role of this node across its incarnations: holds what the next one must know of the earlier
- * ones, and shows in the node's status and events whether the role is up. May be used by any
- * thread.
+ * The state of one role that outlives its incarnations. Also reports whether the role is up, in the
+ * node's status and events. Thread-safe.
  */
 public final class RoleLifecycle {
   private final NodeContext node;
@@ -23,13 +22,13 @@ public final class RoleLifecycle {
   /** The end of the downtime that the next incarnation has to wait for; null if there is none. */
   private Long downUntil;
 
-  /** The last work on another thread of which the role hasn't seen the end. */
+  /** The latest blocking work whose completion the role has not yet seen. */
   private volatile CompletionStage<?> lastBlocking = CompletableFuture.completedStage(null);
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */
   private volatile RuntimeException storageFailure;
 
-  /** Whether the role takes no part, even if it restarts. */
+  /** Whether the role stays out of service, even if it restarts. */
   private volatile boolean barred;
 
   RoleLifecycle(NodeContext node, Role role, RoleRef<? super RoleMessage> address) {
@@ -64,10 +63,7 @@ public final class RoleLifecycle {
     return node.wallMillis() + downtime.toMillis();
   }
 
-  /**
-   * Work of the role that may block on the disk is done on another thread: its next incarnation
-   * must wait for that to end.
-   */
+  /** Records blocking work on another thread, which the role's next incarnation must wait for. */
   public void blocks(CompletionStage<?> work) {
     lastBlocking = work;
   }
@@ -77,14 +73,15 @@ public final class RoleLifecycle {
     lastBlocking = CompletableFuture.completedStage(null);
   }
 
-  /** The last blocking work of which the role hasn't seen the end; completed if there is none. */
+  /**
+   * The latest blocking work whose completion the role has not seen; completed if there is none.
+   */
   public CompletionStage<?> lastBlocking() {
     return lastBlocking;
   }
 
   /**
-   * The storage that this role writes to has failed: it must stop for good, even if it is just
-   * being restarted.
+   * Stops the role permanently because its storage has failed, even if it is between incarnations.
    */
   void storageLost(RuntimeException cause) {
     storageFailure = cause;
@@ -96,7 +93,7 @@ public final class RoleLifecycle {
     return storageFailure;
   }
 
-  // As status and events show it
+  // Status and events
 
   public void stopped(Duration downtime) {
     long back = stayDown(downtime);
@@ -118,21 +115,21 @@ public final class RoleLifecycle {
     node.events().publish(new NodeEvent.RoleFailed(node.name(), role, reason));
   }
 
-  public void failedForGood(String reason) {
+  public void failedPermanently(String reason) {
     node.status().update(view -> view.withRole(role, old -> old.failedForGood(reason)));
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 
-  /** The node has lost its disk: the role takes no part, even if it restarts. */
+  /** The node has lost its disk: the role stays out of service, even if it restarts. */
   void bar(String reason) {
     barred = true;
-    failedForGood(reason);
+    failedPermanently(reason);
   }
 
-  /** The role's actor has ended. Reports that, unless the actor did. */
+  /** Reports that the role's actor has ended, unless the actor has already reported a failure. */
   public void ended(String reason) {
     if (node.status().view().roles().get(role).state() != NodeStatus.RoleState.FAILED) {
-      failedForGood(reason);
+      failedPermanently(reason);
     }
   }
 

@@ -15,9 +15,7 @@ public final class Supervision {
 
   private Supervision() {}
 
-  /**
-   * For an actor that can be restarted. With backoff, since its start may fail again for a while.
-   */
+  /** Restarts the actor with backoff, since its startup may keep failing for a while. */
   public static <T> Behavior<T> restarting(Behavior<T> actor) {
     return Behaviors.supervise(actor)
         .onFailure(

@@ -17,13 +17,13 @@ import synod.model.request.Request;
 import synod.node.status.NodeStatus;
 
 /**
- * The way of clients' requests to the node's gateway, for all interfaces: users and roles decide
- * what becomes of them. Any thread may call.
+ * Checks client requests from all APIs against users and roles, and passes them to the node's
+ * gateway. Thread-safe.
  *
- * <p>Invariant: a client is told nothing that it may not read by the users and roles as of the
- * state that was read, or a later one. So a read is checked again when it is answered: by then this
- * node knows every change of users and roles that the answered state has. Writes are checked again
- * where they are applied: see {@link AccessControl}.
+ * <p>Invariant: a client receives only data that it may read according to the users and roles of
+ * the state that was read, or of a later state. A read is therefore checked again when it is
+ * answered, since this node has by then applied all changes to users and roles up to that state.
+ * Writes are checked again where they are applied: see {@link AccessControl}.
  */
 public final class ClientGateway {
   /** The number of keys of each lease that a user must be allowed to read to list the leases. */
@@ -41,7 +41,7 @@ public final class ClientGateway {
   }
 
   /**
-   * @param session null to use the gateway's own
+   * @param session null to use the gateway's own session
    * @return fails with a {@link NotPermittedException} if users and roles don't allow it
    */
   public CompletionStage<Outcome> submit(
@@ -138,7 +138,7 @@ public final class ClientGateway {
         throw new NotPermittedException(refusal.verdict());
       }
       if (written.result() instanceof Result.Applied applied && applied.previous() != null) {
-        // The result may be that of somebody else's command in the same session.
+        // The result may belong to another user's command in the same session.
         requireReadable(client, List.of(applied.previous().key()));
       }
     }

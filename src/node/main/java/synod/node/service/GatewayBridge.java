@@ -28,29 +28,29 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /**
- * Carries requests from code that isn't an actor's to the gateway and their outcomes back: one
- * actor for all of them, because an actor per request costs more than the request.
+ * Carries requests from non-actor code to the gateway, and their outcomes back. One actor serves
+ * all requests, because an actor per request costs more than the request.
  *
- * <p>Requests that arrive while the actor is busy leave in one message, and the outcomes that come
- * in one message are handed on together. A gateway that is stopped forgets what it was doing; its
- * open requests are ended here at once, and every request again by a deadline shortly behind its
- * timeout. Invariant: a request is in {@code pending} from its arrival until its outcome is given,
- * and its id is never used again, not by a restarted bridge either.
+ * <p>Requests that arrive while the actor is busy are sent in one message, and outcomes that arrive
+ * together are delivered together. A stopped gateway loses its open requests, so the bridge ends
+ * them immediately; it also ends any request shortly after its timeout. Invariant: a request is in
+ * {@code pending} from its arrival until its outcome is delivered, and its id is never reused, even
+ * by a restarted bridge.
  */
 final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
-  /** Time that the gateway has beyond a request's timeout to say so itself. */
+  /** Extra time for the gateway to report a request's timeout itself. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
-  /** How often deadlines are looked at while there are any. */
+  /** The interval between deadline checks while requests are pending. */
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** What the bridge receives. */
+  /** The bridge's protocol. */
   sealed interface Message {}
 
   /** Requests that came together. */
   record SubmitAll(List<Submit> requests) implements Message {}
 
-  /** A request; its outcome completes the future, on the thread of whoever asked. */
+  /** A request; its outcome completes the future, on the caller's executor. */
   record Submit(
       Operation operation,
       Request.Stamp session,
@@ -58,7 +58,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
       CompletableFuture<Outcome> outcome)
       implements Message {}
 
-  /** The gateway is gone, with everything it was doing. */
+  /** The gateway has stopped and lost its open requests. */
   record GatewayStopped(String reason) implements Message {}
 
   record GatewayResumed() implements Message {}
@@ -151,11 +151,11 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
       return this;
     }
     long id = lastId.incrementAndGet();
-    long patience = Duration.ofMillis(submit.timeoutMillis).plus(GRACE).toNanos();
+    long timeout = Duration.ofMillis(submit.timeoutMillis).plus(GRACE).toNanos();
     if (pending.isEmpty()) {
       timers.startSingleTimer(new Tick(), TICK);
     }
-    pending.put(id, new Pending(submit.operation, submit.outcome, System.nanoTime() + patience));
+    pending.put(id, new Pending(submit.operation, submit.outcome, System.nanoTime() + timeout));
     if (queued.isEmpty()) {
       getContext().getSelf().tell(new Flush());
     }
@@ -219,7 +219,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
     return this;
   }
 
-  /** Requests that were never sent are among them; to call their outcome unknown is still true. */
+  /** Includes requests that were never sent, for which an unknown outcome is still correct. */
   private void abandonAll(String reason) {
     List<Pending> open = List.copyOf(pending.values());
     pending.clear();

@@ -18,8 +18,8 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /**
- * The node's gateway for code that isn't an actor's. Every request gets exactly one outcome, soon
- * after its timeout at the latest, whatever becomes of the gateway meanwhile. Any thread may call.
+ * The node's gateway for non-actor code. Every request gets exactly one outcome, soon after its
+ * timeout at the latest, even if the gateway fails meanwhile. Thread-safe.
  */
 public final class LocalGateway implements AutoCloseable {
   /** Actor names are unique in a system. */
@@ -30,15 +30,15 @@ public final class LocalGateway implements AutoCloseable {
   private final NodeStatus status;
   private final Executor soon;
 
-  /** Requests that leave together. */
+  /** Requests that will be sent as one batch. */
   private List<GatewayBridge.Submit> gathered = new ArrayList<>();
 
   /**
    * A node without a gateway refuses everything.
    *
    * @param answers completes the outcomes
-   * @param soon runs a task when its caller has done what it has at hand, so that requests that
-   *     come together leave together
+   * @param soon runs a task after the caller's current work, so that requests that arrive together
+   *     are batched
    */
   public LocalGateway(NodeServices services, Executor answers, Executor soon) {
     this.soon = soon;
@@ -62,7 +62,7 @@ public final class LocalGateway implements AutoCloseable {
    * Carries out an operation of this node or of the application that it runs in. Users and roles
    * restrict neither; for clients there is {@link ClientGateway}.
    *
-   * @param session null to use the gateway's own
+   * @param session null to use the gateway's own session
    */
   public CompletionStage<Outcome> submit(
       Operation operation, Request.Stamp session, Duration timeout) {
@@ -75,14 +75,14 @@ public final class LocalGateway implements AutoCloseable {
         timeout);
   }
 
-  /** The same, but leaves it to the caller to say in whose name a command is sent. */
+  /** Submits an operation whose principal the caller has already set. */
   CompletionStage<Outcome> submitForClient(
       Operation operation, Request.Stamp session, Duration timeout) {
     if (bridge == null) {
       return refused("this node runs no gateway; send the request to a node that does");
     }
     if (status.view().membership() == NodeStatus.Membership.REMOVED) {
-      // Its replica stands still, and so do the users and roles that it knows.
+      // A removed node's replica is no longer updated, and neither are its users and roles.
       return refused("this node is no member any more; send the request to one that is");
     }
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -116,7 +116,7 @@ public final class LocalGateway implements AutoCloseable {
     gathered = new ArrayList<>();
   }
 
-  /** Requests that are still open get their outcome; later ones are not answered. */
+  /** Open requests still get their outcome; later requests are not answered. */
   @Override
   public void close() {
     stopListening.run();

@@ -8,21 +8,23 @@ import synod.client.internal.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** Carries out a client's operations by the gateway of a replica in the same JVM. */
+/** Executes a client's operations through the gateway of a replica in the same JVM. */
 public final class LocalWorker implements Worker {
   private final LocalGateway gateway;
-  private final Duration patience;
+  private final Duration defaultTimeout;
   private final CompletableFuture<Object> stopped = new CompletableFuture<>();
 
   public LocalWorker(NodeServices services) {
     gateway = new LocalGateway(services, Runnable::run, Runnable::run);
-    patience = services.config().timing().requestTimeout();
+    defaultTimeout = services.config().timing().requestTimeout();
     services.system().getWhenTerminated().thenAccept(stopped::complete);
   }
 
   @Override
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-    gateway.submit(operation, null, timeout == null ? patience : timeout).thenAccept(whenDone);
+    gateway
+        .submit(operation, null, timeout == null ? defaultTimeout : timeout)
+        .thenAccept(whenDone);
   }
 
   @Override

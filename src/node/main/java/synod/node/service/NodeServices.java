@@ -18,14 +18,14 @@ import synod.storage.snapshot.SnapshotReader;
 /**
  * The services of a running node for the modules above.
  *
- * @param members the present ones
+ * @param members supplies the current members
  * @param gateway null on a node without that role
  * @param learner answers a {@link LearnerMessage.DigestQuery} and a {@link
  *     LearnerMessage.TakeSnapshot}; null on a node without that role
  * @param membership changes the members
  * @param leadership transfers leadership to another node
  * @param snapshots reads the learner's snapshots
- * @param relay to the other nodes, for the live view of the cluster
+ * @param relay exchanges the live view of the cluster with the other nodes
  */
 public record NodeServices(
     ActorSystem<?> system,

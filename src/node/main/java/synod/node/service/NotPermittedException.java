@@ -4,7 +4,7 @@ import synod.model.AccessControl;
 
 /**
  * Users and roles don't allow a client's request; nothing was changed. Has no stack trace, because
- * the cause is the client or who may do what.
+ * the cause is the request or the permissions, not the code.
  */
 public final class NotPermittedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -28,8 +28,8 @@ import synod.paxos.Role;
 import synod.storage.FakeStorage;
 
 /**
- * The chaos scheduler on manual time: it stops what it is told to, as its seed says, and nothing
- * else.
+ * The chaos scheduler on manual time: it stops only the configured roles, at times that its seed
+ * determines.
  */
 class ChaosActorTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);

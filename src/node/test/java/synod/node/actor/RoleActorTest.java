@@ -309,7 +309,7 @@ public class RoleActorTest {
     assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
   }
 
-  /** With a change of threads for each, a busy machine would fall behind for ever. */
+  /** With a thread switch per message, a busy machine would never catch up. */
   @Test
   void whatArrivesDuringBlockingWorkIsDoneTogetherAfterIt() throws Exception {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
@@ -329,7 +329,7 @@ public class RoleActorTest {
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
-  /** Its status would be out of date for as long as there is much to do, and its timers stop. */
+  /** Otherwise its status would be stale and its timers would stop for as long as it is busy. */
   @Test
   void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
     BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
@@ -409,7 +409,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void aFailedReadOfAnEarlierIncarnationStopsTheRoleForGood() throws Exception {
+  void aFailedReadOfAnEarlierIncarnationStopsTheRolePermanently() throws Exception {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     HeldReads reads = new HeldReads();
     acceptor.tell(prepare(LOW));
@@ -425,7 +425,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void storageThatFailsToReadStopsTheRoleForGood() {
+  void storageThatFailsToReadStopsTheRolePermanently() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     storage.beforeRead(
         () -> {
@@ -498,7 +498,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void aViolatedInvariantStopsTheRoleForGood() {
+  void aViolatedInvariantStopsTheRolePermanently() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     acceptor.tell(accept(LOW, 1));
     assertThat(received()).isInstanceOf(Message.Accepted.class);
@@ -513,7 +513,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void failedStorageStopsTheRoleForGoodEvenWhileItIsDown() {
+  void failedStorageStopsTheRolePermanentlyEvenWhileItIsDown() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     stop(acceptor, Role.ACCEPTOR);
     passRestart();
@@ -524,7 +524,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void storageThatFailsBetweenTwoIncarnationsStopsTheRoleForGood() {
+  void storageThatFailsBetweenTwoIncarnationsStopsTheRolePermanently() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     stop(acceptor, Role.ACCEPTOR);
     roles.storageLost(new StorageFailure("disk gone", null));

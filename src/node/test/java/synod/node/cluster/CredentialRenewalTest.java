@@ -105,7 +105,7 @@ class CredentialRenewalTest {
   }
 
   @Test
-  void aCertificateThatEndsSoonIsToldOnceADay() throws IOException {
+  void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
     NodeConfig.Security security = TestCredentials.read(lab.settings());
     CredentialRenewal renewal = new CredentialRenewal(security);

@@ -31,7 +31,7 @@ class LeaderHttpTest {
     assertThat(moved.status()).isEqualTo(200);
     assertThat(moved.text()).isEqualTo("{\"leader\":\"n1\",\"round\":7,\"moved\":true}");
     assertThat(SERVER.lastMove.to()).isEqualTo("n1");
-    assertThat(SERVER.lastMove.patience()).isEqualTo(Duration.ofMillis(700));
+    assertThat(SERVER.lastMove.timeout()).isEqualTo(Duration.ofMillis(700));
 
     assertThat(move(Result.LED_ALREADY, "?node=n1").text())
         .isEqualTo("{\"leader\":\"n1\",\"round\":7,\"moved\":false}");
