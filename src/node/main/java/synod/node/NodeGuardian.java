@@ -30,6 +30,7 @@ import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
 import synod.node.status.LogTime;
@@ -98,18 +99,13 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       Participation participation, Behavior<AkkaMembershipListener.Command> membership) {
     ActorContext<Command> context = getContext();
     Peers peers = new Peers(context.getSystem(), node, roles, participation);
+    RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
     // The learner advances the log's time; the proposer and housekeeping read it.
     AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
-    spawn(
-        Role.LEARNER,
-        LearnerActor.create(node, roles, participation, peers, logTime::set),
-        roles.learner());
-    spawn(Role.ACCEPTOR, AcceptorActor.create(node, roles, participation, peers), roles.acceptor());
-    spawn(
-        Role.PROPOSER,
-        ProposerActor.create(node, roles, participation, peers, logTime::get),
-        roles.proposer());
-    spawn(Role.GATEWAY, GatewayActor.create(node, roles, participation, peers), roles.gateway());
+    spawn(Role.LEARNER, LearnerActor.create(env, logTime::set), roles.learner());
+    spawn(Role.ACCEPTOR, AcceptorActor.create(env), roles.acceptor());
+    spawn(Role.PROPOSER, ProposerActor.create(env, logTime::get), roles.proposer());
+    spawn(Role.GATEWAY, GatewayActor.create(env), roles.gateway());
     context.spawn(
         Supervision.restarting(FormationActor.create(node, roles, participation)),
         FormationActor.NAME,

@@ -100,7 +100,7 @@ class RollingUpgradeTest {
       assertThat(cluster.ask("n3", new Operation.StaleRead(new Query.Get(new byte[] {1}), 0)))
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
-              refused -> assertThat(refused.detail()).contains("has stopped for good"));
+              refused -> assertThat(refused.detail()).contains("has stopped permanently"));
       write(cluster, "n1", "b");
 
       cluster.stop("n3");

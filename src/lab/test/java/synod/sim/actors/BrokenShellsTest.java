@@ -42,7 +42,7 @@ class BrokenShellsTest {
             "a reply released before the write completes",
             "nothing leaves ahead of the disk",
             20,
-            "RoleActor",
+            "EffectExecutor",
             "    writing.add(persist);",
             "    persist.release().forEach(this::execute); writing.add(persist);"),
         mistake(
@@ -53,7 +53,7 @@ class BrokenShellsTest {
             "RoleActor",
             "if (written.incarnation() == incarnation) {",
             "if (true) {",
-            "if (writes() && failure == null) {",
+            "if (Participation.writesLog(role) && failure == null) {",
             "if (false) {"),
         mistake(
             "an acceptor that votes with an older copy of its disk",

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import synod.node.message.AcceptorMessage;
-import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
@@ -31,26 +30,22 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   private final Acceptor acceptor;
   private final BlockingWork work = new BlockingWork(false);
 
-  /** Returns the supervised actor. An acceptor that cannot trust its log must not vote again. */
-  public static Behavior<AcceptorMessage> create(
-      NodeContext node, LocalRoles roles, Participation participation, Peers peers) {
-    Supplier<RoleHandler<AcceptorMessage>> recover = () -> new AcceptorActor(node, participation);
-    var actor =
-        RoleActor.create(
-            node,
-            roles.lifecycle(Role.ACCEPTOR),
-            participation,
-            peers,
-            AcceptorMessage.class,
-            recover);
+  /**
+   * Returns the supervised actor. It is restarted after a failure, unless it can no longer trust
+   * its log, in which case it must not vote again.
+   */
+  public static Behavior<AcceptorMessage> create(RoleEnvironment env) {
+    Behavior<AcceptorMessage> actor =
+        RoleActor.create(env, Role.ACCEPTOR, AcceptorMessage.class, () -> new AcceptorActor(env));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  AcceptorActor(NodeContext node, Participation participation) {
-    this.node = node;
-    this.participation = participation;
+  /** Recovers the promise and the votes from the log. Runs at every start and restart. */
+  private AcceptorActor(RoleEnvironment env) {
+    this.node = env.node();
+    this.participation = env.participation();
     this.acceptor =
         new Acceptor(
             node.name(),
@@ -58,25 +53,11 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
             node.paxos(),
             node.storage().acceptorLog(),
             node.now());
-    enter();
+    enterEpoch();
     acceptor.setLowSpace(node.status().view().lowSpace());
   }
 
-  /** Enters the current epoch. Returns a prepare that arrived too early and can be handled now. */
-  private Optional<Message.Prepare> enter() {
-    return acceptor.enter(
-        participation.members().configuration(),
-        participation.isVoter() && participation.isDiskConfirmed());
-  }
-
-  @Override
-  public List<Effect> membersChanged(long now) {
-    return work.doOrDefer(
-        BlockingWork.NEVER,
-        () ->
-            enter().map(early -> receive(early.ballot().proposer(), early, now)).orElse(List.of()));
-  }
-
+  /** Answers a prepare or accept request; on a storage thread if the answer needs the log. */
   @Override
   public List<Effect> receive(String from, Message message, long now) {
     return work.doOrDefer(
@@ -108,10 +89,28 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   }
 
   @Override
+  public List<Effect> membersChanged(long now) {
+    return work.doOrDefer(
+        BlockingWork.NEVER,
+        () ->
+            enterEpoch()
+                .map(early -> receive(early.ballot().proposer(), early, now))
+                .orElse(List.of()));
+  }
+
+  /** Enters the current epoch. Returns a prepare that arrived too early and can be handled now. */
+  private Optional<Message.Prepare> enterEpoch() {
+    return acceptor.enter(
+        participation.members().configuration(),
+        participation.isVoter() && participation.isDiskConfirmed());
+  }
+
+  @Override
   public void persisted(long id) {
     acceptor.persisted(id);
   }
 
+  /** Publishes the acceptor's promise and progress in the node's status. */
   @Override
   public void settle() {
     node.status().load().acceptor(acceptor.lastSlot() - acceptor.trimmedBelow() + 1);

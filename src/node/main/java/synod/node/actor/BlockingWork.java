@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import synod.concurrent.Causes;
 import synod.paxos.Effect;
 
 /**
@@ -69,5 +70,14 @@ final class BlockingWork {
       mayBlock = false;
       return effects;
     };
+  }
+
+  /** Unwraps the exception that was thrown on the storage thread. */
+  static RuntimeException cause(Throwable failure) {
+    Throwable thrown = Causes.unwrap(failure);
+    if (thrown instanceof Error error) {
+      throw error;
+    }
+    return (RuntimeException) thrown;
   }
 }

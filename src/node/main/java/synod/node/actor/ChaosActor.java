@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
+import synod.node.message.ChaosMessage.Answer;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
@@ -24,6 +25,7 @@ import synod.paxos.Role;
  * sequence of its own, and the times between its stops are drawn from an exponential distribution.
  */
 public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
+  /** The time has come to stop a role. */
   private record Due(Role role) implements ChaosMessage {}
 
   private final NodeContext node;
@@ -65,30 +67,21 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   }
 
   private Behavior<ChaosMessage> onKill(ChaosMessage.Kill kill) {
-    Role role = kill.role();
-    ChaosMessage.Answer answer;
-    if (roles.get(role).actor() == null) {
-      answer = new ChaosMessage.Answer(false, node.name() + " runs no " + role.label());
-    } else if (!node.status().view().isUp(role)) {
-      answer =
-          new ChaosMessage.Answer(
-              false, "the " + role.label() + " of " + node.name() + " is not up");
-    } else {
-      Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(role);
-      roles.get(role).tell(new RoleMessage.Stop(downtime));
-      answer =
-          new ChaosMessage.Answer(
-              true,
-              "the "
-                  + role.label()
-                  + " of "
-                  + node.name()
-                  + " is stopped for "
-                  + downtime.toMillis()
-                  + " ms");
-    }
-    kill.replyTo().tell(answer);
+    kill.replyTo().tell(kill(kill.role(), kill.downtime()));
     return this;
+  }
+
+  private Answer kill(Role role, Duration requestedDowntime) {
+    String target = "the " + role.label() + " of " + node.name();
+    if (roles.get(role).actor() == null) {
+      return new Answer(false, node.name() + " runs no " + role.label());
+    }
+    if (!node.status().view().isUp(role)) {
+      return new Answer(false, target + " is not up");
+    }
+    Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
+    roles.get(role).tell(new RoleMessage.Stop(downtime));
+    return new Answer(true, target + " is stopped for " + downtime.toMillis() + " ms");
   }
 
   private Behavior<ChaosMessage> onConfigure(ChaosMessage.Configure change) {
@@ -101,22 +94,18 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
             schedule.seed());
     timers.cancelAll();
     schedule.roles().forEach(this::scheduleNext);
-    change
-        .replyTo()
-        .tell(
-            new ChaosMessage.Answer(
-                true,
-                schedule.roles().isEmpty()
-                    ? "chaos is off on " + node.name()
-                    : "chaos stops "
-                        + String.join(
-                            ", ", schedule.roles().stream().map(Role::label).sorted().toList())
-                        + " of "
-                        + node.name()
-                        + " every "
-                        + schedule.meanTimeBetweenFailures().toMillis()
-                        + " ms on average"));
+    change.replyTo().tell(new Answer(true, describeSchedule()));
     return this;
+  }
+
+  private String describeSchedule() {
+    if (schedule.roles().isEmpty()) {
+      return "chaos is off on " + node.name();
+    }
+    String targets =
+        String.join(", ", schedule.roles().stream().map(Role::label).sorted().toList());
+    long mean = schedule.meanTimeBetweenFailures().toMillis();
+    return "chaos stops " + targets + " of " + node.name() + " every " + mean + " ms on average";
   }
 
   private Behavior<ChaosMessage> onDescribe(ChaosMessage.Describe question) {
@@ -125,6 +114,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   }
 
   private Behavior<ChaosMessage> onDue(Due due) {
+    // Drawn even if the role is down, so that the random sequence does not depend on timing.
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
     if (node.status().view().isUp(due.role())) {
@@ -133,6 +123,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     return this;
   }
 
+  /** Schedules the role's next stop, if this node runs the role. */
   private void scheduleNext(Role role) {
     SplittableRandom random = randoms.get(role);
     if (random != null) {

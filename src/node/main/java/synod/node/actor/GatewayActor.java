@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
@@ -22,10 +21,8 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
-import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -44,26 +41,30 @@ import synod.storage.file.StorageFailure;
 public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayActor.class);
 
-  private static final Outcome.Refused LEAVING =
+  private static final Outcome.Refused STOPPING =
       new Outcome.Refused(
           Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
+
+  /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
   private final long incarnation;
+
   private final Gateway gateway;
   private long lastHandle;
 
   /** The senders of open requests, by the core's handle. */
-  private final Map<Long, Asker> askers = new HashMap<>();
+  private final Map<Long, Caller> callers = new HashMap<>();
 
+  /** The effects that the core has produced for the current message. */
   private List<Effect> effects = new ArrayList<>();
 
   /**
    * The actors to notify when no request is in flight. While there are any, new requests are
    * refused.
    */
-  private final List<ActorRef<Done>> leaving = new ArrayList<>();
+  private final List<ActorRef<Done>> awaitingDrain = new ArrayList<>();
 
   /** Replies that are sent together after the current message has been handled. */
   private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
@@ -74,23 +75,19 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   /** The number of writes with an unknown outcome among those replies. */
   private int unknown;
 
-  private record Asker(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
+  private record Caller(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
 
   /**
-   * Returns the supervised actor. The gateway has no durable state; a restart loses the requests in
-   * flight.
+   * Returns the supervised actor. It is restarted after a failure. The gateway has no durable
+   * state, so a restart loses only the requests in flight.
    */
-  public static Behavior<GatewayMessage> create(
-      NodeContext node, LocalRoles roles, Participation participation, Peers peers) {
-    Supplier<RoleHandler<GatewayMessage>> recover = () -> new GatewayActor(node, roles.learner());
-    var actor =
+  public static Behavior<GatewayMessage> create(RoleEnvironment env) {
+    Behavior<GatewayMessage> actor =
         RoleActor.create(
-            node,
-            roles.lifecycle(Role.GATEWAY),
-            participation,
-            peers,
+            env,
+            Role.GATEWAY,
             GatewayMessage.class,
-            recover);
+            () -> new GatewayActor(env.node(), env.roles().learner()));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
@@ -134,30 +131,29 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     } else if (message instanceof GatewayMessage.ResultsLost) {
       gateway.resultsLost();
     } else if (message instanceof GatewayMessage.Drain drain) {
-      leaving.add(drain.replyTo());
-
+      awaitingDrain.add(drain.replyTo());
     } else {
       return RoleHandler.super.onMessage(message, now);
     }
     return takeEffects();
   }
 
-  private void request(ActorRef<GatewayMessage.Replies> asker, List<Request> requests, long now) {
+  private void request(ActorRef<GatewayMessage.Replies> caller, List<Request> requests, long now) {
     gateway.overQuota(node.status().overQuota());
     Optional<String> stopped = stoppedLearner();
 
-    long longest = node.config().timing().requestTimeoutMax().toMillis();
+    long maxTimeout = node.config().timing().requestTimeoutMax().toMillis();
     for (Request asked : requests) {
-      Request request = asked.within(Math.min(asked.timeoutMillis(), longest));
+      Request request = asked.within(Math.min(asked.timeoutMillis(), maxTimeout));
       if (stopped.isPresent()) {
         reply(
-            asker,
+            caller,
             new Reply(
                 request.id(), new Outcome.Refused(Outcome.Reason.UNAVAILABLE, stopped.get())));
-      } else if (!leaving.isEmpty()) {
-        reply(asker, new Reply(request.id(), LEAVING));
+      } else if (!awaitingDrain.isEmpty()) {
+        reply(caller, new Reply(request.id(), STOPPING));
       } else {
-        askers.put(++lastHandle, new Asker(asker, request.id()));
+        callers.put(++lastHandle, new Caller(caller, request.id()));
         gateway.request(lastHandle, request, now);
       }
     }
@@ -172,7 +168,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     if (learner == null) {
       return Optional.empty();
     } else if (learner.state() == NodeStatus.RoleState.FAILED) {
-      return Optional.of("the learner of this node has stopped for good: " + learner.detail());
+      return Optional.of("the learner of this node has stopped permanently: " + learner.detail());
     }
     return learner.lacksStorage()
         ? Optional.of("the learner of this node has to wait: " + learner.detail())
@@ -201,6 +197,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     return gateway.wakeUpAt();
   }
 
+  /** Sends the batched replies, and publishes the counts of unserved and open requests. */
   @Override
   public void settle() {
     if (unknown > 0 || !refused.isEmpty()) {
@@ -209,11 +206,11 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       refused.clear();
       unknown = 0;
     }
-    replies.forEach((asker, grouped) -> asker.tell(new GatewayMessage.Replies(grouped)));
+    replies.forEach((caller, grouped) -> caller.tell(new GatewayMessage.Replies(grouped)));
     replies.clear();
     node.status().load().gateway(gateway.inFlight(), gateway.waiting());
-    if (!leaving.isEmpty() && gateway.inFlight() == 0) {
-      leaving.forEach(asker -> asker.tell(Done.done()));
+    if (!awaitingDrain.isEmpty() && gateway.inFlight() == 0) {
+      awaitingDrain.forEach(caller -> caller.tell(Done.done()));
     }
   }
 
@@ -242,8 +239,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
 
   @Override
   public void reply(long handle, Outcome outcome) {
-    Asker asker = askers.remove(handle);
-    reply(asker.replyTo(), new Reply(asker.id(), outcome));
+    Caller caller = callers.remove(handle);
+    reply(caller.replyTo(), new Reply(caller.id(), outcome));
   }
 
   @Override

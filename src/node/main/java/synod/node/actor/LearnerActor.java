@@ -20,7 +20,7 @@ import synod.node.message.ProposerMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
@@ -79,25 +79,18 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private final BlockingWork work = new BlockingWork(true);
 
   /**
-   * Returns the supervised actor. A damaged replica must not serve, and a restart would not repair
-   * it.
+   * Returns the supervised actor. It is restarted after a failure, unless its replica is damaged:
+   * that replica must not serve, and a restart would not repair it.
+   *
+   * @param logTime receives the replica's log time whenever it advances
    */
-  public static Behavior<LearnerMessage> create(
-      NodeContext node,
-      LocalRoles roles,
-      Participation participation,
-      Peers peers,
-      Consumer<LogTime> logTime) {
-    Supplier<RoleHandler<LearnerMessage>> recover =
-        () -> new LearnerActor(node, roles, participation, logTime);
-    var actor =
+  public static Behavior<LearnerMessage> create(RoleEnvironment env, Consumer<LogTime> logTime) {
+    Behavior<LearnerMessage> actor =
         RoleActor.create(
-            node,
-            roles.lifecycle(Role.LEARNER),
-            participation,
-            peers,
+            env,
+            Role.LEARNER,
             LearnerMessage.class,
-            recover);
+            () -> new LearnerActor(env.node(), env.roles(), env.participation(), logTime));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
@@ -129,21 +122,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       roles.proposer().tell(new ProposerMessage.LearnerWentBack());
     }
     roles.gateway().tell(new GatewayMessage.LearnerResumed());
-    work.runOrDefer(BlockingWork.ALWAYS, this::makeStateAvailable);
+    work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.makeStateAvailable(machine));
   }
 
-  /**
-   * Takes a snapshot if the log since the last one is trimmed. Other nodes may need state that only
-   * this node holds, in the worst case to reach its epoch, and no further entry may arrive to
-   * trigger a snapshot.
-   */
-  private void makeStateAvailable() {
-    long newest = snapshots.newest().map(Snapshot::slot).orElse(0L);
-    if (machine.applied() > newest && machine.log(newest + 1, 1).isEmpty()) {
-      snapshotting.take(null);
-    }
-  }
-
+  /** Opens the state machine and creates a core that continues after its last slot. */
   private void begin() {
     machine = open();
     logTime.accept(LogTime.of(machine, node.now()));
@@ -192,7 +174,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
         message instanceof Message.FetchChosen
             || message instanceof Message.FetchSnapshot
             || message instanceof Message.SnapshotOffer;
-    return work.doOrDefer(() -> readsDisk, () -> carryOut(learner.receive(from, message, now)));
+    return work.doOrDefer(() -> readsDisk, () -> execute(learner.receive(from, message, now)));
   }
 
   @Override
@@ -205,7 +187,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    *
    * @return the remaining effects
    */
-  private List<Effect> carryOut(List<Effect> effects) {
+  private List<Effect> execute(List<Effect> effects) {
     List<Effect> others = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       if (effect instanceof Effect.Apply values) {
@@ -238,15 +220,15 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     } else if (message instanceof LearnerMessage.Scrub scrub) {
       work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
     } else if (message instanceof LearnerMessage.TakeSnapshot take) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()::tell));
     } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
       work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
     } else if (message instanceof LearnerMessage.SnapshotTaken taken) {
       return work.doOrDefer(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
     } else if (message instanceof LearnerMessage.SnapshotKept kept) {
-      return carryOut(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
+      return execute(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
     } else if (message instanceof LearnerMessage.SnapshotVerified verified) {
-      return work.doOrDefer(BlockingWork.ALWAYS, () -> put(verified.snapshot(), now));
+      return work.doOrDefer(BlockingWork.ALWAYS, () -> install(verified.snapshot(), now));
     } else if (message instanceof LearnerMessage.SnapshotUnusable unusable) {
       return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), now);
     } else {
@@ -264,9 +246,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     }
   }
 
+  /** Applies chosen values, then passes the results and any answerable reads to the gateway. */
   private List<Effect> apply(Effect.Apply values) {
     int version = machine.version();
-    List<AppliedCommand> ours = applied(values);
+    List<AppliedCommand> ours = applyToMachine(values);
     if (machine.version() > version) {
       // The version that this node reports must not go back after a crash.
       work.runOrDefer(BlockingWork.ALWAYS, () -> node.storage().state().flush());
@@ -291,7 +274,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     work.runOrDefer(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
     long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
     if (snapshotting.isDue(bytes)) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(null));
+      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take());
     } else if (machine.wantsWrite()) {
       work.runOrDefer(BlockingWork.ALWAYS, machine::write);
     }
@@ -319,22 +302,12 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     List<String> before = participation.members().nodesWith(Role.LEARNER);
     enterEpoch();
     if (!before.containsAll(participation.members().nodesWith(Role.LEARNER))) {
-      prepareForNewNode();
+      snapshotting.prepareForNewNode(machine);
     }
-    return carryOut(learner.enter(participation.members().configuration(), node.now()));
+    return execute(learner.enter(participation.members().configuration(), node.now()));
   }
 
-  /**
-   * If the log is trimmed, a new node starts from a snapshot. A fresh snapshot spares it the
-   * entries since the previous one, which take longer to apply than a snapshot takes to copy.
-   */
-  private void prepareForNewNode() {
-    if (machine.log(1, 1).isEmpty() && !snapshots.isTaking()) {
-      snapshotting.take(null);
-    }
-  }
-
-  private List<AppliedCommand> applied(Effect.Apply values) {
+  private List<AppliedCommand> applyToMachine(Effect.Apply values) {
     try {
       return machine.apply(values.firstSlot(), values.values(), node.name()::equals, RESULT_BYTES);
     } catch (CodecException e) {
@@ -364,7 +337,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     return learner.checkpointed(snapshot);
   }
 
-  private List<Effect> put(Snapshot snapshot, long now) {
+  /** Replaces the replica with a verified snapshot, unless it is no longer needed. */
+  private List<Effect> install(Snapshot snapshot, long now) {
     if (!learner.isFetching(snapshot)) {
       return List.of(); // it was verified for an earlier incarnation
     }
@@ -377,7 +351,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     settle();
     roles.gateway().tell(new GatewayMessage.ResultsLost());
     reads.answerReached(machine);
-    makeStateAvailable();
+    snapshotting.makeStateAvailable(machine);
     return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));
   }
 
@@ -396,7 +370,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   @Override
   public List<Effect> tick(long now) {
-    return carryOut(learner.tick(now));
+    return execute(learner.tick(now));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package synod.node.actor;
 
-import akka.actor.typed.ActorRef;
 import java.util.function.Consumer;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
@@ -9,6 +8,7 @@ import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
 import synod.paxos.Snapshot;
 import synod.storage.snapshot.SnapshotStore;
+import synod.store.KvStateMachine;
 
 /**
  * Takes the learner's snapshots, and stores and verifies the snapshots that it fetches. The work
@@ -34,13 +34,13 @@ final class LearnerSnapshots {
     return store.isDue(bytes);
   }
 
-  /**
-   * Takes a snapshot. Blocks until the state is durable.
-   *
-   * @param asker receives the result; may be null
-   */
-  void take(ActorRef<LearnerMessage.SnapshotReply> asker) {
-    Consumer<LearnerMessage.SnapshotReply> answer = asker == null ? reply -> {} : asker::tell;
+  /** Takes a snapshot. Blocks until the state is durable. */
+  void take() {
+    take(reply -> {});
+  }
+
+  /** Like {@link #take()}, and reports the result. */
+  void take(Consumer<LearnerMessage.SnapshotReply> answer) {
     store.take(
         snapshot -> {
           learner.tell(new LearnerMessage.SnapshotTaken(snapshot));
@@ -62,7 +62,29 @@ final class LearnerSnapshots {
       store.dropDeleted();
     }
     if (!store.isTaking()) {
-      take(null);
+      take();
+    }
+  }
+
+  /**
+   * Takes a snapshot if the log since the last one is trimmed. Other nodes may need state that only
+   * this node holds, in the worst case to reach its epoch, and no further entry may arrive to
+   * trigger a snapshot.
+   */
+  void makeStateAvailable(KvStateMachine machine) {
+    long newest = store.newest().map(Snapshot::slot).orElse(0L);
+    if (machine.applied() > newest && machine.log(newest + 1, 1).isEmpty()) {
+      take();
+    }
+  }
+
+  /**
+   * If the log is trimmed, a new node starts from a snapshot. A fresh snapshot spares it the
+   * entries since the previous one, which take longer to apply than a snapshot takes to copy.
+   */
+  void prepareForNewNode(KvStateMachine machine) {
+    if (machine.log(1, 1).isEmpty() && !store.isTaking()) {
+      take();
     }
   }
 

@@ -14,10 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.message.ProposerMessage;
-import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
@@ -39,41 +37,38 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
 
   private final NodeContext node;
   private final Proposer proposer;
-  private boolean led;
+
+  /** Whether the node's status shows this proposer as the leader. */
+  private boolean wasLeading;
 
   /** The actors to notify when the leadership transfer has succeeded or failed. */
-  private final List<ActorRef<Done>> leaving = new ArrayList<>();
+  private final List<ActorRef<Done>> awaitingHandOver = new ArrayList<>();
 
-  /** Returns the supervised actor. A proposer that cannot record its round could reuse a ballot. */
-  public static Behavior<ProposerMessage> create(
-      NodeContext node,
-      LocalRoles roles,
-      Participation participation,
-      Peers peers,
-      Supplier<LogTime> logTime) {
-    Supplier<RoleHandler<ProposerMessage>> recover =
-        () -> new ProposerActor(node, participation, logTime);
-    var actor =
+  /**
+   * Returns the supervised actor. It is restarted after a failure, unless it can no longer record
+   * its round, in which case it could reuse a ballot.
+   *
+   * @param logTime the log time at this node's replica, from which the timestamps of new entries
+   *     continue
+   */
+  public static Behavior<ProposerMessage> create(RoleEnvironment env, Supplier<LogTime> logTime) {
+    Behavior<ProposerMessage> actor =
         RoleActor.create(
-            node,
-            roles.lifecycle(Role.PROPOSER),
-            participation,
-            peers,
-            ProposerMessage.class,
-            recover);
+            env, Role.PROPOSER, ProposerMessage.class, () -> new ProposerActor(env, logTime));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  ProposerActor(NodeContext node, Participation participation, Supplier<LogTime> logTime) {
-    this.node = node;
+  /** Recovers the last round from the log. Runs at every start and restart. */
+  private ProposerActor(RoleEnvironment env, Supplier<LogTime> logTime) {
+    this.node = env.node();
     this.proposer =
         new Proposer(
             node.name(),
             node.incarnation(),
             node.storage().round(),
-            participation.members().configuration(),
+            env.participation().members().configuration(),
             node.paxos(),
             () -> new LogClock(() -> logTime.get().millis(), node::now)::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
@@ -109,7 +104,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   @Override
   public List<Effect> onMessage(ProposerMessage message, long now) {
     if (message instanceof ProposerMessage.HandOver handOver) {
-      leaving.add(handOver.replyTo());
+      awaitingHandOver.add(handOver.replyTo());
       return proposer.handOver(now);
     } else if (message instanceof ProposerMessage.LearnerWentBack) {
       throw new IntendedRestart("the learner has lost its latest commits");
@@ -145,16 +140,17 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     proposer.persisted(id);
   }
 
+  /** Publishes the proposer's load and leadership in the node's status. */
   @Override
   public void settle() {
     if (!proposer.isHandingOver()) {
-      answerLeaving();
+      finishHandOver();
     }
     node.status().load().proposer(proposer.submissionsQueued(), proposer.slotsInFlight());
     boolean leads = proposer.phase() == Proposer.Phase.LEADING;
-    if (leads != led || proposer.leader().isAbove(node.status().view().leader())) {
-      boolean isElected = leads && !led;
-      led = leads;
+    if (leads != wasLeading || proposer.leader().isAbove(node.status().view().leader())) {
+      boolean isElected = leads && !wasLeading;
+      wasLeading = leads;
       if (!leads) {
         node.status().load().contacts(Map.of());
       }
@@ -162,14 +158,14 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     }
   }
 
-  private void answerLeaving() {
-    leaving.forEach(asker -> asker.tell(Done.done()));
-    leaving.clear();
+  private void finishHandOver() {
+    awaitingHandOver.forEach(caller -> caller.tell(Done.done()));
+    awaitingHandOver.clear();
   }
 
   @Override
   public void close() {
-    answerLeaving();
+    finishHandOver();
     node.status().load().proposer(0, 0);
     node.status().load().contacts(Map.of());
     node.status().update(view -> view.withProposer(view.leader(), false, false));

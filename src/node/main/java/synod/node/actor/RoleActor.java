@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
-import synod.concurrent.Causes;
 import synod.node.message.Envelope;
 import synod.node.message.Fragment;
 import synod.node.message.GatewayMessage;
@@ -28,14 +27,12 @@ import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
 import synod.node.runtime.Reassembler;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleLifecycle;
-import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
-import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
@@ -43,8 +40,8 @@ import synod.storage.file.TransientStorageFailure;
  * The restart and persistence logic shared by {@link ProposerActor}, {@link AcceptorActor}, {@link
  * LearnerActor} and {@link GatewayActor}.
  *
- * <p>Effects that depend on a write are executed only after the write is durable, and only by the
- * incarnation that issued it. Work that may block on the disk runs on a storage thread while later
+ * <p>The actor passes each message to the role's {@link RoleHandler}, and the resulting effects to
+ * an {@link EffectExecutor}. Work that may block on the disk runs on a storage thread while later
  * messages wait.
  *
  * <p>A stopped role loses every message that arrives during its downtime. It then waits for all
@@ -107,11 +104,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     FLUSH
   }
 
+  private final RoleEnvironment env;
   private final NodeContext node;
   private final Role role;
   private final RoleLifecycle lifecycle;
-  private final Participation participation;
-  private final Peers peers;
   private final Class<M> protocol;
   private final Supplier<RoleHandler<M>> factory;
   private final TimerScheduler<Object> timers;
@@ -122,9 +118,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
 
   private Stage stage;
   private RoleHandler<M> handler;
-
-  /** Writes in flight, with the effects that they release. */
-  private final Deque<Effect.Persist> writing = new ArrayDeque<>();
+  private EffectExecutor effects;
 
   /** Messages that arrived while {@link Stage#BLOCKING}, in order. */
   private final Deque<Object> waiting = new ArrayDeque<>();
@@ -135,18 +129,15 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private RoleActor(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
-      NodeContext node,
-      RoleLifecycle lifecycle,
-      Participation participation,
-      Peers peers,
+      RoleEnvironment env,
+      Role role,
       Class<M> protocol,
       Supplier<RoleHandler<M>> factory) {
     super(context);
-    this.node = node;
-    this.role = lifecycle.role();
-    this.lifecycle = lifecycle;
-    this.participation = participation;
-    this.peers = peers;
+    this.env = env;
+    this.node = env.node();
+    this.role = role;
+    this.lifecycle = env.roles().lifecycle(role);
     this.protocol = protocol;
     this.factory = factory;
     this.timers = timers;
@@ -171,25 +162,11 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
    * @param factory creates each incarnation's handler from the durable state; may block
    */
   static <M> Behavior<M> create(
-      NodeContext node,
-      RoleLifecycle lifecycle,
-      Participation participation,
-      Peers peers,
-      Class<M> protocol,
-      Supplier<RoleHandler<M>> factory) {
+      RoleEnvironment env, Role role, Class<M> protocol, Supplier<RoleHandler<M>> factory) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
-                    timers ->
-                        new RoleActor<>(
-                            context,
-                            timers,
-                            node,
-                            lifecycle,
-                            participation,
-                            peers,
-                            protocol,
-                            factory)))
+                    timers -> new RoleActor<>(context, timers, env, role, protocol, factory)))
         .narrow();
   }
 
@@ -205,14 +182,14 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private Behavior<Object> onEnd() {
     if (stage == Stage.BLOCKING) {
       RoleHandler<M> working = handler;
-      lifecycle.blocks(
-          lifecycle.lastBlocking().whenComplete((effects, failure) -> working.close()));
+      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> working.close()));
     } else if (handler != null) {
       handler.close();
     }
     return this;
   }
 
+  /** Dispatches by stage, and records each failure before the supervisor handles it. */
   private Behavior<Object> onAny(Object message) {
     try {
       if (message instanceof RoleMessage.StorageLost lost) {
@@ -220,7 +197,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
       } else if (message instanceof RoleMessage.Stop stop && stage != Stage.DOWN) {
         lifecycle.stopped(stop.downtime());
         throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
-      } else if (message instanceof RoleMessage.Settled && isBarred()) {
+      } else if (message instanceof RoleMessage.Settled && env.participation().isBarred(role)) {
         bar();
       } else if (stage == Stage.UP) {
         onUp(message);
@@ -230,9 +207,9 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
         onDown(message);
       }
       return this;
-    } catch (InvariantViolation | StorageFailure breach) {
-      lifecycle.failedPermanently(String.valueOf(breach.getMessage()));
-      throw breach;
+    } catch (InvariantViolation | StorageFailure fatal) {
+      lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
+      throw fatal;
     } catch (TransientStorageFailure shortage) {
       lifecycle.failed(shortage, STORAGE_RETRY);
       throw shortage;
@@ -276,22 +253,12 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     stage = Stage.FORGOTTEN;
   }
 
-  /** Whether this role must not participate because the node has lost its data. */
-  private boolean isBarred() {
-    return participation.isDiskLost()
-        || (writes() && participation.standing().standing() == Standing.FORGOTTEN);
-  }
-
-  private boolean isSettled() {
-    return participation.standing().standing().isSettled()
-        && !(writes() && participation.isVoter() && !participation.isDiskConfirmed());
-  }
-
+  /** Starts recovery as soon as the role may participate. */
   private void begin() {
     lifecycle.recovering();
-    if (isBarred()) {
+    if (env.participation().isBarred(role)) {
       stage = Stage.FORGOTTEN;
-    } else if (!isSettled()) {
+    } else if (!env.participation().isSettled(role)) {
       stage = Stage.UNSETTLED;
     } else {
       stage = Stage.RECOVERING;
@@ -301,7 +268,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
           .whenComplete(
               (done, failure) -> {
                 Runnable recovered = () -> self.tell(new Recovered(incarnation, failure));
-                if (writes() && failure == null) {
+                if (Participation.writesLog(role) && failure == null) {
                   node.storage().barrier(recovered);
                 } else {
                   // There is no write to wait for, and a barrier after a failed write never
@@ -312,15 +279,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     }
   }
 
-  /** Whether this role writes to the acceptor's log, on which votes and ballots depend. */
-  private boolean writes() {
-    return role == Role.ACCEPTOR || role == Role.PROPOSER;
-  }
-
   private void create(Throwable earlierFailure) {
     lifecycle.blockingEnded();
     if (earlierFailure != null) {
-      throw cause(earlierFailure);
+      throw BlockingWork.cause(earlierFailure);
     }
     block(factory, (created, failure) -> new Created(incarnation, created, failure));
   }
@@ -328,16 +290,18 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private void resume(Created created) {
     lifecycle.blockingEnded();
     if (created.failure() != null) {
-      throw cause(created.failure());
+      throw BlockingWork.cause(created.failure());
     }
     @SuppressWarnings("unchecked") // It comes from this actor's own factory.
     RoleHandler<M> recovered = (RoleHandler<M>) created.handler();
     handler = recovered;
+    var self = getContext().getSelf();
+    effects = new EffectExecutor(env, role, handler, id -> self.tell(new Written(incarnation, id)));
     stage = Stage.UP;
     lifecycle.resumed(incarnation);
     handler.resumed();
     // Membership changes announced since the handler was created were dropped.
-    execute(handler.membersChanged(node.now()));
+    effects.execute(handler.membersChanged(node.now()));
     settle();
   }
 
@@ -355,34 +319,34 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private void onUp(Object message) {
     long now = node.now();
     if (message instanceof Envelope envelope) {
-      if (peers.admits(envelope)) {
-        execute(handler.receive(envelope.from(), envelope.message(), now));
+      if (env.peers().admits(envelope)) {
+        effects.execute(handler.receive(envelope.from(), envelope.message(), now));
       }
     } else if (message instanceof RoleMessage.FromHere here) {
-      execute(handler.receive(node.name(), here.message(), now));
+      effects.execute(handler.receive(node.name(), here.message(), now));
     } else if (message instanceof RoleMessage.FromPeer sent) {
-      execute(handler.receive(sent.peer(), sent.message(), now));
+      effects.execute(handler.receive(sent.peer(), sent.message(), now));
     } else if (message instanceof Written written) {
       if (written.incarnation() == incarnation) {
-        release(written.id());
+        effects.release(written.id());
       }
     } else if (message == Signal.FLUSH) {
       flushQueued = false;
-      execute(handler.flush(now));
+      effects.execute(handler.flush(now));
     } else if (message == Signal.WAKE_UP) {
       wakeUpAt = Long.MAX_VALUE;
       if (handler.wakeUpAt() <= now) {
-        execute(handler.tick(now));
+        effects.execute(handler.tick(now));
       }
     } else if (message instanceof Fragment part) {
       reassembler.add(part).ifPresent(this::onAny);
       return;
     } else if (message instanceof RoleMessage.Settled) {
-      execute(handler.membersChanged(now));
+      effects.execute(handler.membersChanged(now));
     } else if (!(message instanceof DowntimeOver
         || message instanceof Recovered
         || message instanceof RoleMessage.Stop)) {
-      execute(handler.onMessage(protocol.cast(message), now));
+      effects.execute(handler.onMessage(protocol.cast(message), now));
     }
     settle();
   }
@@ -395,9 +359,9 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     lifecycle.blockingEnded();
     stage = Stage.UP;
     if (ended.failure() != null) {
-      throw cause(ended.failure());
+      throw BlockingWork.cause(ended.failure());
     }
-    execute(ended.effects());
+    effects.execute(ended.effects());
     while (!waiting.isEmpty()) {
       onUp(waiting.remove());
     }
@@ -406,15 +370,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     }
   }
 
-  /** Unwraps the exception that was thrown on the storage thread. */
-  private static RuntimeException cause(Throwable failure) {
-    Throwable thrown = Causes.unwrap(failure);
-    if (thrown instanceof Error error) {
-      throw error;
-    }
-    return (RuntimeException) thrown;
-  }
-
+  /** Schedules what the handler wants next: a flush, a timeout, or blocking work. */
   private void settle() {
     if (!waiting.isEmpty()) {
       return; // so that the blocking work of all waiting messages runs as one batch
@@ -436,52 +392,6 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     if (blocking != null) {
       stage = Stage.BLOCKING;
       block(blocking, Unblocked::new);
-    }
-  }
-
-  private void execute(List<Effect> effects) {
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Released now) {
-        execute(now);
-      } else if (effect instanceof Effect.Persist persist) {
-        persist(persist);
-      } else {
-        throw new IllegalStateException(
-            "the handler didn't carry out " + effect.getClass().getSimpleName());
-      }
-    }
-  }
-
-  private void execute(Effect.Released effect) {
-    if (effect instanceof Effect.Send send) {
-      peers.send(send.node(), send.role(), send.message());
-    } else if (effect instanceof Effect.Publish publish) {
-      node.events().publish(new NodeEvent.Protocol(node.name(), role, publish.event()));
-    }
-  }
-
-  private void persist(Effect.Persist persist) {
-    if (persist.records().isEmpty() && writing.isEmpty()) {
-      // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
-      // ended before it started.
-      handler.persisted(persist.id());
-      persist.release().forEach(this::execute);
-      return;
-    }
-    writing.add(persist);
-    var self = getContext().getSelf();
-    Runnable completion = () -> self.tell(new Written(incarnation, persist.id()));
-    if (persist.records().isEmpty()) {
-      node.storage().barrier(completion);
-    } else {
-      node.storage().write(persist.records(), completion);
-    }
-  }
-
-  private void release(long upTo) {
-    handler.persisted(upTo);
-    while (!writing.isEmpty() && writing.peek().id() <= upTo) {
-      writing.remove().release().forEach(this::execute);
     }
   }
 }

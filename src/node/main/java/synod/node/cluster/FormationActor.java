@@ -1,7 +1,6 @@
 package synod.node.cluster;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
@@ -16,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.node.config.ClusterId;
 import synod.node.config.Members;
 import synod.node.message.CborSerializable;
@@ -23,7 +24,7 @@ import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.PeerActors;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.DiskHistory;
@@ -42,6 +43,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   /** The name of this actor below the guardian. */
   public static final String NAME = "formation";
 
+  private static final Logger LOG = LoggerFactory.getLogger(FormationActor.class);
+
   private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
 
   /** The poll interval once this node votes, while other nodes lack the latest mark on its disk. */
@@ -54,17 +57,14 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   /**
    * @param nonce returned with the answer, so that answers to an earlier process don't count
-   * @param clusterId null while the sender knows none, and from a program that keeps no marks
+   * @param clusterId null while the sender does not know its cluster
    * @param disks the marks on acceptors' disks that the sender knows
    */
   public record Ask(
       String fingerprint, String from, long nonce, String clusterId, Map<String, DiskHistory> disks)
       implements Command, CborSerializable {}
 
-  /**
-   * @param restoredFrom null from a program that can't restore
-   * @param disks as in {@link Ask}; null from a program that keeps none
-   */
+  /** The answer to an {@link Ask}: the sender's {@link Formation.Report} and its known marks. */
   public record Answer(
       String fingerprint,
       String from,
@@ -75,7 +75,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       Map<String, DiskHistory> disks)
       implements Command, CborSerializable {
     private Formation.Report report() {
-      return new Formation.Report(standing, clusterId, restoredFrom == null ? "" : restoredFrom);
+      return new Formation.Report(standing, clusterId, restoredFrom);
     }
   }
 
@@ -95,6 +95,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private final LocalRoles roles;
   private final Participation participation;
   private final TimerScheduler<Command> timers;
+  private final PeerActors peers;
   private final Formation formation;
   private final long nonce;
   private final Runnable stopListening;
@@ -119,6 +120,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     this.roles = roles;
     this.participation = participation;
     this.timers = timers;
+    this.peers =
+        new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
     ActorRef<Command> self = context.getSelf();
     this.stopListening =
         node.events()
@@ -128,7 +131,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
                     self.tell(Internal.MEMBERS_CHANGED);
                   }
                 });
-    lookAtMembers();
+    loadMembers();
     this.formation = new Formation(node.name(), founders(), participation.standing());
     this.nonce = node.randomPositive();
     participation.standing(formation.self());
@@ -175,7 +178,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   /** Each disk has marks of its own, even if it replaces another disk under the same node name. */
-  private void lookAtMembers() {
+  private void loadMembers() {
     members = participation.members();
     marks =
         new DiskMarks(
@@ -188,13 +191,14 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private Behavior<Command> onMembersChanged() {
-    lookAtMembers();
+    loadMembers();
     proceed();
     return this;
   }
 
   private Behavior<Command> onAsk(Ask question) {
-    if (question.fingerprint().equals(node.config().fingerprint()) && isKnown(question.from())) {
+    if (question.fingerprint().equals(node.config().fingerprint())
+        && participation.members().known(question.from()).isPresent()) {
       List<DurableRecord> news =
           isOfThisCluster(question.clusterId()) ? marks.heard(question.disks()) : List.of();
       if (news.isEmpty()) {
@@ -204,28 +208,26 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       }
       proceed();
     } else {
-      getContext()
-          .getLog()
-          .warn(
-              "{} asks for the cluster, but is configured otherwise (fingerprint {}): it takes no part until it has the same cluster name, acceptors, quorums and message format",
-              question.from(),
-              question.fingerprint());
+      LOG.warn(
+          "{} asks for the cluster, but has a different configuration (fingerprint {}): it cannot join until it has the same cluster name, acceptors, quorums and message format",
+          question.from(),
+          question.fingerprint());
     }
     return this;
   }
 
   private void answer(Ask question) {
     Formation.Report self = formation.self();
-    peer(question.from())
-        .tell(
-            new Answer(
-                question.fingerprint(),
-                node.name(),
-                question.nonce(),
-                marks.isSetBack() ? Standing.FORGOTTEN : self.standing(),
-                self.clusterId(),
-                self.restoredFrom(),
-                marks.histories()));
+    peers.send(
+        question.from(),
+        new Answer(
+            question.fingerprint(),
+            node.name(),
+            question.nonce(),
+            marks.isSetBack() ? Standing.FORGOTTEN : self.standing(),
+            self.clusterId(),
+            self.restoredFrom(),
+            marks.histories()));
   }
 
   private Behavior<Command> onAnswer(Answer answer) {
@@ -249,7 +251,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     proceed();
     boolean isDecided = isDecided();
     if (!isDecided && ++rounds % ROUNDS_UNTIL_NOTICE == 0) {
-      notice();
+      logWaiting();
     }
     if (!isDecided || (isVoter() && !marks.isKnownToAll())) {
       ask();
@@ -258,14 +260,14 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return this;
   }
 
-  private void notice() {
+  private void logWaiting() {
     if (isVoter()) {
       String reason =
           "waits to hear from more of the other acceptors whether this is the latest state of its disk";
       roles.votingDelayed(reason);
-      getContext().getLog().info("this acceptor {}", reason);
+      LOG.info("this acceptor {}", reason);
     } else {
-      getContext().getLog().info("the cluster has not formed: {}", formation.waitingFor());
+      LOG.info("the cluster has not formed: {}", formation.waitingFor());
     }
   }
 
@@ -290,23 +292,26 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
             marks.histories());
     members.quorums().acceptors().stream()
         .filter(acceptor -> !acceptor.equals(node.name()))
-        .forEach(acceptor -> peer(acceptor).tell(question));
+        .forEach(acceptor -> peers.send(acceptor, question));
   }
 
+  /** Advances this node's standing as far as the answers allow, and notifies the roles. */
   private void proceed() {
     if (members != participation.members()) {
-      lookAtMembers();
+      loadMembers();
     }
     for (var step = next(); step.isPresent() && !participation.isDiskLost(); step = next()) {
       if (step.get().standing() == Standing.FORGOTTEN) {
-        String loss = loss(step.get().clusterId());
+        DiskLoss loss = new DiskLoss(node.config(), step.get().clusterId(), marks.isSetBack());
         if (!node.config().learnsAfterDiskLoss()) {
-          refuse(loss);
+          // Takes the node out of service without changing its stored standing.
+          participation.diskLost(loss.withAdvice());
+          roles.tellAll(new RoleMessage.Settled());
           return;
         }
-        getContext()
-            .getLog()
-            .warn("{}. It goes on as a learner, without a vote until its disk is admitted", loss);
+        LOG.warn(
+            "{}. It continues as a learner, without a vote until its disk is admitted",
+            loss.description());
       }
       node.storage().advance(step.get());
       formation.advanced(step.get());
@@ -337,30 +342,6 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private Formation.Report as(Standing standing) {
     Formation.Report self = formation.self();
     return new Formation.Report(standing, self.clusterId(), self.restoredFrom());
-  }
-
-  private String loss(String clusterId) {
-    return "the data directory "
-        + node.config().dataDirectory()
-        + (marks.isSetBack()
-            ? " is an older copy of itself: other acceptors have seen a later state, with promises"
-                + " and votes that are missing here"
-            : " is empty, but the cluster has formed (id "
-                + clusterId
-                + "): this acceptor has lost its data");
-  }
-
-  /** Takes the node out of service without changing its stored standing. */
-  private void refuse(String loss) {
-    participation.diskLost(
-        loss
-            + ". Put "
-            + (marks.isSetBack() ? "the latest directory" : "its directory")
-            + " back, or let it go on as a learner, with synod.storage.after-disk-loss = learn, and"
-            + " have its disk admitted by \"synod member replace "
-            + node.name()
-            + "\"");
-    roles.tellAll(new RoleMessage.Settled());
   }
 
   // Marks on this acceptor's disk
@@ -399,15 +380,5 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     }
     proceed();
     return this;
-  }
-
-  private boolean isKnown(String name) {
-    return participation.members().known(name).isPresent();
-  }
-
-  private ActorRef<CborSerializable> peer(String name) {
-    return ActorRefResolver.get(getContext().getSystem())
-        .resolveActorRef(
-            Peers.path(node.config(), participation.members().known(name).orElseThrow(), NAME));
   }
 }

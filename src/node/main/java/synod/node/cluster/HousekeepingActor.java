@@ -1,7 +1,6 @@
 package synod.node.cluster;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
@@ -12,8 +11,6 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedSet;
 import java.util.function.Supplier;
 import synod.model.AccessControl;
 import synod.model.Command;
@@ -23,44 +20,44 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
-import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
+import synod.node.runtime.PeerActors;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
 import synod.paxos.Role;
-import synod.storage.file.DiskUse;
-import synod.storage.rocksdb.StateStorage;
 
 /**
- * Performs cluster maintenance through commands in the log: every node reports its replica's state
- * for the others to compare; the leader's node raises the format version when all nodes have
- * announced a higher one, compacts the history when it has grown too long, and advances the log's
- * time while there are leases but no writes. Outside the log, a node whose disk quota is exhausted
- * notifies all other nodes, so that their gateways refuse puts, and all nodes reclaim disk space.
- * Lost messages are retried; all actions are idempotent.
+ * Performs periodic maintenance. Lost messages are retried, and all actions are idempotent.
+ *
+ * <ul>
+ *   <li>Every node verifies its stored records, and reports its replica's state through the log for
+ *       the other nodes to compare.
+ *   <li>The leader's node raises the format version ({@link VersionPoll}), compacts the history
+ *       ({@link SpaceMaintenance}), and advances the log's time while there are leases but no
+ *       writes.
+ *   <li>A node that exceeds its disk quota notifies all other nodes, so that their gateways refuse
+ *       puts and all nodes reclaim disk space.
+ *   <li>Nodes with a gateway inform nodes without one whether users are enabled.
+ * </ul>
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
   public static final String NAME = "housekeeping";
 
   /** The interval between checks for work. */
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Steps of the scrub in an interval; together they read about 1 MiB. */
   private static final int SCRUB_STEPS = 8;
 
   /** A command that isn't answered after this long may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  /** How long a node's report that it is over its quota stays valid. */
-  private static final Duration QUOTA_REMEMBERED = INTERVAL.multipliedBy(5);
 
   /** The id of the read that shows that the replica is up to date. */
   private static final long CATCH_UP = -1;
@@ -100,12 +97,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final TimerScheduler<Message> timers;
   private final ActorRef<LearnerMessage.Report> reports;
   private final ActorRef<GatewayMessage.Replies> answers;
-
-  private final AnnouncedVersions announced = new AnnouncedVersions();
-  private final QuotaReports overQuota = new QuotaReports(QUOTA_REMEMBERED);
-
+  private final PeerActors peers;
+  private final VersionPoll versions;
+  private final SpaceMaintenance space;
   private final Runnable stopListening;
-  private final ReclaimSchedule reclaiming = new ReclaimSchedule();
 
   private long lastId;
 
@@ -133,6 +128,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     this.participation = participation;
     this.logTime = logTime;
     this.timers = timers;
+    peers =
+        new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
+    versions = new VersionPoll(node);
+    space = new SpaceMaintenance(node, roles.learner());
     busyUntil = node.now();
     reportAt = node.now();
     reports =
@@ -184,23 +183,23 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
-    reclaimSpace(replica);
+    space.reclaimIfDue(replica);
     if (isCoordinator && !isBusy) {
-      compact(replica);
+      space.compaction(replica).ifPresent(this::send);
     }
     long untilTick = logTime.get().untilDue(node.now());
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
     if (node.status().diskUse().overQuota()) {
-      tellOthers(new OverQuota(node.config().fingerprint(), node.name()));
+      peers.sendToOthers(new OverQuota(node.config().fingerprint(), node.name()));
     }
     shareAccess();
-    showOverQuota();
-    showAnnounced();
-    announced.clear();
+    space.publishOverQuota();
+    versions.finish();
     if (isCoordinator && replica.clusterVersion() < node.formatVersion()) {
-      askForVersions();
+      peers.sendToOthers(new AskVersion(node.config().fingerprint(), node.name()));
+      heardVersion(node.name(), node.formatVersion());
     }
     if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
@@ -243,57 +242,26 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   // The format version
 
-  private void askForVersions() {
-    announced.heard(node.name(), node.formatVersion());
-    tellOthers(new AskVersion(node.config().fingerprint(), node.name()));
-    raiseVersion();
-  }
-
-  private void tellOthers(Message message) {
-    for (NodeConfig.Node other : participation.members().nodes()) {
-      if (!other.name().equals(node.name())) {
-        peer(other).tell(message);
-      }
-    }
-  }
-
   private Behavior<Message> onAskVersion(AskVersion question) {
     if (question.fingerprint().equals(node.config().fingerprint())) {
-      participation
-          .members()
-          .known(question.from())
-          .ifPresent(
-              other ->
-                  peer(other)
-                      .tell(
-                          new Version(question.fingerprint(), node.name(), node.formatVersion())));
+      peers.send(
+          question.from(), new Version(question.fingerprint(), node.name(), node.formatVersion()));
     }
     return this;
   }
 
   private Behavior<Message> onVersion(Version answer) {
     if (answer.fingerprint().equals(node.config().fingerprint())) {
-      announced.heard(answer.from(), answer.version());
-      raiseVersion();
+      heardVersion(answer.from(), answer.version());
     }
     return this;
   }
 
-  /** Raises the format version if all nodes have announced a higher one. */
-  private void raiseVersion() {
-    int common = announced.common(participation.members().nodes());
-    if (common > node.status().replica().clusterVersion()
-        && isCoordinator()
-        && node.now() >= busyUntil) {
-      send(new Command.RaiseVersion(common));
-    }
-  }
-
-  private void showAnnounced() {
-    Map<String, Integer> versions = announced.byNode();
-    if (!versions.equals(node.status().replica().announced())) {
-      node.status().updateReplica(view -> view.withAnnounced(versions));
-    }
+  private void heardVersion(String from, int version) {
+    versions
+        .heard(from, version, participation.members().nodes())
+        .filter(raise -> isCoordinator() && node.now() >= busyUntil)
+        .ifPresent(this::send);
   }
 
   // Whether users are enabled
@@ -309,11 +277,11 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
     } else {
       AccessControl access = node.status().access();
-      Message state =
+      UsersState state =
           new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
       participation.members().nodes().stream()
           .filter(other -> !other.roles().contains(Role.GATEWAY))
-          .forEach(other -> peer(other).tell(state));
+          .forEach(other -> peers.send(other.name(), state));
     }
   }
 
@@ -329,66 +297,14 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   // Disk quotas
 
-  private Behavior<Message> onOverQuota(OverQuota said) {
-    if (said.fingerprint().equals(node.config().fingerprint())) {
-      overQuota.heard(said.from(), node.now());
-      showOverQuota();
+  private Behavior<Message> onOverQuota(OverQuota report) {
+    if (report.fingerprint().equals(node.config().fingerprint())) {
+      space.reportedOverQuota(report.from());
     }
     return this;
   }
 
-  private void showOverQuota() {
-    SortedSet<String> names = overQuota.nodes(node.now());
-    if (node.status().diskUse().overQuota()) {
-      names.add(node.name());
-    }
-    if (!names.equals(node.status().overQuota())) {
-      node.status().overQuota(names);
-      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), names));
-    }
-  }
-
-  /** Disk space is freed only when the log is trimmed, which needs snapshots on enough nodes. */
-  private void reclaimSpace(ReplicaView replica) {
-    List<Long> held =
-        List.of(node.status().view().revision(), replica.compacted(), replica.historyBytes());
-    if (reclaiming.isDue(!node.status().overQuota().isEmpty(), held, node.now())) {
-      DiskUse use = node.status().diskUse();
-      long state = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, 0L);
-      boolean fits = !use.low() && use.freeBytes() > state;
-      roles.learner().tell(new LearnerMessage.ReclaimSpace(use.overQuota() && fits));
-    }
-  }
-
-  private ActorRef<Message> peer(NodeConfig.Node other) {
-    return ActorRefResolver.get(getContext().getSystem())
-        .resolveActorRef(Peers.path(node.config(), other, NAME));
-  }
-
-  // Cluster-wide tasks
-
-  private void compact(ReplicaView replica) {
-    NodeConfig.Housekeeping settings = node.config().housekeeping();
-    long revisions = node.status().view().revision() - replica.compacted();
-    boolean isLong =
-        revisions > settings.historyRevisions() || replica.historyBytes() > settings.historyBytes();
-    boolean mayCompact = !replica.sweeping() && revisions > 1;
-    if (mayCompact && (isLong || reclaiming.isAtWork())) {
-      send(new Command.Compact(replica.compacted() + revisions - kept(replica, revisions)));
-    } else if (reclaiming.isAtWork()) {
-      // Each entry deletes a few of the compacted changes, and gives the next snapshot its slot.
-      send(new Command.Compact(replica.compacted()));
-    }
-  }
-
-  /** The number of revisions to keep: half of the limits, so that compactions are infrequent. */
-  private long kept(ReplicaView replica, long revisions) {
-    NodeConfig.Housekeeping settings = node.config().housekeeping();
-    double share = (double) settings.historyBytes() / Math.max(1, replica.historyBytes());
-    return (long) (Math.min(settings.historyRevisions(), revisions * Math.min(1, share)) / 2);
-  }
-
-  // Tasks of every node
+  // Commands for the log
 
   private Behavior<Message> onReport(Report answer) {
     if (answer.revision() != reported && node.now() >= busyUntil) {
@@ -415,8 +331,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       } else if (reply.id() == lastId) {
         busyUntil = node.now();
         ReplicaView replica = node.status().replica();
-        if (reclaiming.isAtWork() && replica.sweeping() && isCoordinator()) {
-          compact(replica);
+        if (space.isReclaiming() && replica.sweeping() && isCoordinator()) {
+          space.compaction(replica).ifPresent(this::send);
         }
       }
     }

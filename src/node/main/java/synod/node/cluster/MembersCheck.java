@@ -7,16 +7,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import synod.node.config.ClusterReader;
 import synod.node.config.Hosts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
+import synod.node.message.MembersMessage.Report;
+import synod.node.message.MembersMessage.Seen;
 import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 
-/** Checks whether a set of nodes can become the members of a cluster. */
+/** Derives the members that a change asks for, and checks whether they can form a cluster. */
 public final class MembersCheck {
+  /** Maximum number of former members to remember, so that they learn of their removal. */
+  private static final int MAX_FORMER = 8;
+
   private MembersCheck() {}
 
   /** Returns the problems of the node list itself, regardless of the cluster's state. */
@@ -65,17 +74,63 @@ public final class MembersCheck {
   }
 
   /**
+   * Returns the members after a change, with defaults for the quorums and disks that it omits.
+   *
+   * @throws IllegalArgumentException if the quorums are invalid or two acceptors have the same disk
+   */
+  static Members after(MembersMessage.Change change, Seen seen) {
+    List<String> acceptors =
+        change.nodes().stream()
+            .filter(each -> each.roles().contains(Role.ACCEPTOR))
+            .map(NodeConfig.Node::name)
+            .toList();
+    Quorums before = seen.members().quorums();
+    int majority = acceptors.size() / 2 + 1;
+    boolean isSameSize = acceptors.size() == before.size();
+    int phase1 = isSameSize ? before.phase1() : majority;
+    int phase2 = isSameSize ? before.phase2() : majority;
+    SortedMap<String, String> disks = new TreeMap<>();
+    for (String acceptor : acceptors) {
+      Report report = seen.reports().get(acceptor);
+      String now = report == null ? seen.members().disks().get(acceptor) : report.disk();
+      String disk = change.disks().getOrDefault(acceptor, now);
+      if (disk != null) {
+        disks.put(acceptor, disk);
+      }
+    }
+    if (new HashSet<>(disks.values()).size() < disks.size()) {
+      throw new IllegalArgumentException("two acceptors have the same disk: " + disks);
+    }
+    List<NodeConfig.Node> former =
+        Stream.concat(seen.members().nodes().stream(), seen.members().former().stream())
+            .filter(old -> change.nodes().stream().noneMatch(one -> one.name().equals(old.name())))
+            .limit(MAX_FORMER)
+            .toList();
+    return new Members(
+        change.from() + 1,
+        0,
+        change.nodes(),
+        former,
+        List.of(),
+        new Quorums(
+            acceptors,
+            change.phase1() == 0 ? phase1 : change.phase1(),
+            change.phase2() == 0 ? phase2 : change.phase2()),
+        disks);
+  }
+
+  /**
    * Returns why these members should not take over now, or an empty string. Without a working
    * quorum they would stall permanently, since only they can change the members again.
    *
    * @param highest the highest slot known to be chosen
    */
-  public static String objection(Members next, MembersMessage.Seen seen, long highest) {
+  public static String objection(Members next, Seen seen, long highest) {
     int needed = Math.max(next.quorums().phase1(), next.quorums().phase2());
     List<String> fit = new ArrayList<>();
     List<String> unfit = new ArrayList<>();
     for (String acceptor : next.quorums().acceptors()) {
-      MembersMessage.Report report = seen.reports().get(acceptor);
+      Report report = seen.reports().get(acceptor);
       String why = whyUnfit(report, next.disks().get(acceptor), highest);
       // It answered at its old address. A sole acceptor can undo the change without being
       // reachable.
@@ -100,7 +155,7 @@ public final class MembersCheck {
             + ")";
   }
 
-  private static String whyUnfit(MembersMessage.Report report, String disk, long highest) {
+  private static String whyUnfit(Report report, String disk, long highest) {
     if (report == null) {
       return "doesn't answer";
     } else if (!report.isSound()) {
@@ -122,8 +177,7 @@ public final class MembersCheck {
   }
 
   /** Whether an acceptor has its vote already, with the same disk. */
-  private static boolean hasVote(
-      String acceptor, MembersMessage.Report report, Members next, Members present) {
+  private static boolean hasVote(String acceptor, Report report, Members next, Members present) {
     String disk = present.disks().get(acceptor);
     return present.quorums().acceptors().contains(acceptor)
         && (disk == null

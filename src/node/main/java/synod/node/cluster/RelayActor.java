@@ -1,7 +1,5 @@
 package synod.node.cluster;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -16,10 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
-import synod.node.message.CborSerializable;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
-import synod.node.runtime.Peers;
+import synod.node.runtime.PeerActors;
 
 /**
  * Sends this node's status reports to the nodes where a client watches the cluster, batched over a
@@ -47,7 +44,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   private final Supplier<Members> members;
   private final String fingerprint;
   private final TimerScheduler<RelayMessage> timers;
-  private final Map<NodeConfig.Node, ActorRef<CborSerializable>> peers = new HashMap<>();
+  private final PeerActors peers;
 
   /** The nodes that watch this node, with the expiry times of their subscriptions. */
   private final Map<String, Long> watchers = new HashMap<>();
@@ -63,12 +60,12 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
       };
 
   /** Null until {@link RelayMessage.Open}. */
-  private LiveView showing;
+  private LiveView view;
 
   private boolean watchingHere;
   private long nextId;
   private long renewAt;
-  private long signOfLifeAt;
+  private long keepAliveAt;
 
   private RelayActor(
       ActorContext<RelayMessage> context,
@@ -80,6 +77,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     this.config = config;
     this.members = members;
     this.fingerprint = config.fingerprint();
+    this.peers = new PeerActors(context.getSystem(), config, members, "/system/" + NAME);
   }
 
   /**
@@ -104,7 +102,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   }
 
   private Behavior<RelayMessage> onOpen(RelayMessage.Open open) {
-    showing = open.showing();
+    view = open.view();
     return this;
   }
 
@@ -113,8 +111,8 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
       watchingHere = change.watching();
       renewAt = System.nanoTime();
       if (watchingHere) {
-        watchedBySomebody();
-        showing.received(config.self().name(), showing.past());
+        startReporting();
+        view.received(config.self().name(), view.past());
       }
       return onTick();
     }
@@ -126,35 +124,35 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     watchers.values().removeIf(until -> until - now < 0);
     if (!watchingHere && watchers.isEmpty()) {
       timers.cancelAll();
-      showing.watched(false, false);
+      view.watched(false, false);
       return this;
     }
-    byte[] report = showing.report();
-    if (report.length > 0 || signOfLifeAt - now <= 0) {
-      signOfLifeAt = now + KEEP_ALIVE.toNanos();
+    byte[] report = view.report();
+    if (report.length > 0 || keepAliveAt - now <= 0) {
+      keepAliveAt = now + KEEP_ALIVE.toNanos();
       watchers.keySet().forEach(node -> send(node, RelayMessage.Kind.REPORT, 0, report));
       if (watchingHere) {
-        showing.received(config.self().name(), report);
+        view.received(config.self().name(), report);
       }
     }
     if (watchingHere) {
       if (renewAt - now <= 0) {
         renewAt = now + RENEWAL.toNanos();
         long moment = System.currentTimeMillis();
-        showing.askedForProgress(moment);
+        view.askedForProgress(moment);
         for (NodeConfig.Node node : members.get().nodes()) {
           send(node.name(), RelayMessage.Kind.WATCH, moment, NOTHING);
         }
       }
-      showing.tick();
+      view.tick();
     }
     return this;
   }
 
-  private void watchedBySomebody() {
-    showing.watched(true, watchingHere);
+  private void startReporting() {
+    view.watched(true, watchingHere);
     if (!timers.isTimerActive(RelayMessage.Tick.class)) {
-      signOfLifeAt = System.nanoTime();
+      keepAliveAt = System.nanoTime();
       timers.startTimerWithFixedDelay(
           RelayMessage.Tick.class, new RelayMessage.Tick(), REPORT_INTERVAL);
     }
@@ -172,22 +170,23 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   }
 
   private Behavior<RelayMessage> onFromNode(RelayMessage.FromNode message) {
-    if (showing == null || !message.fingerprint().equals(fingerprint) || !knows(message.from())) {
+    if (view == null
+        || !message.fingerprint().equals(fingerprint)
+        || members.get().known(message.from()).isEmpty()) {
       return this;
     }
     switch (message.kind()) {
       case WATCH -> {
         onWatch(message.from());
-        showing.askedForProgress(message.id());
+        view.askedForProgress(message.id());
       }
       case REPORT -> {
         if (watchingHere) {
-          showing.received(message.from(), message.bytes());
+          view.received(message.from(), message.bytes());
         }
       }
       case REQUEST ->
-          showing
-              .answer(message.bytes())
+          view.answer(message.bytes())
               .thenAccept(
                   answer ->
                       getContext().getSelf().tell(new RelayMessage.Answered(message, answer)));
@@ -204,29 +203,15 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   private void onWatch(String node) {
     long until = System.nanoTime() + RENEWAL.multipliedBy(3).toNanos();
     if (watchers.put(node, until) == null) {
-      watchedBySomebody();
-      send(node, RelayMessage.Kind.REPORT, 0, showing.past());
+      startReporting();
+      send(node, RelayMessage.Kind.REPORT, 0, view.past());
     }
   }
 
   private void send(String to, RelayMessage.Kind kind, long id, byte[] bytes) {
-    if (to.equals(config.self().name())) {
-      return;
+    String self = config.self().name();
+    if (!to.equals(self)) {
+      peers.send(to, new RelayMessage.FromNode(fingerprint, self, kind, id, bytes));
     }
-    RelayMessage.FromNode message =
-        new RelayMessage.FromNode(fingerprint, config.self().name(), kind, id, bytes);
-    members
-        .get()
-        .known(to)
-        .ifPresent(node -> peers.computeIfAbsent(node, this::resolve).tell(message));
-  }
-
-  private boolean knows(String name) {
-    return members.get().known(name).isPresent();
-  }
-
-  private ActorRef<CborSerializable> resolve(NodeConfig.Node node) {
-    return ActorRefResolver.get(getContext().getSystem())
-        .resolveActorRef(Peers.systemPath(config, node, NAME));
   }
 }

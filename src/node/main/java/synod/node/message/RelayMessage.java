@@ -6,7 +6,7 @@ import synod.node.config.NodeConfig;
 /** A message to the relay, from its own node's HTTP interface or from the relays of other nodes. */
 public sealed interface RelayMessage {
   /** The source of this node's reports is ready. */
-  record Open(LiveView showing) implements RelayMessage {}
+  record Open(LiveView view) implements RelayMessage {}
 
   /** Whether any client is watching the cluster through this node. */
   record WatchingHere(boolean watching) implements RelayMessage {}

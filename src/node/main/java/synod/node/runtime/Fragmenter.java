@@ -1,6 +1,5 @@
 package synod.node.runtime;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.Serialization;
@@ -10,6 +9,7 @@ import akka.serialization.Serializers;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import synod.node.message.CborSerializable;
 import synod.node.message.Fragment;
 
@@ -34,9 +34,9 @@ public final class Fragmenter {
   /**
    * @param size the message's approximate size in bytes
    */
-  public void send(ActorRef<CborSerializable> to, CborSerializable message, long size) {
+  public void send(Consumer<CborSerializable> to, CborSerializable message, long size) {
     if (size <= partBytes) {
-      to.tell(message);
+      to.accept(message);
       return;
     }
     Serializer serializer = serialization.findSerializerFor(message);
@@ -47,7 +47,7 @@ public final class Fragmenter {
     for (int index = 0; index < count; index++) {
       int start = index * partBytes;
       byte[] piece = Arrays.copyOfRange(whole, start, Math.min(whole.length, start + partBytes));
-      to.tell(new Fragment(sender, id, index, count, serializer.identifier(), manifest, piece));
+      to.accept(new Fragment(sender, id, index, count, serializer.identifier(), manifest, piece));
     }
   }
 }

@@ -4,6 +4,7 @@ import synod.node.config.Members;
 import synod.node.message.RoleMessage;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
+import synod.paxos.Role;
 import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.store.Epoch;
@@ -73,6 +74,21 @@ public final class Participation {
   public boolean isVoter() {
     return members.admits(
         node.name(), node.storage().disk(), standing.standing() == Standing.MEMBER);
+  }
+
+  /** Whether a role writes to the acceptor's log, on which votes and ballots depend. */
+  public static boolean writesLog(Role role) {
+    return role == Role.ACCEPTOR || role == Role.PROPOSER;
+  }
+
+  /** Whether a role must not participate because the node has lost its data. */
+  public boolean isBarred(Role role) {
+    return diskLost || (writesLog(role) && standing.standing() == Standing.FORGOTTEN);
+  }
+
+  /** Whether enough is known about the cluster and this node's disk for a role to start. */
+  public boolean isSettled(Role role) {
+    return standing.standing().isSettled() && !(writesLog(role) && isVoter() && !diskConfirmed);
   }
 
   public Formation.Report standing() {

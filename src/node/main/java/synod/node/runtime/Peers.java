@@ -1,8 +1,7 @@
 package synod.node.runtime;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +9,6 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.node.config.NodeConfig;
-import synod.node.message.CborSerializable;
 import synod.node.message.Envelope;
 import synod.node.message.RoleMessage;
 import synod.node.status.NodeEvent;
@@ -19,11 +17,7 @@ import synod.paxos.Role;
 import synod.wire.MessageCodec;
 import synod.wire.PeerChannels;
 
-/**
- * Sends messages from this node's roles to the roles of all nodes. Remote roles are addressed by
- * their configured address, so that a node is reachable as soon as it has restarted; local ones
- * directly. Thread-safe.
- */
+/** Sends messages from this node's roles to the roles of all nodes. Thread-safe. */
 public final class Peers {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
@@ -31,9 +25,9 @@ public final class Peers {
   private final LocalRoles roles;
   private final Participation participation;
   private final String fingerprint;
-  private final ActorRefResolver resolver;
+
   private final Fragmenter parts;
-  private final Map<Address, ActorRef<CborSerializable>> remote = new ConcurrentHashMap<>();
+  private final Map<Role, PeerActors> remote = new EnumMap<>(Role.class);
 
   /** Nodes whose messages were refused: each is logged once. */
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
@@ -44,15 +38,16 @@ public final class Peers {
   /** Null unless a test injects network faults. */
   private volatile NetworkFaults disturbance;
 
-  private record Address(String node, Role role) {}
-
   public Peers(
       ActorSystem<?> system, NodeContext node, LocalRoles roles, Participation participation) {
     this.node = node;
     this.roles = roles;
     this.participation = participation;
     this.fingerprint = node.config().fingerprint();
-    this.resolver = ActorRefResolver.get(system);
+    for (Role role : Role.values()) {
+      String path = "/user/" + role.label();
+      remote.put(role, new PeerActors(system, node.config(), participation::members, path));
+    }
     this.parts = new Fragmenter(system, node.config().limits().partBytes());
     participation.onMembersChanged(this::membersChanged);
   }
@@ -69,9 +64,9 @@ public final class Peers {
     disturbance = chosen;
   }
 
-  /** Discards cached addresses, since members may have moved, joined or left. */
+  /** Reconnects, since members may have moved, joined or left. */
   private void membersChanged() {
-    remote.clear();
+
     refused.clear();
     if (channels != null) {
       channels.connectTo(hosts());
@@ -114,10 +109,7 @@ public final class Peers {
             node.name(),
             fast == null ? 0 : fast.port(),
             message);
-    ActorRef<CborSerializable> there = remote.computeIfAbsent(new Address(to, role), this::resolve);
-    if (there != null) {
-      parts.send(there, envelope, MessageCodec.sizeOf(message));
-    }
+    parts.send(part -> remote.get(role).send(to, part), envelope, MessageCodec.sizeOf(message));
   }
 
   /**
@@ -151,27 +143,5 @@ public final class Peers {
                       : "it is configured otherwise: " + envelope.fingerprint());
     }
     return false;
-  }
-
-  /** Returns null for an unknown node. */
-  private ActorRef<CborSerializable> resolve(Address address) {
-    return participation
-        .members()
-        .known(address.node())
-        .map(
-            there ->
-                resolver.<CborSerializable>resolveActorRef(
-                    path(node.config(), there, address.role().label())))
-        .orElse(null);
-  }
-
-  /** The path of an actor that a node's guardian has started. */
-  public static String path(NodeConfig config, NodeConfig.Node to, String actor) {
-    return to.akkaAddress(config.clusterName()) + "/user/" + actor;
-  }
-
-  /** The path of a system actor of a node. */
-  public static String systemPath(NodeConfig config, NodeConfig.Node to, String actor) {
-    return to.akkaAddress(config.clusterName()) + "/system/" + actor;
   }
 }

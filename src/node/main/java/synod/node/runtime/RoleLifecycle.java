@@ -37,10 +37,6 @@ public final class RoleLifecycle {
     this.role = role;
   }
 
-  public Role role() {
-    return role;
-  }
-
   // Between incarnations
 
   /** The number of the next incarnation, from 1. */

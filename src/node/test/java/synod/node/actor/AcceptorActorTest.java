@@ -24,9 +24,7 @@ class AcceptorActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<ProposerMessage> proposer = node.probe(node.roles.proposer());
   private final ActorRef<AcceptorMessage> acceptor =
-      node.start(
-          Role.ACCEPTOR,
-          AcceptorActor.create(node.context, node.roles, node.participation, node.peers));
+      node.start(Role.ACCEPTOR, AcceptorActor.create(node.env));
 
   @Test
   void votesOnlyAfterTheValueIsDurable() {

@@ -29,9 +29,7 @@ class GatewayActorTest {
   private final TestProbe<LearnerMessage> learner = node.probe(node.roles.learner());
   private final TestProbe<GatewayMessage.Replies> client = node.kit.createTestProbe();
   private final ActorRef<GatewayMessage> gateway =
-      node.start(
-          Role.GATEWAY,
-          GatewayActor.create(node.context, node.roles, node.participation, node.peers));
+      node.start(Role.GATEWAY, GatewayActor.create(node.env));
 
   @Test
   void asksTheLeaderForAReadIndexAndItsOwnLearnerForTheValue() {

@@ -29,10 +29,7 @@ class LearnerActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
   private final ActorRef<LearnerMessage> learner =
-      node.start(
-          Role.LEARNER,
-          LearnerActor.create(
-              node.context, node.roles, node.participation, node.peers, logTime -> {}));
+      node.start(Role.LEARNER, LearnerActor.create(node.env, logTime -> {}));
 
   @Test
   void answersAReadOnceItHasAppliedTheRequiredSlot() {

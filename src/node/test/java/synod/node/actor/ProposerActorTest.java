@@ -27,10 +27,7 @@ class ProposerActorTest {
   private final TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
   private final TestProbe<LearnerMessage> learner = node.probe(node.roles.learner());
   private final ActorRef<ProposerMessage> proposer =
-      node.start(
-          Role.PROPOSER,
-          ProposerActor.create(
-              node.context, node.roles, node.participation, node.peers, () -> LogTime.INITIAL));
+      node.start(Role.PROPOSER, ProposerActor.create(node.env, () -> LogTime.INITIAL));
 
   @Test
   void becomesLeaderAndGetsACommandChosen() {

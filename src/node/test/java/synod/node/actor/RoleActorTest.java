@@ -48,6 +48,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleRef;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
@@ -135,32 +136,27 @@ public class RoleActorTest {
     kit.shutdownTestKit();
   }
 
+  private RoleEnvironment env() {
+    return new RoleEnvironment(node, roles, participation, peers);
+  }
+
   private ActorRef<RoleMessage> start(Role role) {
     return switch (role) {
       case PROPOSER ->
-          start(
-                  role,
-                  ProposerActor.create(node, roles, participation, peers, () -> LogTime.INITIAL),
-                  roles.proposer())
+          start(role, ProposerActor.create(env(), () -> LogTime.INITIAL), roles.proposer())
               .narrow();
-      case ACCEPTOR ->
-          start(role, AcceptorActor.create(node, roles, participation, peers), roles.acceptor())
-              .narrow();
+      case ACCEPTOR -> start(role, AcceptorActor.create(env()), roles.acceptor()).narrow();
       case LEARNER -> startLearner().narrow();
       case GATEWAY -> startGateway().narrow();
     };
   }
 
   private ActorRef<LearnerMessage> startLearner() {
-    return start(
-        Role.LEARNER,
-        LearnerActor.create(node, roles, participation, peers, logTime -> {}),
-        roles.learner());
+    return start(Role.LEARNER, LearnerActor.create(env(), logTime -> {}), roles.learner());
   }
 
   private ActorRef<GatewayMessage> startGateway() {
-    return start(
-        Role.GATEWAY, GatewayActor.create(node, roles, participation, peers), roles.gateway());
+    return start(Role.GATEWAY, GatewayActor.create(env()), roles.gateway());
   }
 
   private <M> ActorRef<M> start(Role role, Behavior<M> behavior, RoleRef<M> address) {
@@ -171,13 +167,7 @@ public class RoleActorTest {
   }
 
   private Behavior<RoleMessage> asGateway(RoleHandler<RoleMessage> handler) {
-    return RoleActor.create(
-        node,
-        roles.lifecycle(Role.GATEWAY),
-        participation,
-        peers,
-        RoleMessage.class,
-        () -> handler);
+    return RoleActor.create(env(), Role.GATEWAY, RoleMessage.class, () -> handler);
   }
 
   private void awaitState(Role role, NodeStatus.RoleState state) {
@@ -596,7 +586,8 @@ public class RoleActorTest {
   }
 
   /**
-   * Stands in for the only acceptor, which misses the leader, until the proposer prepares a ballot.
+   * Acts as the only acceptor, which has lost contact with the leader, until the proposer prepares
+   * a ballot.
    */
   private Ballot campaign(ActorRef<RoleMessage> real) {
     Queue<Ballot> prepared = new ConcurrentLinkedQueue<>();
@@ -742,8 +733,7 @@ public class RoleActorTest {
   void anAcceptorThatLostItsDataTakesNoPart() {
     storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
     participation.standing(storage.standing());
-    ActorRef<AcceptorMessage> acceptor =
-        kit.spawn(AcceptorActor.create(node, roles, participation, peers), "acceptor");
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
 
     acceptor.tell(prepare(LOW));
     proposer.expectNoMessage(Duration.ofMillis(200));
@@ -769,8 +759,7 @@ public class RoleActorTest {
 
   @Test
   void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
-    ActorRef<AcceptorMessage> acceptor =
-        kit.spawn(AcceptorActor.create(node, roles, participation, peers), "acceptor");
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
     roles.acceptor().bind(acceptor);
     acceptor.tell(prepare(LOW));
     proposer.expectNoMessage(Duration.ofMillis(200));

@@ -21,6 +21,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleRef;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -47,6 +48,7 @@ final class SingleNode implements AfterEachCallback {
   final LocalRoles roles = new LocalRoles(context);
   final Participation participation = new Participation(context, roles);
   final Peers peers = new Peers(kit.system(), context, roles, participation);
+  final RoleEnvironment env = new RoleEnvironment(context, roles, participation, peers);
 
   SingleNode() {
     participation.diskConfirmed();

@@ -98,7 +98,7 @@ class MessageSerializationTest {
     Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
     TestProbe<CborSerializable> wire = KIT.createTestProbe();
     new Fragmenter(KIT.system(), PART_BYTES)
-        .send(wire.getRef(), sent, MessageCodec.sizeOf(message));
+        .send(wire.getRef()::tell, sent, MessageCodec.sizeOf(message));
 
     Reassembler assembler = new Reassembler(KIT.system());
     Optional<Object> whole = Optional.empty();
@@ -120,7 +120,9 @@ class MessageSerializationTest {
     for (long id = 1; id <= 3; id++) {
       Message.Submit submit = new Message.Submit(1, id, LARGEST);
       parts.send(
-          wire.getRef(), new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit), LARGEST.length);
+          wire.getRef()::tell,
+          new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
+          LARGEST.length);
     }
     int each = (LARGEST.length + 1_024) / PART_BYTES + 1;
     List<CborSerializable> frames = new ArrayList<>(wire.receiveSeveralMessages(3 * each));
@@ -153,7 +155,7 @@ class MessageSerializationTest {
     Message submit = new Message.Submit(1, 1, new byte[PART_BYTES]);
     new Fragmenter(KIT.system(), PART_BYTES)
         .send(
-            wire.getRef(),
+            wire.getRef()::tell,
             new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
             PART_BYTES + 1);
     Reassembler assembler = new Reassembler(KIT.system());

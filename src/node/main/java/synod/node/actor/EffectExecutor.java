@@ -1,0 +1,86 @@
+package synod.node.actor;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.LongConsumer;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
+import synod.node.runtime.RoleEnvironment;
+import synod.node.status.NodeEvent;
+import synod.paxos.Effect;
+import synod.paxos.Role;
+
+/**
+ * Executes the effects of one incarnation of a role: sends messages, publishes events and writes
+ * records. Effects that depend on a write are held back until that write is durable, so a promise
+ * or vote never leaves the node before it is on disk. Used only by the role's actor.
+ */
+final class EffectExecutor {
+  private final NodeContext node;
+  private final Peers peers;
+  private final Role role;
+  private final RoleHandler<?> handler;
+  private final LongConsumer onWritten;
+
+  /** Writes in flight, with the effects that they release. */
+  private final Deque<Effect.Persist> writing = new ArrayDeque<>();
+
+  /**
+   * @param onWritten receives the id of each write that has become durable, on any thread. It must
+   *     make the actor call {@link #release}
+   */
+  EffectExecutor(RoleEnvironment env, Role role, RoleHandler<?> handler, LongConsumer onWritten) {
+    this.node = env.node();
+    this.peers = env.peers();
+    this.role = role;
+    this.handler = handler;
+    this.onWritten = onWritten;
+  }
+
+  void execute(List<Effect> effects) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Released released) {
+        execute(released);
+      } else if (effect instanceof Effect.Persist persist) {
+        persist(persist);
+      } else {
+        throw new IllegalStateException(
+            "the handler did not execute " + effect.getClass().getSimpleName());
+      }
+    }
+  }
+
+  /** Executes the effects that were waiting for the writes up to this id. */
+  void release(long upTo) {
+    handler.persisted(upTo);
+    while (!writing.isEmpty() && writing.peek().id() <= upTo) {
+      writing.remove().release().forEach(this::execute);
+    }
+  }
+
+  private void execute(Effect.Released effect) {
+    if (effect instanceof Effect.Send send) {
+      peers.send(send.node(), send.role(), send.message());
+    } else if (effect instanceof Effect.Publish publish) {
+      node.events().publish(new NodeEvent.Protocol(node.name(), role, publish.event()));
+    }
+  }
+
+  private void persist(Effect.Persist persist) {
+    if (persist.records().isEmpty() && writing.isEmpty()) {
+      // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
+      // ended before it started.
+      handler.persisted(persist.id());
+      persist.release().forEach(this::execute);
+      return;
+    }
+    writing.add(persist);
+    Runnable completion = () -> onWritten.accept(persist.id());
+    if (persist.records().isEmpty()) {
+      node.storage().barrier(completion);
+    } else {
+      node.storage().write(persist.records(), completion);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package synod.node.cluster;
+
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.MembersMessage;
+import synod.node.message.MembersMessage.Report;
+import synod.node.message.MembersMessage.Seen;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.PeerActors;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+
+/**
+ * Asks nodes for their progress, and answers their questions about this node. A poll ends when all
+ * nodes have answered or timed out. Used only by the {@link ReconfigurationActor}.
+ */
+final class MemberPolls {
+  /** How long to wait for nodes that may be down. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The timeout for nodes that Akka considers unreachable, which may have just returned. */
+  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMillis(100);
+
+  private record Poll(
+      long nonce,
+      long began,
+      Members members,
+      List<String> asked,
+      SortedMap<String, Report> reports,
+      Consumer<Seen> then) {}
+
+  private final NodeContext node;
+  private final Participation participation;
+  private final PeerActors peers;
+  private final List<Poll> open = new ArrayList<>();
+
+  /** The actors that wait for the latest shared poll; empty once it is over. */
+  private List<ActorRef<Seen>> sharing = List.of();
+
+  /** The members that the shared poll asks. */
+  private Members sharedMembers;
+
+  MemberPolls(NodeContext node, Participation participation, PeerActors peers) {
+    this.node = node;
+    this.participation = participation;
+    this.peers = peers;
+  }
+
+  /** Polls the given nodes, except unknown ones. {@link #finishCompleted} delivers the result. */
+  void start(List<NodeConfig.Node> nodes, Consumer<Seen> then) {
+    Members members = participation.members();
+    List<String> asked =
+        nodes.stream()
+            .map(NodeConfig.Node::name)
+            .distinct()
+            .filter(name -> members.known(name).isPresent())
+            .toList();
+    Poll poll = new Poll(node.randomPositive(), node.now(), members, asked, new TreeMap<>(), then);
+    open.add(poll);
+    for (String name : asked) {
+      if (name.equals(node.name())) {
+        poll.reports.put(name, report());
+      } else {
+        peers.send(
+            name, new MembersMessage.Ask(node.config().fingerprint(), node.name(), poll.nonce));
+      }
+    }
+  }
+
+  /** Polls all members. Concurrent requests share one poll, so that many cost no more than one. */
+  void startOrJoin(ActorRef<Seen> replyTo) {
+    if (sharing.isEmpty() || sharedMembers != participation.members()) {
+      List<ActorRef<Seen>> callers = new ArrayList<>();
+      sharing = callers;
+      sharedMembers = participation.members();
+      start(
+          sharedMembers.nodes(),
+          seen -> {
+            callers.forEach(caller -> caller.tell(seen));
+            callers.clear();
+          });
+    }
+    sharing.add(replyTo);
+  }
+
+  void answer(MembersMessage.Ask question) {
+    if (question.fingerprint().equals(node.config().fingerprint())) {
+      peers.send(
+          question.from(),
+          new MembersMessage.Answer(
+              question.fingerprint(), node.name(), question.nonce(), report()));
+    }
+  }
+
+  void record(MembersMessage.Answer answer) {
+    if (answer.fingerprint().equals(node.config().fingerprint())) {
+      open.stream()
+          .filter(poll -> poll.nonce == answer.nonce())
+          .forEach(poll -> poll.reports.put(answer.from(), answer.report()));
+    }
+  }
+
+  void finishCompleted() {
+    for (Poll poll : List.copyOf(open)) {
+      if (poll.asked.stream().noneMatch(name -> isAwaited(poll, name))) {
+        open.remove(poll);
+        poll.then.accept(new Seen(poll.members, Collections.unmodifiableSortedMap(poll.reports)));
+      }
+    }
+  }
+
+  boolean isIdle() {
+    return open.isEmpty();
+  }
+
+  private boolean isAwaited(Poll poll, String name) {
+    boolean isUnreachable = node.status().view().unreachable().contains(name);
+    Duration timeout = isUnreachable ? UNREACHABLE_TIMEOUT : ANSWER_TIMEOUT;
+    return !poll.reports.containsKey(name) && node.now() - poll.began < timeout.toNanos();
+  }
+
+  private Report report() {
+    NodeStatus.View view = node.status().view();
+    boolean isSound =
+        Stream.of(Role.ACCEPTOR, Role.LEARNER)
+            .map(view.roles()::get)
+            .allMatch(role -> role != null && role.state() != NodeStatus.RoleState.FAILED);
+    Members members = participation.members();
+    return new Report(
+        node.storage().disk(),
+        members.epoch(),
+        // The learner enters an epoch at once, but updates the status only after its current batch.
+        Math.max(view.appliedSlot(), members.from() - 1),
+        isSound,
+        participation.isVoter(),
+        view.leader().epoch());
+  }
+}

@@ -1,0 +1,43 @@
+package synod.node.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import synod.model.Command;
+import synod.node.config.NodeConfig;
+import synod.node.runtime.NodeContext;
+
+/**
+ * Finds the highest format version that all nodes support. Only the latest poll counts, because a
+ * node may have been downgraded since an earlier one. Not thread-safe.
+ */
+final class VersionPoll {
+  private final NodeContext node;
+  private final Map<String, Integer> versions = new TreeMap<>();
+
+  VersionPoll(NodeContext node) {
+    this.node = node;
+  }
+
+  /** Publishes the answers in the node's status, and forgets them. */
+  void finish() {
+    if (!versions.equals(node.status().replica().announced())) {
+      node.status().updateReplica(view -> view.withAnnounced(versions));
+    }
+    versions.clear();
+  }
+
+  /** Records a node's answer. Returns the command to raise the version if all nodes allow it. */
+  Optional<Command> heard(String from, int version, List<NodeConfig.Node> members) {
+    versions.put(from, version);
+    int common =
+        members.stream()
+            .mapToInt(member -> versions.getOrDefault(member.name(), 0))
+            .min()
+            .orElse(0);
+    return common > node.status().replica().clusterVersion()
+        ? Optional.of(new Command.RaiseVersion(common))
+        : Optional.empty();
+  }
+}
