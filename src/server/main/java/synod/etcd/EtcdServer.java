@@ -1,7 +1,6 @@
 package synod.etcd;
 
 import io.vertx.core.Handler;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
@@ -16,9 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,10 +35,10 @@ import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Format;
 import synod.etcd.rpc.GrpcFormat;
 import synod.etcd.rpc.JsonFormat;
-import synod.etcd.rpc.JsonMessages;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.etcd.rpc.Method;
+import synod.etcd.rpc.MethodTable;
 import synod.etcd.rpc.OpenCalls;
 import synod.model.Principal;
 import synod.model.Query;
@@ -88,7 +85,7 @@ public final class EtcdServer {
   private final SharedResources resources;
   private final EtcdOptions options;
   private final NodeServices services;
-  private final Methods methods;
+  private final MethodTable methods;
   private final Clients clients = new Clients();
   private final OpenCalls calls;
 
@@ -104,7 +101,7 @@ public final class EtcdServer {
     this.resources = resources;
     this.options = options;
     services = resources.services();
-    methods = new Methods(resources, options);
+    methods = Methods.create(resources, options);
     calls =
         new OpenCalls(
             resources,
@@ -135,7 +132,7 @@ public final class EtcdServer {
                 return CompletableFuture.failedFuture(new BindException(problem));
               }
               if (problem != null) {
-                LOG.warn("{}; this node serves without it", problem);
+                LOG.warn("{}; this node runs without the etcd API", problem);
               }
               return CompletableFuture.completedFuture(null);
             });
@@ -186,7 +183,7 @@ public final class EtcdServer {
   private static String unbound(NodeConfig.Node self, Throwable failure) {
     return "node "
         + self.name()
-        + " can't listen for clients of etcd on "
+        + " can't listen for etcd clients on "
         + Hosts.withPort(self.host(), self.etcdPort().number())
         + " (its host and etcd-port in cluster.conf or in synod.listen): "
         + Causes.root(failure).getMessage();
@@ -247,7 +244,12 @@ public final class EtcdServer {
     } else if (path.equals("/health") && (hasJson || served.contains(Service.MONITORING))) {
       health(request.response());
     } else if (path.equals("/version") && hasJson) {
-      answer(request.response(), 200, VERSIONS);
+      JsonFormat.answer(
+          request.response(),
+          200,
+          JsonFormat.object()
+              .put("etcdserver", VERSION)
+              .put("etcdcluster", MaintenanceService.CLUSTER_VERSION));
     } else if (path.startsWith("/v3") && hasJson) {
       json(request, stream);
     } else if (served.contains(Service.SYNOD_HTTP)) {
@@ -255,7 +257,7 @@ public final class EtcdServer {
     } else if (served.contains(Service.MONITORING)) {
       resources.monitoring().accept(request);
     } else {
-      plain(request, 404, 5, "Not Found");
+      JsonFormat.fail(request.response(), 404, EtcdError.Code.NOT_FOUND, "Not Found");
     }
   }
 
@@ -273,36 +275,16 @@ public final class EtcdServer {
 
   // JSON
 
-  private static final Map<String, ?> VERSIONS =
-      Map.of(
-          "etcdserver", MaintenanceService.VERSION,
-          "etcdcluster", MaintenanceService.CLUSTER_VERSION);
-
   private void json(HttpServerRequest request, Clients.OpenStream stream) {
     Matcher path = JSON_PATH.matcher(request.path());
     Optional<Method<?, ?>> method = path.matches() ? methods.at(path.group(1)) : Optional.empty();
     if (method.isEmpty()) {
-      plain(request, 404, 5, "Not Found");
+      JsonFormat.fail(request.response(), 404, EtcdError.Code.NOT_FOUND, "Not Found");
     } else if (!request.method().name().equals("POST")) {
-      plain(request, 405, 12, "Method Not Allowed");
+      JsonFormat.fail(request.response(), 405, EtcdError.Code.UNIMPLEMENTED, "Method Not Allowed");
     } else {
       calls.open(request, stream, JSON, method.get(), timeout(request));
     }
-  }
-
-  private static void plain(HttpServerRequest request, int status, int code, String text) {
-    Map<String, Object> body = new LinkedHashMap<>();
-    body.put("error", text);
-    body.put("message", text);
-    body.put("code", code);
-    answer(request.response(), status, body);
-  }
-
-  private static void answer(HttpServerResponse response, int status, Map<String, ?> body) {
-    response
-        .setStatusCode(status)
-        .putHeader("Content-Type", "application/json")
-        .end(Buffer.buffer(JsonMessages.line(body)));
   }
 
   private void health(HttpServerResponse response) {
@@ -335,10 +317,11 @@ public final class EtcdServer {
   }
 
   private static void health(HttpServerResponse response, String problem) {
-    Map<String, String> body = new LinkedHashMap<>();
-    body.put("health", Boolean.toString(problem.isEmpty()));
-    body.put("reason", problem);
-    answer(response, problem.isEmpty() ? 200 : 503, body);
+    boolean isHealthy = problem.isEmpty();
+    JsonFormat.answer(
+        response,
+        isHealthy ? 200 : 503,
+        JsonFormat.object().put("health", Boolean.toString(isHealthy)).put("reason", problem));
   }
 
   // Timeouts

@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.etcd.lock.LockCandidate;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
@@ -323,8 +322,8 @@ class EtcdServerTest {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addSuccess(read)
-            .addSuccess(LockCandidate.delete(bytes("inner/none")))
-            .addSuccess(LockCandidate.delete(bytes("inner/a")))
+            .addSuccess(deleteOperation(bytes("inner/none")))
+            .addSuccess(deleteOperation(bytes("inner/a")))
             .addSuccess(read)
             .build();
     List<ResponseOp> done =
@@ -868,5 +867,10 @@ class EtcdServerTest {
     ask("election/resign", "{\"leader\":" + won + "}");
     assertThat(ask("election/leader", election + "}").path("message").asText())
         .isEqualTo("election: no leader");
+  }
+
+  private static RequestOp.Builder deleteOperation(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key));
   }
 }

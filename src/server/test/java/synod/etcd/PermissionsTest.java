@@ -208,7 +208,7 @@ class PermissionsTest {
   @Test
   void everyCallIsRefusedUnlessItIsListedForTheCaller() {
     String ann = login("ann");
-    Set<String> names = new Methods(resources, EtcdOptions.CONFIGURED).names();
+    Set<String> names = Methods.create(resources, EtcdOptions.CONFIGURED).names();
     assertThat(names).hasSizeGreaterThan(45);
     for (String name : names) {
       String call = name.substring(name.indexOf('/') + 1);

@@ -1,212 +1,115 @@
 package synod.etcd.admin;
 
+import static synod.server.Requirement.ADMIN;
+import static synod.server.Requirement.CHANGE_USERS;
+import static synod.server.Requirement.DISCOVER;
+import static synod.server.Requirement.INSPECT;
+import static synod.server.Requirement.NONE;
+
 import com.google.protobuf.Message;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import synod.etcd.messages.AuthDisableRequest;
-import synod.etcd.messages.AuthDisableResponse;
 import synod.etcd.messages.AuthEnableRequest;
 import synod.etcd.messages.AuthEnableResponse;
 import synod.etcd.messages.AuthRoleAddRequest;
-import synod.etcd.messages.AuthRoleAddResponse;
 import synod.etcd.messages.AuthRoleDeleteRequest;
-import synod.etcd.messages.AuthRoleDeleteResponse;
 import synod.etcd.messages.AuthRoleGetRequest;
 import synod.etcd.messages.AuthRoleGrantPermissionRequest;
-import synod.etcd.messages.AuthRoleGrantPermissionResponse;
 import synod.etcd.messages.AuthRoleListRequest;
 import synod.etcd.messages.AuthRoleRevokePermissionRequest;
-import synod.etcd.messages.AuthRoleRevokePermissionResponse;
 import synod.etcd.messages.AuthStatusRequest;
 import synod.etcd.messages.AuthUserAddRequest;
-import synod.etcd.messages.AuthUserAddResponse;
 import synod.etcd.messages.AuthUserChangePasswordRequest;
-import synod.etcd.messages.AuthUserChangePasswordResponse;
 import synod.etcd.messages.AuthUserDeleteRequest;
-import synod.etcd.messages.AuthUserDeleteResponse;
 import synod.etcd.messages.AuthUserGetRequest;
 import synod.etcd.messages.AuthUserGrantRoleRequest;
-import synod.etcd.messages.AuthUserGrantRoleResponse;
 import synod.etcd.messages.AuthUserListRequest;
 import synod.etcd.messages.AuthUserRevokeRoleRequest;
-import synod.etcd.messages.AuthUserRevokeRoleResponse;
 import synod.etcd.messages.AuthenticateRequest;
-import synod.etcd.rpc.Method;
-import synod.server.Requirement;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.MethodTable;
 
-/** Registers the methods of the Auth service. */
+/** Lists the methods of the Auth service. */
 public final class AuthMethods {
-  /** Registers a method under its gRPC name and its JSON path. */
-  public interface Table {
-    void add(String name, String path, Method<?, ?> method);
-  }
+  private final MethodTable table;
+  private final AuthService auth;
 
-  private final Table table;
-
-  private AuthMethods(Table table) {
+  private AuthMethods(MethodTable table, AuthService auth) {
     this.table = table;
+    this.auth = auth;
   }
 
-  public static void addTo(Table table, AuthService auth) {
-    AuthMethods methods = new AuthMethods(table);
-    methods.addOthers(auth);
-    methods.addUsers(auth);
-    methods.addRoles(auth);
+  public static void addTo(MethodTable table, AuthService auth) {
+    table.unary(
+        "auth/authenticate", AuthenticateRequest.getDefaultInstance(), NONE, auth::authenticate);
+    table.unary("auth/status", AuthStatusRequest.getDefaultInstance(), INSPECT, auth::status);
+    table.unary("auth/user/get", AuthUserGetRequest.getDefaultInstance(), DISCOVER, auth::user);
+    table.unary("auth/user/list", AuthUserListRequest.getDefaultInstance(), ADMIN, auth::users);
+    table.unary("auth/role/get", AuthRoleGetRequest.getDefaultInstance(), DISCOVER, auth::role);
+    table.unary("auth/role/list", AuthRoleListRequest.getDefaultInstance(), ADMIN, auth::roles);
+    new AuthMethods(table, auth).addChanges();
   }
 
-  /** Registers a method that changes users or roles. */
-  private <Q extends Message, A extends Message> void add(
-      String name, String path, Q example, Method.Single<Q, A> service) {
-    add(name, path, example, Requirement.CHANGE_USERS, service);
-  }
-
-  private <Q extends Message, A extends Message> void add(
-      String name, String path, Q example, Requirement needed, Method.Single<Q, A> service) {
-    table.add(
-        "etcdserverpb.Auth/" + name,
-        "auth/" + path,
-        Method.single(example, request -> needed, service));
-  }
-
-  private void addOthers(AuthService auth) {
-    add(
-        "Authenticate",
-        "authenticate",
-        AuthenticateRequest.getDefaultInstance(),
-        Requirement.NONE,
-        auth::authenticate);
-    add(
-        "AuthStatus",
-        "status",
-        AuthStatusRequest.getDefaultInstance(),
-        Requirement.INSPECT,
-        auth::status);
-    add(
-        "AuthEnable",
-        "enable",
-        AuthEnableRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.enable(call, header -> AuthEnableResponse.newBuilder().setHeader(header).build()));
-    add(
-        "AuthDisable",
-        "disable",
+  private void addChanges() {
+    change("auth/enable", AuthEnableRequest.getDefaultInstance(), auth::enable);
+    edit(
+        "auth/disable",
         AuthDisableRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                AuthDraft::disable,
-                header -> AuthDisableResponse.newBuilder().setHeader(header).build()));
-  }
-
-  private void addUsers(AuthService auth) {
-    add(
-        "UserAdd",
-        "user/add",
-        AuthUserAddRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.addUser(
-                request,
-                call,
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build()));
-    add(
-        "UserGet",
-        "user/get",
-        AuthUserGetRequest.getDefaultInstance(),
-        Requirement.DISCOVER,
-        auth::user);
-    add(
-        "UserList",
-        "user/list",
-        AuthUserListRequest.getDefaultInstance(),
-        Requirement.ADMIN,
-        auth::users);
-    add(
-        "UserDelete",
-        "user/delete",
+        (request, draft) -> draft.disable());
+    change("auth/user/add", AuthUserAddRequest.getDefaultInstance(), auth::addUser);
+    edit(
+        "auth/user/delete",
         AuthUserDeleteRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft -> draft.deleteUser(request.getName()),
-                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build()));
-    add(
-        "UserChangePassword",
-        "user/changepw",
+        (request, draft) -> draft.deleteUser(request.getName()));
+    change(
+        "auth/user/changepw",
         AuthUserChangePasswordRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.setPassword(
-                request,
-                call,
-                header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build()));
-    add(
-        "UserGrantRole",
-        "user/grant",
+        auth::setPassword);
+    edit(
+        "auth/user/grant",
         AuthUserGrantRoleRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft -> draft.grantRole(request.getUser(), request.getRole()),
-                header -> AuthUserGrantRoleResponse.newBuilder().setHeader(header).build()));
-    add(
-        "UserRevokeRole",
-        "user/revoke",
+        (request, draft) -> draft.grantRole(request.getUser(), request.getRole()));
+    edit(
+        "auth/user/revoke",
         AuthUserRevokeRoleRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft -> draft.revokeRole(request.getName(), request.getRole()),
-                header -> AuthUserRevokeRoleResponse.newBuilder().setHeader(header).build()));
+        (request, draft) -> draft.revokeRole(request.getName(), request.getRole()));
+    edit(
+        "auth/role/add",
+        AuthRoleAddRequest.getDefaultInstance(),
+        (request, draft) -> draft.addRole(request.getName()));
+    edit(
+        "auth/role/delete",
+        AuthRoleDeleteRequest.getDefaultInstance(),
+        (request, draft) -> draft.deleteRole(request.getRole()));
+    change("auth/role/grant", AuthRoleGrantPermissionRequest.getDefaultInstance(), auth::grant);
+    edit(
+        "auth/role/revoke",
+        AuthRoleRevokePermissionRequest.getDefaultInstance(),
+        (request, draft) ->
+            draft.revoke(
+                request.getRole(), AuthService.range(request.getKey(), request.getRangeEnd())));
   }
 
-  private void addRoles(AuthService auth) {
-    add(
-        "RoleAdd",
-        "role/add",
-        AuthRoleAddRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft -> draft.addRole(request.getName()),
-                header -> AuthRoleAddResponse.newBuilder().setHeader(header).build()));
-    add(
-        "RoleGet",
-        "role/get",
-        AuthRoleGetRequest.getDefaultInstance(),
-        Requirement.DISCOVER,
-        auth::role);
-    add(
-        "RoleList",
-        "role/list",
-        AuthRoleListRequest.getDefaultInstance(),
-        Requirement.ADMIN,
-        auth::roles);
-    add(
-        "RoleDelete",
-        "role/delete",
-        AuthRoleDeleteRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft -> draft.deleteRole(request.getRole()),
-                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build()));
-    add(
-        "RoleGrantPermission",
-        "role/grant",
-        AuthRoleGrantPermissionRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.grant(
-                request,
-                call,
-                header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build()));
-    add(
-        "RoleRevokePermission",
-        "role/revoke",
-        AuthRoleRevokePermissionRequest.getDefaultInstance(),
-        (request, call) ->
-            auth.change(
-                call,
-                draft ->
-                    draft.revoke(
-                        request.getRole(),
-                        AuthService.range(request.getKey(), request.getRangeEnd())),
-                header -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build()));
+  /** Adds a method that only edits a draft of the users and roles. */
+  private <Q extends Message> void edit(String path, Q example, BiConsumer<Q, AuthDraft> edit) {
+    change(
+        path, example, (request, call) -> auth.change(call, draft -> edit.accept(request, draft)));
+  }
+
+  /**
+   * Adds a method that changes users or roles. The responses of all these methods consist of only
+   * the header, so they have the same encoding and can share one message type.
+   */
+  private <Q extends Message> void change(
+      String path, Q example, BiFunction<Q, Answers<?>, CompletionStage<ResponseHeader>> change) {
+    table.unary(
+        path, example, CHANGE_USERS, change.andThen(done -> done.thenApply(AuthMethods::response)));
+  }
+
+  private static AuthEnableResponse response(ResponseHeader header) {
+    return AuthEnableResponse.newBuilder().setHeader(header).build();
   }
 }

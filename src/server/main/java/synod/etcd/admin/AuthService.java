@@ -3,16 +3,15 @@ package synod.etcd.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
+import synod.etcd.messages.AuthEnableRequest;
 import synod.etcd.messages.AuthRoleGetRequest;
 import synod.etcd.messages.AuthRoleGetResponse;
 import synod.etcd.messages.AuthRoleGrantPermissionRequest;
@@ -32,7 +31,6 @@ import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
 import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.AccessControl.User;
@@ -69,10 +67,6 @@ public final class AuthService {
     passwords = resources.authenticator().passwords();
   }
 
-  private ResponseHeader header() {
-    return ids.header(resources.services().status().view().revision());
-  }
-
   /** Reads the users and roles, including every change that was acknowledged before the call. */
   private CompletionStage<AccessControl> present(Answers<?> call) {
     return resources
@@ -82,11 +76,8 @@ public final class AuthService {
             new Operation.LinearizableRead(new Query.Revisions()),
             null,
             call.timeout())
-        .thenApply(
-            outcome -> {
-              Outcomes.answer(outcome);
-              return resources.services().status().access();
-            });
+        .thenApply(Outcomes::answer)
+        .thenApply(ignored -> resources.services().status().access());
   }
 
   /**
@@ -103,7 +94,8 @@ public final class AuthService {
             });
   }
 
-  private static void requireAll(AccessControl access, Answers<?> call) {
+  /** Throws an {@link EtcdError} unless the caller is unrestricted. */
+  static void requireAll(AccessControl access, Answers<?> call) {
     if (!access.isUnrestricted(call.principal())) {
       AccessControl.Verdict verdict = access.judge(call.principal());
       throw verdict == AccessControl.Verdict.ALLOWED
@@ -116,10 +108,8 @@ public final class AuthService {
    * Changes users and roles, and retries if a concurrent change was applied first.
    *
    * @param change modifies a draft; it may run several times
-   * @param answer builds the response from its header
    */
-  <A extends Message> CompletionStage<Answer<A>> change(
-      Answers<?> call, Consumer<AuthDraft> change, Function<ResponseHeader, A> answer) {
+  CompletionStage<ResponseHeader> change(Answers<?> call, Consumer<AuthDraft> change) {
     return administered(call)
         .thenCompose(
             access -> {
@@ -130,10 +120,10 @@ public final class AuthService {
         .thenCompose(
             result -> {
               if (result instanceof Result.ConditionFailed) {
-                return change(call, change, answer);
+                return change(call, change);
               }
               if (result instanceof Result.Done) {
-                return CompletableFuture.completedFuture(new Answer<>(answer.apply(header())));
+                return CompletableFuture.completedFuture(ids.header());
               }
               throw Outcomes.error(result);
             });
@@ -159,29 +149,26 @@ public final class AuthService {
             });
   }
 
-  <A extends Message> CompletionStage<Answer<A>> enable(
-      Answers<?> call, Function<ResponseHeader, A> answer) {
+  CompletionStage<ResponseHeader> enable(AuthEnableRequest request, Answers<?> call) {
     byte[] key = new byte[TOKEN_KEY_BYTES];
     random.nextBytes(key);
-    return change(call, draft -> draft.enable(key), answer);
+    return change(call, draft -> draft.enable(key));
   }
 
-  CompletionStage<Answer<AuthStatusResponse>> status(AuthStatusRequest request, Answers<?> call) {
+  CompletionStage<AuthStatusResponse> status(AuthStatusRequest request, Answers<?> call) {
     return present(call)
         .thenApply(
             access ->
-                new Answer<>(
-                    AuthStatusResponse.newBuilder()
-                        .setHeader(header())
-                        .setEnabled(access.isEnabled())
-                        .setAuthRevision(access.revision())
-                        .build()));
+                AuthStatusResponse.newBuilder()
+                    .setHeader(ids.header())
+                    .setEnabled(access.isEnabled())
+                    .setAuthRevision(access.revision())
+                    .build());
   }
 
   // Passwords
 
-  CompletionStage<Answer<AuthenticateResponse>> authenticate(
-      AuthenticateRequest request, Answers<?> call) {
+  CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request, Answers<?> call) {
     return present(call)
         .thenCompose(
             access ->
@@ -195,11 +182,10 @@ public final class AuthService {
                   case BUSY -> throw EtcdError.TOO_MANY_REQUESTS;
                   case WRONG -> throw WRONG_PASSWORD;
                   case WELCOME ->
-                      new Answer<>(
-                          AuthenticateResponse.newBuilder()
-                              .setHeader(header())
-                              .setToken(login.token())
-                              .build());
+                      AuthenticateResponse.newBuilder()
+                          .setHeader(ids.header())
+                          .setToken(login.token())
+                          .build();
                 });
   }
 
@@ -238,23 +224,21 @@ public final class AuthService {
 
   // Users
 
-  <A extends Message> CompletionStage<Answer<A>> addUser(
-      AuthUserAddRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+  CompletionStage<ResponseHeader> addUser(AuthUserAddRequest request, Answers<?> call) {
     return (request.getOptions().getNoPassword()
             ? CompletableFuture.completedFuture("")
             : hash(request.getPassword(), request.getHashedPassword(), call))
-        .thenCompose(hash -> change(call, draft -> draft.addUser(request.getName(), hash), answer));
+        .thenCompose(hash -> change(call, draft -> draft.addUser(request.getName(), hash)));
   }
 
-  <A extends Message> CompletionStage<Answer<A>> setPassword(
-      AuthUserChangePasswordRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+  CompletionStage<ResponseHeader> setPassword(
+      AuthUserChangePasswordRequest request, Answers<?> call) {
     return hash(request.getPassword(), request.getHashedPassword(), call)
-        .thenCompose(
-            hash -> change(call, draft -> draft.setPassword(request.getName(), hash), answer));
+        .thenCompose(hash -> change(call, draft -> draft.setPassword(request.getName(), hash)));
   }
 
   /** Any user may look up their own account. */
-  CompletionStage<Answer<AuthUserGetResponse>> user(AuthUserGetRequest request, Answers<?> call) {
+  CompletionStage<AuthUserGetResponse> user(AuthUserGetRequest request, Answers<?> call) {
     return present(call)
         .thenApply(
             access -> {
@@ -266,30 +250,27 @@ public final class AuthService {
               if (user == null) {
                 throw AuthDraft.NO_SUCH_USER;
               }
-              return new Answer<>(
-                  AuthUserGetResponse.newBuilder()
-                      .setHeader(header())
-                      .addAllRoles(user.roles())
-                      .build());
+              return AuthUserGetResponse.newBuilder()
+                  .setHeader(ids.header())
+                  .addAllRoles(user.roles())
+                  .build();
             });
   }
 
-  CompletionStage<Answer<AuthUserListResponse>> users(
-      AuthUserListRequest request, Answers<?> call) {
+  CompletionStage<AuthUserListResponse> users(AuthUserListRequest request, Answers<?> call) {
     return administered(call)
         .thenApply(
             access ->
-                new Answer<>(
-                    AuthUserListResponse.newBuilder()
-                        .setHeader(header())
-                        .addAllUsers(access.users().keySet())
-                        .build()));
+                AuthUserListResponse.newBuilder()
+                    .setHeader(ids.header())
+                    .addAllUsers(access.users().keySet())
+                    .build());
   }
 
   // Roles
 
   /** Any user may look up the roles granted to them. */
-  CompletionStage<Answer<AuthRoleGetResponse>> role(AuthRoleGetRequest request, Answers<?> call) {
+  CompletionStage<AuthRoleGetResponse> role(AuthRoleGetRequest request, Answers<?> call) {
     return present(call)
         .thenApply(
             access -> {
@@ -303,24 +284,21 @@ public final class AuthService {
               if (role == null) {
                 throw AuthDraft.NO_SUCH_ROLE;
               }
-              return new Answer<>(
-                  AuthRoleGetResponse.newBuilder()
-                      .setHeader(header())
-                      .addAllPerm(role.grants().stream().map(AuthService::permission).toList())
-                      .build());
+              return AuthRoleGetResponse.newBuilder()
+                  .setHeader(ids.header())
+                  .addAllPerm(role.grants().stream().map(AuthService::permission).toList())
+                  .build();
             });
   }
 
-  CompletionStage<Answer<AuthRoleListResponse>> roles(
-      AuthRoleListRequest request, Answers<?> call) {
+  CompletionStage<AuthRoleListResponse> roles(AuthRoleListRequest request, Answers<?> call) {
     return administered(call)
         .thenApply(
             access ->
-                new Answer<>(
-                    AuthRoleListResponse.newBuilder()
-                        .setHeader(header())
-                        .addAllRoles(access.roles().keySet())
-                        .build()));
+                AuthRoleListResponse.newBuilder()
+                    .setHeader(ids.header())
+                    .addAllRoles(access.roles().keySet())
+                    .build());
   }
 
   private static Permission permission(Grant grant) {
@@ -334,8 +312,7 @@ public final class AuthService {
         .build();
   }
 
-  <A extends Message> CompletionStage<Answer<A>> grant(
-      AuthRoleGrantPermissionRequest request, Answers<?> call, Function<ResponseHeader, A> answer) {
+  CompletionStage<ResponseHeader> grant(AuthRoleGrantPermissionRequest request, Answers<?> call) {
     if (!request.hasPerm()) {
       throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, "permission not given");
     }
@@ -352,7 +329,7 @@ public final class AuthService {
             range,
             wanted.getPermType() != Permission.Type.WRITE,
             wanted.getPermType() != Permission.Type.READ);
-    return change(call, draft -> draft.grant(request.getName(), grant), answer);
+    return change(call, draft -> draft.grant(request.getName(), grant));
   }
 
   static KeyRange range(ByteString key, ByteString end) {

@@ -1,7 +1,6 @@
 package synod.etcd.admin;
 
 import akka.actor.Cancellable;
-import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -9,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
-import synod.node.message.MembersMessage;
 import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
@@ -46,21 +44,11 @@ public final class AutoPromotion {
     } else if (mayLead
         && services.status().view().ready()
         && change.toCompletableFuture().isDone()) {
-      change = ask(present, self);
+      List<NodeConfig.Node> nodes =
+          present.nodes().stream()
+              .map(node -> node.name().equals(self) ? ClusterService.voter(node) : node)
+              .toList();
+      change = ClusterService.propose(services, present, nodes, TIMEOUT);
     }
-  }
-
-  private CompletionStage<?> ask(Members present, String self) {
-    List<NodeConfig.Node> nodes =
-        present.nodes().stream()
-            .map(node -> node.name().equals(self) ? ClusterService.voter(node) : node)
-            .toList();
-    return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
-        services.membership(),
-        replyTo ->
-            new MembersMessage.Change(
-                present.epoch(), nodes, 0, 0, present.disks(), TIMEOUT, replyTo),
-        TIMEOUT.plusSeconds(2),
-        services.system().scheduler());
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import synod.etcd.kv.MemberIds;
+import synod.etcd.messages.Member;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
 import synod.etcd.messages.MemberListRequest;
@@ -28,7 +29,6 @@ import synod.etcd.messages.MemberUpdateResponse;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
 import synod.node.config.Hosts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -64,8 +64,7 @@ public final class ClusterService {
    * other nodes. A client that takes its endpoints from the list would miss those nodes, so the
    * call waits for them for up to half of its timeout.
    */
-  public CompletionStage<Answer<MemberListResponse>> list(
-      MemberListRequest request, Answers<?> call) {
+  public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
     long now = System.nanoTime();
     long maxWait =
         Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
@@ -73,11 +72,10 @@ public final class ClusterService {
     awaitVoters(call, now + maxWait, heard);
     return heard.thenApply(
         all ->
-            new Answer<>(
-                MemberListResponse.newBuilder()
-                    .setHeader(ids.header(0))
-                    .addAllMembers(members())
-                    .build()));
+            MemberListResponse.newBuilder()
+                .setHeader(ids.header(0))
+                .addAllMembers(members())
+                .build());
   }
 
   private void awaitVoters(Answers<?> call, long deadline, CompletableFuture<Void> heard) {
@@ -92,7 +90,7 @@ public final class ClusterService {
     }
   }
 
-  private List<synod.etcd.messages.Member> members() {
+  private List<Member> members() {
     return services.members().get().nodes().stream().map(this::member).toList();
   }
 
@@ -101,7 +99,7 @@ public final class ClusterService {
    * that a member that never starts does no harm. Unless it is added as a learner, it may lead
    * immediately, and {@link AutoPromotion} gives it a vote later.
    */
-  public CompletionStage<Answer<MemberAddResponse>> add(MemberAddRequest request, Answers<?> call) {
+  public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
     URI url = peerUrl(request.getPeerURLsList());
     String host = Hosts.bare(url.getHost());
@@ -124,12 +122,11 @@ public final class ClusterService {
     return change(call, present, nodes, EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
-                new Answer<>(
-                    MemberAddResponse.newBuilder()
-                        .setHeader(header)
-                        .setMember(member(added))
-                        .addAllMembers(members())
-                        .build()));
+                MemberAddResponse.newBuilder()
+                    .setHeader(header)
+                    .setMember(member(added))
+                    .addAllMembers(members())
+                    .build());
   }
 
   /**
@@ -149,20 +146,19 @@ public final class ClusterService {
         .orElseThrow();
   }
 
-  public CompletionStage<Answer<MemberRemoveResponse>> remove(
+  public CompletionStage<MemberRemoveResponse> remove(
       MemberRemoveRequest request, Answers<?> call) {
     NodeConfig.Node gone = find(request.getID());
     return change(call, gone, Optional.empty(), EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
-                new Answer<>(
-                    MemberRemoveResponse.newBuilder()
-                        .setHeader(header)
-                        .addAllMembers(members())
-                        .build()));
+                MemberRemoveResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllMembers(members())
+                    .build());
   }
 
-  public CompletionStage<Answer<MemberPromoteResponse>> promote(
+  public CompletionStage<MemberPromoteResponse> promote(
       MemberPromoteRequest request, Answers<?> call) {
     NodeConfig.Node learner = find(request.getID());
     if (learner.roles().contains(Role.ACCEPTOR)) {
@@ -171,11 +167,10 @@ public final class ClusterService {
     return change(call, learner, Optional.of(voter(learner)), EtcdError.LEARNER_BEHIND)
         .thenApply(
             header ->
-                new Answer<>(
-                    MemberPromoteResponse.newBuilder()
-                        .setHeader(header)
-                        .addAllMembers(members())
-                        .build()));
+                MemberPromoteResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllMembers(members())
+                    .build());
   }
 
   /** Returns a copy of the node as a voting member. */
@@ -189,18 +184,25 @@ public final class ClusterService {
         Set.of(Role.values()));
   }
 
-  public CompletionStage<Answer<MemberUpdateResponse>> update(
+  public CompletionStage<MemberUpdateResponse> update(
       MemberUpdateRequest request, Answers<?> call) {
     NodeConfig.Node before = find(request.getID());
-    NodeConfig.Node moved = at(before, request.getPeerURLsList());
+    URI url = peerUrl(request.getPeerURLsList());
+    NodeConfig.Node moved =
+        new NodeConfig.Node(
+            before.name(),
+            Hosts.bare(url.getHost()),
+            url.getPort(),
+            before.httpPort(),
+            before.etcdPort(),
+            before.roles());
     return change(call, before, Optional.of(moved), EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
-                new Answer<>(
-                    MemberUpdateResponse.newBuilder()
-                        .setHeader(header)
-                        .addAllMembers(members())
-                        .build()));
+                MemberUpdateResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllMembers(members())
+                    .build());
   }
 
   private NodeConfig.Node find(long id) {
@@ -208,18 +210,6 @@ public final class ClusterService {
         .filter(node -> MemberIds.member(node.name()) == id)
         .findFirst()
         .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
-  }
-
-  /** Returns a copy of the node with a new peer address. */
-  private static NodeConfig.Node at(NodeConfig.Node node, List<String> peerUrls) {
-    URI url = peerUrl(peerUrls);
-    return new NodeConfig.Node(
-        node.name(),
-        Hosts.bare(url.getHost()),
-        url.getPort(),
-        node.httpPort(),
-        node.etcdPort(),
-        node.roles());
   }
 
   /** Validates all of a member's peer URLs and returns the first; only that URL is used. */
@@ -259,14 +249,20 @@ public final class ClusterService {
 
   private CompletionStage<ResponseHeader> change(
       Answers<?> call, Members present, List<NodeConfig.Node> nodes, EtcdError notNow) {
-    return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
-            services.membership(),
-            replyTo ->
-                new MembersMessage.Change(
-                    present.epoch(), nodes, 0, 0, present.disks(), call.timeout(), replyTo),
-            call.timeout().plusSeconds(2),
-            services.system().scheduler())
+    return propose(services, present, nodes, call.timeout())
         .thenApplyAsync(changed -> header(changed, notNow), loop);
+  }
+
+  /** Asks the cluster to replace its present members with the given nodes. */
+  static CompletionStage<MembersMessage.Changed> propose(
+      NodeServices services, Members present, List<NodeConfig.Node> nodes, Duration timeout) {
+    return AskPattern.ask(
+        services.membership(),
+        replyTo ->
+            new MembersMessage.Change(
+                present.epoch(), nodes, 0, 0, present.disks(), timeout, replyTo),
+        timeout.plusSeconds(2),
+        services.system().scheduler());
   }
 
   private ResponseHeader header(MembersMessage.Changed changed, EtcdError notNow) {
@@ -278,7 +274,7 @@ public final class ClusterService {
     };
   }
 
-  private synod.etcd.messages.Member member(NodeConfig.Node node) {
+  private Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
     Set<String> roles = akkaRoles(node);
     // Nodes started with etcd's flags announce their names and URLs, which the configuration lacks.
@@ -287,7 +283,7 @@ public final class ClusterService {
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
-    return synod.etcd.messages.Member.newBuilder()
+    return Member.newBuilder()
         .setID(MemberIds.member(node.name()))
         // An empty name indicates to clients that the member has not started yet.
         .setName(

@@ -1,9 +1,10 @@
 package synod.etcd.admin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.actor.typed.javadsl.AskPattern;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.MemberIds;
@@ -12,6 +13,7 @@ import synod.etcd.messages.AlarmMember;
 import synod.etcd.messages.AlarmRequest;
 import synod.etcd.messages.AlarmResponse;
 import synod.etcd.messages.AlarmType;
+import synod.etcd.messages.DefragmentRequest;
 import synod.etcd.messages.DefragmentResponse;
 import synod.etcd.messages.HashKVRequest;
 import synod.etcd.messages.HashKVResponse;
@@ -19,10 +21,12 @@ import synod.etcd.messages.HashRequest;
 import synod.etcd.messages.HashResponse;
 import synod.etcd.messages.MoveLeaderRequest;
 import synod.etcd.messages.MoveLeaderResponse;
+import synod.etcd.messages.SnapshotRequest;
+import synod.etcd.messages.SnapshotResponse;
+import synod.etcd.messages.StatusRequest;
 import synod.etcd.messages.StatusResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -44,41 +48,40 @@ public final class MaintenanceService {
 
   public static final String CLUSTER_VERSION = "3.5.0";
 
-  private static final byte[] FIRST_KEY = {0};
-  private static final byte[] NO_END = {0};
-
+  private final SharedResources resources;
   private final NodeServices services;
-  private final Executor loop;
+
   private final RangeReader ranges;
   private final MemberIds ids;
 
   public MaintenanceService(SharedResources resources, RangeReader ranges, MemberIds ids) {
     this.services = resources.services();
-    this.loop = resources.loop();
+    this.resources = resources;
     this.ranges = ranges;
     this.ids = ids;
   }
 
-  public StatusResponse status() {
+  public CompletionStage<StatusResponse> status(StatusRequest request, Answers<?> call) {
     NodeStatus.View view = services.status().view();
     long bytes =
         services.status().diskUse().usedBytes().values().stream().mapToLong(Long::longValue).sum();
-    return StatusResponse.newBuilder()
-        .setHeader(ids.header(view.revision()))
-        .setVersion(VERSION)
-        .setStorageVersion(CLUSTER_VERSION)
-        .setDbSize(bytes)
-        .setDbSizeInUse(bytes)
-        .setDbSizeQuota(services.config().limits().quotaBytes())
-        .setLeader(view.leadership().isHeard() ? MemberIds.member(view.leader().proposer()) : 0)
-        .setRaftTerm(view.leader().round())
-        .setRaftIndex(view.progress().chosenSlot())
-        .setRaftAppliedIndex(view.appliedSlot())
-        .addAllErrors(
-            services.status().overQuota().stream()
-                .map(node -> "memberID:" + MemberIds.member(node) + " alarm:NOSPACE ")
-                .toList())
-        .build();
+    return completedFuture(
+        StatusResponse.newBuilder()
+            .setHeader(ids.header(view.revision()))
+            .setVersion(VERSION)
+            .setStorageVersion(CLUSTER_VERSION)
+            .setDbSize(bytes)
+            .setDbSizeInUse(bytes)
+            .setDbSizeQuota(services.config().limits().quotaBytes())
+            .setLeader(view.leadership().isHeard() ? MemberIds.member(view.leader().proposer()) : 0)
+            .setRaftTerm(view.leader().round())
+            .setRaftIndex(view.progress().chosenSlot())
+            .setRaftAppliedIndex(view.appliedSlot())
+            .addAllErrors(
+                services.status().overQuota().stream()
+                    .map(node -> "memberID:" + MemberIds.member(node) + " alarm:NOSPACE ")
+                    .toList())
+            .build());
   }
 
   /** Lists alarms. An alarm clears itself once space is available, so disarming it does nothing. */
@@ -86,8 +89,7 @@ public final class MaintenanceService {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
-    AlarmResponse.Builder answer =
-        AlarmResponse.newBuilder().setHeader(ids.header(services.status().view().revision()));
+    AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(ids.header());
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       for (String node : services.status().overQuota()) {
         answer.addAlarms(
@@ -100,23 +102,27 @@ public final class MaintenanceService {
   }
 
   /** Does nothing, because the store reclaims space automatically. */
-  public DefragmentResponse defragment() {
-    return DefragmentResponse.newBuilder().setHeader(ids.header(0)).build();
+  public CompletionStage<DefragmentResponse> defragment(
+      DefragmentRequest request, Answers<?> call) {
+    return completedFuture(DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());
   }
 
-  public CompletionStage<Answer<HashResponse>> hash(HashRequest request, Answers<?> call) {
+  public Requests<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {
+    return new SnapshotCall(resources, ids, call);
+  }
+
+  public CompletionStage<HashResponse> hash(HashRequest request, Answers<?> call) {
     return hashAt(HashKVRequest.getDefaultInstance(), call)
         .thenApply(
             answer ->
-                new Answer<>(
-                    HashResponse.newBuilder()
-                        .setHeader(answer.message().getHeader())
-                        .setHash(answer.message().getHash())
-                        .build()));
+                HashResponse.newBuilder()
+                    .setHeader(answer.getHeader())
+                    .setHash(answer.getHash())
+                    .build());
   }
 
   /** Computes a hash of all keys at a revision. The hash is the same on every node. */
-  public CompletionStage<Answer<HashKVResponse>> hashAt(HashKVRequest request, Answers<?> call) {
+  public CompletionStage<HashKVResponse> hashAt(HashKVRequest request, Answers<?> call) {
     long revision = request.getRevision();
     CRC32C hash = new CRC32C();
     // Without this seed an empty store would hash to 0, which clients treat as no hash.
@@ -124,8 +130,7 @@ public final class MaintenanceService {
     return ranges
         .readParts(
             new Query.Range(
-                Selection.all(new KeyRange(FIRST_KEY, NO_END)),
-                revision <= 0 ? Query.Range.PRESENT : revision),
+                Selection.all(KeyRange.ALL), revision <= 0 ? Query.Range.PRESENT : revision),
             0,
             call,
             (entries, memory) -> {
@@ -135,14 +140,13 @@ public final class MaintenanceService {
             })
         .thenApply(
             last ->
-                new Answer<>(
-                    HashKVResponse.newBuilder()
-                        .setHeader(ids.header(last.revision()))
-                        .setHash((int) hash.getValue())
-                        .setHashRevision(last.readAt())
-                        .setCompactRevision(
-                            KvService.compacted(services.status().replica().compacted()))
-                        .build()));
+                HashKVResponse.newBuilder()
+                    .setHeader(ids.header(last.revision()))
+                    .setHash((int) hash.getValue())
+                    .setHashRevision(last.readAt())
+                    .setCompactRevision(
+                        KvService.compacted(services.status().replica().compacted()))
+                    .build());
   }
 
   private static void add(KeyValue entry, CRC32C hash) {
@@ -157,19 +161,15 @@ public final class MaintenanceService {
     }
   }
 
-  private Answer<MoveLeaderResponse> answer(LeaderMessage.Result result) {
+  private MoveLeaderResponse answer(LeaderMessage.Result result) {
     return switch (result) {
-      case MOVED, LED_ALREADY ->
-          new Answer<>(
-              MoveLeaderResponse.newBuilder()
-                  .setHeader(ids.header(services.status().view().revision()))
-                  .build());
+      case MOVED, LED_ALREADY -> MoveLeaderResponse.newBuilder().setHeader(ids.header()).build();
       case NO_LEADER -> throw EtcdError.NO_LEADER;
       case NOT_IN_TIME -> throw EtcdError.TIMED_OUT;
     };
   }
 
-  public CompletionStage<Answer<MoveLeaderResponse>> moveLeader(
+  public CompletionStage<MoveLeaderResponse> moveLeader(
       MoveLeaderRequest request, Answers<?> call) {
     if (!services.status().view().leading()) {
       throw EtcdError.NOT_LEADER;
@@ -185,6 +185,6 @@ public final class MaintenanceService {
             replyTo -> new LeaderMessage.Move(target, call.timeout(), replyTo),
             call.timeout().plusSeconds(1),
             services.system().scheduler())
-        .thenApplyAsync(moved -> answer(moved.result()), loop);
+        .thenApplyAsync(moved -> answer(moved.result()), resources.loop());
   }
 }

@@ -2,12 +2,12 @@ package synod.etcd.admin;
 
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.AskPattern;
-import com.google.protobuf.UnsafeByteOperations;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
 import synod.etcd.messages.SnapshotRequest;
@@ -15,7 +15,6 @@ import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
-import synod.model.AccessControl;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.node.message.LearnerMessage;
@@ -29,7 +28,7 @@ import synod.storage.snapshot.SnapshotFrame;
  * in a {@link SnapshotFrame}. The snapshot contains every write that was acknowledged before the
  * call. It is read from disk only as fast as the client receives it.
  */
-public final class SnapshotCall implements Requests<SnapshotRequest> {
+final class SnapshotCall implements Requests<SnapshotRequest> {
   private static final int PART_BYTES = 64 << 10;
 
   private final SharedResources resources;
@@ -39,7 +38,7 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
   private final Answers<SnapshotResponse> call;
   private final MessageDigest digest = SnapshotFrame.digest();
 
-  public SnapshotCall(SharedResources resources, MemberIds ids, Answers<SnapshotResponse> call) {
+  SnapshotCall(SharedResources resources, MemberIds ids, Answers<SnapshotResponse> call) {
     this.resources = resources;
     this.services = resources.services();
     this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
@@ -57,28 +56,20 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
             new Operation.LinearizableRead(new Query.Revisions()),
             null,
             call.timeout())
+        .thenApply(Outcomes::answer)
         .thenCompose(
-            outcome -> {
-              Outcomes.answer(outcome);
-              return AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
-                  services.learner(),
-                  LearnerMessage.TakeSnapshot::new,
-                  call.timeout(),
-                  services.system().scheduler());
-            })
+            ignored ->
+                AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
+                    services.learner(),
+                    LearnerMessage.TakeSnapshot::new,
+                    call.timeout(),
+                    services.system().scheduler()))
         .thenComposeAsync(this::begin, resources.loop());
   }
 
   private CompletionStage<Void> begin(LearnerMessage.SnapshotReply taken) {
-    // Checked after the read, because the replica may not have known that authentication is
-    // enabled.
-    AccessControl access = services.status().access();
-    if (!access.isUnrestricted(call.principal())) {
-      AccessControl.Verdict verdict = access.judge(call.principal());
-      throw verdict == AccessControl.Verdict.ALLOWED
-          ? EtcdError.PERMISSION_DENIED
-          : EtcdError.of(verdict);
-    }
+    // Checked after the read: until then, the replica may not know that authentication is enabled.
+    AuthService.requireAll(services.status().access(), call);
     if (taken.snapshot() == null) {
       throw EtcdError.of(EtcdError.Code.UNAVAILABLE, taken.problem());
     }
@@ -135,13 +126,7 @@ public final class SnapshotCall implements Requests<SnapshotRequest> {
     return SnapshotResponse.newBuilder()
         .setHeader(ids.header(0))
         .setRemainingBytes(left)
-        .setBlob(UnsafeByteOperations.unsafeWrap(blob))
+        .setBlob(Conversion.shared(blob))
         .build();
   }
-
-  @Override
-  public void end() {}
-
-  @Override
-  public void close() {}
 }

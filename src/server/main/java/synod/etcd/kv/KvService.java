@@ -198,8 +198,7 @@ public final class KvService {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
-                // The result has no revision, so find a revision for the header at which the key is
-                // absent.
+                // The header needs a revision at which the key is absent, and the result has none.
                 return read(Principal.NODE, new Query.Get(range.key(), 0), true, call.timeout())
                     .thenCompose(
                         now ->
@@ -216,8 +215,7 @@ public final class KvService {
         DeleteRangeResponse.newBuilder().setHeader(ids.header(revision)).setDeleted(keys).build());
   }
 
-  public CompletionStage<Answer<CompactionResponse>> compact(
-      CompactionRequest request, Answers<?> call) {
+  public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
     return read(Principal.NODE, new Query.Revisions(), false, call.timeout())
         .thenCompose(
             now -> {
@@ -227,26 +225,15 @@ public final class KvService {
               if (request.getRevision() > now.revision()) {
                 throw EtcdError.FUTURE;
               }
-              Answer<CompactionResponse> done =
-                  new Answer<>(
-                      CompactionResponse.newBuilder()
-                          .setHeader(ids.header(now.revision()))
-                          .build());
+              CompactionResponse done =
+                  CompactionResponse.newBuilder().setHeader(ids.header(now.revision())).build();
               if (request.getRevision() <= 1) {
                 // There are no changes before the first revision.
                 return CompletableFuture.completedFuture(done);
               }
               return write(
-                      new Command.Compact(request.getRevision() - 1),
-                      call.principal(),
-                      call.timeout())
-                  .thenApply(
-                      result -> {
-                        if (!(result instanceof Result.Compacted)) {
-                          throw Outcomes.error(result);
-                        }
-                        return done;
-                      });
+                      new Command.Compact(request.getRevision() - 1), call, Result.Compacted.class)
+                  .thenApply(compacted -> done);
             });
   }
 
@@ -257,11 +244,17 @@ public final class KvService {
     }
   }
 
-  private CompletionStage<Result> write(Command command, Principal client, Duration timeout) {
+  CompletionStage<Result> write(Command command, Principal client, Duration timeout) {
     return resources
         .gateway()
         .submit(client, new Operation.Write(command), null, timeout)
         .thenApply(Outcomes::result);
+  }
+
+  /** Writes on behalf of a call. Fails with an {@link EtcdError} if the result has another type. */
+  <R extends Result> CompletionStage<R> write(Command command, Answers<?> call, Class<R> type) {
+    return write(command, call.principal(), call.timeout())
+        .thenApply(result -> Outcomes.expect(type, result));
   }
 
   // Transactions

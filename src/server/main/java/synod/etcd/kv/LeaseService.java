@@ -40,27 +40,24 @@ public final class LeaseService {
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
   private final SharedResources resources;
+  private final KvService keys;
   private final MemberIds ids;
   private final Renewals renewals;
 
   /** Number of pending renewals across all calls. */
   private int waitingInAll;
 
-  public LeaseService(SharedResources resources, MemberIds ids) {
+  public LeaseService(SharedResources resources, KvService keys, MemberIds ids) {
+    this.keys = keys;
     this.resources = resources;
     this.ids = ids;
+    Duration timeout = resources.services().config().timing().requestTimeout();
     renewals =
         new Renewals(
-            command ->
-                write(
-                    command,
-                    Principal.NODE,
-                    resources.services().config().timing().requestTimeout()),
-            resources.loop()::after);
+            command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
   }
 
-  public CompletionStage<Answer<LeaseGrantResponse>> grant(
-      LeaseGrantRequest request, Answers<?> call) {
+  public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request, Answers<?> call) {
     if (request.getTTL() > MAX_TTL_SECONDS) {
       return CompletableFuture.failedFuture(EtcdError.TTL_TOO_LARGE);
     }
@@ -68,12 +65,11 @@ public final class LeaseService {
     return obtain(request.getID(), ttlMillis, call)
         .thenApply(
             granted ->
-                new Answer<>(
-                    LeaseGrantResponse.newBuilder()
-                        .setHeader(ids.header(revision()))
-                        .setID(granted.id())
-                        .setTTL(seconds(granted.ttlMillis()))
-                        .build()));
+                LeaseGrantResponse.newBuilder()
+                    .setHeader(ids.header())
+                    .setID(granted.id())
+                    .setTTL(seconds(granted.ttlMillis()))
+                    .build());
   }
 
   /**
@@ -83,40 +79,15 @@ public final class LeaseService {
    * @param call the call whose client receives the lease
    */
   public CompletionStage<Result.LeaseGranted> obtain(long id, long ttlMillis, Answers<?> call) {
-    return write(new Command.GrantLease(id, ttlMillis, call.client()), call)
+    return keys.write(
+        new Command.GrantLease(id, ttlMillis, call.client()), call, Result.LeaseGranted.class);
+  }
+
+  public CompletionStage<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Answers<?> call) {
+    return keys.write(new Command.RevokeLease(request.getID()), call, Result.LeaseRevoked.class)
         .thenApply(
-            result -> {
-              if (result instanceof Result.LeaseGranted granted) {
-                return granted;
-              }
-              throw Outcomes.error(result);
-            });
-  }
-
-  public CompletionStage<Answer<LeaseRevokeResponse>> revoke(
-      LeaseRevokeRequest request, Answers<?> call) {
-    return write(new Command.RevokeLease(request.getID()), call)
-        .thenApply(
-            result -> {
-              if (result instanceof Result.LeaseRevoked revoked) {
-                return new Answer<>(
-                    LeaseRevokeResponse.newBuilder()
-                        .setHeader(ids.header(revoked.revision()))
-                        .build());
-              }
-              throw Outcomes.error(result);
-            });
-  }
-
-  private CompletionStage<Result> write(Command command, Answers<?> call) {
-    return write(command, call.principal(), call.timeout());
-  }
-
-  private CompletionStage<Result> write(Command command, Principal principal, Duration timeout) {
-    return resources
-        .gateway()
-        .submit(principal, new Operation.Write(command), null, timeout)
-        .thenApply(Outcomes::result);
+            revoked ->
+                LeaseRevokeResponse.newBuilder().setHeader(ids.header(revoked.revision())).build());
   }
 
   /**
@@ -130,7 +101,7 @@ public final class LeaseService {
 
       @Override
       public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
-        long revision = revision();
+        long revision = resources.services().status().view().revision();
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
@@ -161,9 +132,6 @@ public final class LeaseService {
       public void end() {
         last.thenRun(answers::end);
       }
-
-      @Override
-      public void close() {}
     };
   }
 
@@ -173,14 +141,8 @@ public final class LeaseService {
     if (status.knowsAccess() && status.access().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }
-    return write(new Command.RenewLeases(List.of(lease)), call)
-        .thenApply(
-            result -> {
-              if (result instanceof Result.LeasesRenewed done) {
-                return done.ttlsMillis().get(0);
-              }
-              throw Outcomes.error(result);
-            });
+    return keys.write(new Command.RenewLeases(List.of(lease)), call, Result.LeasesRenewed.class)
+        .thenApply(done -> done.ttlsMillis().get(0));
   }
 
   private LeaseKeepAliveResponse renewed(
@@ -281,10 +243,6 @@ public final class LeaseService {
         .gateway()
         .submit(call.principal(), new Operation.LinearizableRead(query), null, call.timeout())
         .thenApply(Outcomes::answer);
-  }
-
-  private long revision() {
-    return resources.services().status().view().revision();
   }
 
   /** Rounds up, so that a live lease never appears expired to a client. */

@@ -40,6 +40,11 @@ public final class MemberIds {
         .build();
   }
 
+  /** Builds a response header with this replica's current revision. */
+  public ResponseHeader header() {
+    return header(status.view().revision());
+  }
+
   private long cluster() {
     if (cluster == 0) {
       String id = status.view().clusterId();

@@ -33,6 +33,18 @@ public final class Outcomes {
     return written.result();
   }
 
+  /**
+   * Returns the result of a command that has succeeded.
+   *
+   * @throws EtcdError if the result is not of the expected type
+   */
+  static <R extends Result> R expect(Class<R> type, Result result) {
+    if (!type.isInstance(result)) {
+      throw error(result);
+    }
+    return type.cast(result);
+  }
+
   private static EtcdError error(Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused) {
       return switch (refused.reason()) {

@@ -222,7 +222,8 @@ final class TransactionRequest {
                 .setResponseTxn(
                     answer(operation.getRequestTxn(), ResponseHeader.getDefaultInstance()))
                 .build();
-        case REQUEST_NOT_SET -> throw new IllegalStateException("it was refused");
+        case REQUEST_NOT_SET ->
+            throw new IllegalStateException("an empty operation is rejected before it is run");
       };
     }
 

@@ -3,9 +3,7 @@ package synod.etcd.lock;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.etcd.kv.Conversion;
 import synod.etcd.kv.KvService;
-import synod.etcd.kv.LeaseService;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.CampaignResponse;
 import synod.etcd.messages.LeaderKey;
@@ -13,7 +11,6 @@ import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LeaderResponse;
 import synod.etcd.messages.ProclaimRequest;
 import synod.etcd.messages.ProclaimResponse;
-import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.ResignResponse;
@@ -22,7 +19,6 @@ import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
-import synod.model.KeyRange;
 
 /** The Election service. The first candidate in the queue leads; see {@link LockCandidate}. */
 public final class ElectionService {
@@ -33,60 +29,37 @@ public final class ElectionService {
   private static final EtcdError NO_LEADER_GIVEN =
       new EtcdError(EtcdError.Code.UNKNOWN, "\"leader\" field must be provided");
 
+  private final LockService locks;
   private final KvService keys;
-  private final LeaseService leases;
-  private final LockCandidate.Watching watching;
 
-  public ElectionService(KvService keys, LeaseService leases, LockCandidate.Watching watching) {
-    this.keys = keys;
-    this.leases = leases;
-    this.watching = watching;
+  public ElectionService(LockService locks) {
+    this.locks = locks;
+    keys = locks.keys();
   }
 
   /** Waits until the client is elected or cancels the call. */
   public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
-    LockCandidate candidate = new LockCandidate(keys, watching, answers);
-    return new Requests<>() {
-      @Override
-      public CompletionStage<Void> take(CampaignRequest request) {
-        return LockService.leaseOf(request.getLease(), leases, answers)
-            .thenCompose(
-                lease ->
-                    candidate
-                        .enter(request.getName(), lease, request.getValue(), NOT_LEADER)
-                        .thenAccept(
-                            elected ->
-                                answers.end(
-                                    CampaignResponse.newBuilder()
-                                        .setHeader(elected.header())
-                                        .setLeader(
-                                            LeaderKey.newBuilder()
-                                                .setName(request.getName())
-                                                .setKey(elected.key())
-                                                .setRev(elected.revision())
-                                                .setLease(lease))
-                                        .build(),
-                                    null)));
-      }
-
-      @Override
-      public void end() {}
-
-      @Override
-      public void close() {
-        candidate.close();
-      }
-    };
+    LockCandidate candidate = new LockCandidate(locks, answers, NOT_LEADER);
+    return candidate.handling(
+        request ->
+            candidate
+                .enter(request.getName(), request.getLease(), request.getValue())
+                .thenApply(
+                    header ->
+                        CampaignResponse.newBuilder()
+                            .setHeader(header)
+                            .setLeader(candidate.asLeader()))
+                .thenAccept(elected -> answers.end(elected.build(), null)));
   }
 
-  public CompletionStage<Answer<ProclaimResponse>> proclaim(
-      ProclaimRequest request, Answers<?> call) {
+  public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request, Answers<?> call) {
     if (!request.hasLeader()) {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
     LeaderKey leader = request.getLeader();
     // Without a lease the key would never expire.
-    return LockService.leaseOf(leader.getLease(), leases, call)
+    return locks
+        .leaseOf(leader.getLease(), call)
         .thenApply(lease -> LockCandidate.put(leader.getKey(), request.getValue(), lease))
         .thenCompose(
             put ->
@@ -97,24 +70,18 @@ public final class ElectionService {
               if (!done.getSucceeded()) {
                 throw NOT_LEADER;
               }
-              return new Answer<>(
-                  ProclaimResponse.newBuilder().setHeader(done.getHeader()).build());
+              return ProclaimResponse.newBuilder().setHeader(done.getHeader()).build();
             });
   }
 
-  public CompletionStage<Answer<ResignResponse>> resign(ResignRequest request, Answers<?> call) {
+  public CompletionStage<ResignResponse> resign(ResignRequest request, Answers<?> call) {
     if (!request.hasLeader()) {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
     LeaderKey leader = request.getLeader();
-    return keys.transact(
-            LockCandidate.ifCreated(
-                leader.getKey(), leader.getRev(), LockCandidate.delete(leader.getKey())),
-            call)
+    return keys.transact(LockCandidate.deleteIfCreated(leader.getKey(), leader.getRev()), call)
         .thenApply(
-            answer ->
-                new Answer<>(
-                    ResignResponse.newBuilder().setHeader(answer.message().getHeader()).build()));
+            done -> ResignResponse.newBuilder().setHeader(done.message().getHeader()).build());
   }
 
   public CompletionStage<Answer<LeaderResponse>> leader(LeaderRequest request, Answers<?> call) {
@@ -122,7 +89,7 @@ public final class ElectionService {
         .thenApply(
             found -> {
               if (found.message().getKvsCount() == 0) {
-                release(found);
+                found.release();
                 throw NO_LEADER;
               }
               return response(found);
@@ -131,21 +98,7 @@ public final class ElectionService {
 
   /** Reads the first key in an election's queue, if there is one. */
   CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
-    KeyRange queue = LockCandidate.queue(name);
-    return keys.range(
-        RangeRequest.newBuilder()
-            .setKey(Conversion.shared(queue.key()))
-            .setRangeEnd(Conversion.shared(queue.end()))
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setLimit(1)
-            .build(),
-        call);
-  }
-
-  static void release(Answer<?> unsent) {
-    if (unsent.memory() != null) {
-      unsent.memory().release();
-    }
+    return keys.range(LockCandidate.firstOf(name).build(), call);
   }
 
   /** Builds the response, which keeps the memory reserved for the leader's possibly large value. */
@@ -158,6 +111,6 @@ public final class ElectionService {
 
   /** Streams the current leader, and then every change of leader. */
   public Requests<LeaderRequest> observe(Answers<LeaderResponse> answers) {
-    return new Observer(this, watching, answers);
+    return new Observer(this, locks, answers);
   }
 }

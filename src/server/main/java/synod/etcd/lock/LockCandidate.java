@@ -3,14 +3,15 @@ package synod.etcd.lock;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.KvService;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.LeaderKey;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
@@ -19,15 +20,11 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchCreateRequest.FilterType;
-import synod.etcd.messages.WatchRequest;
-import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
-import synod.etcd.watch.WatchCall;
+import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
-import synod.model.Principal;
-import synod.server.MemoryBudget;
 
 /**
  * One client in the queue for a lock or an election. The queue consists of the keys under a name,
@@ -35,10 +32,11 @@ import synod.server.MemoryBudget;
  * implement this queue themselves, so the keys have the format that they expect. Confined to the
  * event loop.
  */
-public final class LockCandidate {
+final class LockCandidate {
   private final KvService keys;
-  private final Watching watching;
+  private final LockService locks;
   private final Answers<?> call;
+  private final EtcdError expired;
   private ByteString name;
   private ByteString key;
   private long lease;
@@ -52,55 +50,89 @@ public final class LockCandidate {
    */
   private boolean isWaiting;
 
-  private ResponseHeader header;
   private boolean isGone;
 
   /** Completes when the predecessor's key is deleted; null before the first wait. */
   private CompletableFuture<Void> awaited;
 
-  /** Creates an internal watch call, whose responses go to the given receiver. */
-  public interface Watching {
-    WatchCall begin(Answers<WatchResponse> answers);
-  }
-
   /**
    * @param call the call of the waiting client
+   * @param expired the error to report if the key is deleted during the wait
    */
-  LockCandidate(KvService keys, Watching watching, Answers<?> call) {
-    this.keys = keys;
-    this.watching = watching;
+  LockCandidate(LockService locks, Answers<?> call, EtcdError expired) {
+    this.locks = locks;
+    this.keys = locks.keys();
     this.call = call;
+    this.expired = expired;
   }
 
-  /** The range of all keys in the queue with this name. */
-  static KeyRange queue(ByteString name) {
-    return KeyRange.withPrefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
+  /** A request for the oldest key in the queue with this name. Its range is the whole queue. */
+  static RangeRequest.Builder firstOf(ByteString name) {
+    KeyRange queue = KeyRange.withPrefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
+    return RangeRequest.newBuilder()
+        .setKey(Conversion.shared(queue.key()))
+        .setRangeEnd(Conversion.shared(queue.end()))
+        .setSortTarget(RangeRequest.SortTarget.CREATE)
+        .setLimit(1);
   }
 
   ByteString key() {
     return key;
   }
 
-  long revision() {
-    return revision;
+  LeaderKey asLeader() {
+    return LeaderKey.newBuilder()
+        .setName(name)
+        .setKey(key)
+        .setRev(revision)
+        .setLease(lease)
+        .build();
   }
 
-  /** A header with a revision at which this candidate was first. Clients use it for fencing. */
-  ResponseHeader header() {
-    return header;
+  /**
+   * Handles the call's request, and leaves the queue if the call ends while the candidate waits.
+   */
+  <Q> Requests<Q> handling(Function<Q, CompletionStage<Void>> handler) {
+    return new Requests<>() {
+      @Override
+      public CompletionStage<Void> take(Q request) {
+        return handler.apply(request);
+      }
+
+      @Override
+      public void close() {
+        isGone = true;
+        if (awaited != null) {
+          awaited.completeExceptionally(EtcdError.STOPPED);
+        }
+        leaveIfGone();
+      }
+    };
   }
 
   /**
    * Joins the queue, or keeps the position that the lease already has in it, and waits until this
    * candidate is first.
    *
-   * @param lease the lease of the key; the candidate leaves the queue when the lease ends
+   * @param givenLease the lease of the key, or 0 for a new lease; the candidate leaves the queue
+   *     when the lease ends
    * @param value the key's value; null to keep the value of an existing key
-   * @param expired the error to report if the key is deleted during the wait
+   * @return a header with a revision at which this candidate was first, which clients use for
+   *     fencing
    */
-  CompletionStage<LockCandidate> enter(
-      ByteString name, long lease, ByteString value, EtcdError expired) {
+  CompletionStage<ResponseHeader> enter(ByteString name, long givenLease, ByteString value) {
     this.name = name;
+    return locks
+        .leaseOf(givenLease, call)
+        .thenCompose(id -> putKey(id, value))
+        .thenCompose(
+            there -> {
+              leaveIfGone();
+              return awaitFirst();
+            });
+  }
+
+  private CompletionStage<TxnResponse> putKey(long lease, ByteString value) {
     this.lease = lease;
     key = name.concat(ByteString.copyFrom("/" + Long.toHexString(lease), US_ASCII));
     TxnRequest enter =
@@ -110,8 +142,7 @@ public final class LockCandidate {
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build();
-    return keys.transact(enter, call)
-        .thenApply(LockCandidate::read)
+    return transact(enter)
         .thenCompose(
             entered -> {
               if (entered.getSucceeded()) {
@@ -123,21 +154,11 @@ public final class LockCandidate {
               revision = present.getCreateRevision();
               return value == null || present.getValue().equals(value)
                   ? CompletableFuture.completedFuture(null)
-                  : keys.transact(change(put(key, value, lease)), call)
-                      .thenApply(LockCandidate::read);
-            })
-        .thenCompose(
-            there -> {
-              leaveIfGone();
-              return awaitFirst(expired);
+                  : transact(ifCreated(key, revision, put(key, value, lease)));
             });
   }
 
-  /** A transaction that runs the operation only if this candidate is still in the queue. */
-  private TxnRequest change(RequestOp operation) {
-    return ifCreated(key, revision, operation);
-  }
-
+  /** A transaction that runs the operation only if the key is still in the queue. */
   static TxnRequest ifCreated(ByteString key, long revision, RequestOp operation) {
     return TxnRequest.newBuilder().addCompare(created(key, revision)).addSuccess(operation).build();
   }
@@ -148,10 +169,9 @@ public final class LockCandidate {
         .build();
   }
 
-  public static RequestOp delete(ByteString key) {
-    return RequestOp.newBuilder()
-        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-        .build();
+  static TxnRequest deleteIfCreated(ByteString key, long revision) {
+    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(key).build();
+    return ifCreated(key, revision, RequestOp.newBuilder().setRequestDeleteRange(delete).build());
   }
 
   private static Compare created(ByteString key, long revision) {
@@ -163,29 +183,18 @@ public final class LockCandidate {
         .build();
   }
 
-  private static TxnResponse read(Answer<TxnResponse> answer) {
-    ElectionService.release(answer);
-    return answer.message();
+  private CompletionStage<TxnResponse> transact(TxnRequest request) {
+    return keys.transact(request, call).thenApply(Answer::release);
   }
 
-  private CompletionStage<LockCandidate> awaitFirst(EtcdError expired) {
-    KeyRange queue = queue(name);
-    RangeRequest before =
-        RangeRequest.newBuilder()
-            .setKey(Conversion.shared(queue.key()))
-            .setRangeEnd(Conversion.shared(queue.end()))
+  private CompletionStage<ResponseHeader> awaitFirst() {
+    RangeRequest.Builder before =
+        firstOf(name)
             .setMaxCreateRevision(revision - 1)
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setSortOrder(RangeRequest.SortOrder.DESCEND)
-            .setLimit(1)
-            .build();
+            .setSortOrder(RangeRequest.SortOrder.DESCEND);
     TxnRequest look =
-        TxnRequest.newBuilder()
-            .addCompare(created(key, revision))
-            .addSuccess(RequestOp.newBuilder().setRequestRange(before))
-            .build();
-    return keys.transact(look, call)
-        .thenApply(LockCandidate::read)
+        ifCreated(key, revision, RequestOp.newBuilder().setRequestRange(before).build());
+    return transact(look)
         .thenCompose(
             seen -> {
               if (!seen.getSucceeded()) {
@@ -193,14 +202,13 @@ public final class LockCandidate {
               }
               if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
                 isWaiting = false;
-                header = seen.getHeader();
-                return CompletableFuture.completedFuture(this);
+                return CompletableFuture.completedFuture(seen.getHeader());
               }
               isWaiting = true;
               leaveIfGone();
               ByteString other = seen.getResponses(0).getResponseRange().getKvs(0).getKey();
               return awaitDelete(other, seen.getHeader().getRevision() + 1)
-                  .thenCompose(gone -> awaitFirst(expired));
+                  .thenCompose(gone -> awaitFirst());
             });
   }
 
@@ -211,16 +219,15 @@ public final class LockCandidate {
       return CompletableFuture.failedFuture(EtcdError.STOPPED);
     }
     awaited = deleted;
-    WatchCall watch = watching.begin(new Deletion(deleted, call));
+    QueueWatch watch =
+        new QueueWatch(
+            locks, call, response -> deleted.complete(null), deleted::completeExceptionally);
     watch
-        .take(
-            WatchRequest.newBuilder()
-                .setCreateRequest(
-                    WatchCreateRequest.newBuilder()
-                        .setKey(other)
-                        .setStartRevision(from)
-                        .addFilters(FilterType.NOPUT))
-                .build())
+        .start(
+            WatchCreateRequest.newBuilder()
+                .setKey(other)
+                .setStartRevision(from)
+                .addFilters(FilterType.NOPUT))
         .whenComplete(
             (begun, failure) -> {
               if (failure != null) {
@@ -230,71 +237,10 @@ public final class LockCandidate {
     return deleted.whenComplete((done, failure) -> watch.close());
   }
 
-  /** Leaves the queue if the client disconnected before it became first. */
-  void close() {
-    isGone = true;
-    if (awaited != null) {
-      awaited.completeExceptionally(EtcdError.STOPPED);
-    }
-    leaveIfGone();
-  }
-
   private void leaveIfGone() {
     if (isGone && isWaiting) {
       isWaiting = false;
-      keys.transactAlone(change(delete(key)));
-    }
-  }
-
-  /** Receives the responses of a watch, and completes on the first event or when the watch ends. */
-  private record Deletion(CompletableFuture<Void> deleted, Answers<?> call)
-      implements Answers<WatchResponse> {
-    @Override
-    public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation memory) {
-      if (memory != null) {
-        memory.release();
-      }
-      if (answer.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.getMessage())) {
-        deleted.completeExceptionally(EtcdError.TOO_MANY_REQUESTS);
-      } else if (answer.getEventsCount() > 0 || answer.getCanceled()) {
-        deleted.complete(null);
-      }
-      return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public void end(WatchResponse last, MemoryBudget.Reservation memory) {
-      send(last, memory);
-    }
-
-    @Override
-    public void end() {
-      deleted.complete(null);
-    }
-
-    @Override
-    public void fail(Throwable failure) {
-      deleted.completeExceptionally(failure);
-    }
-
-    @Override
-    public boolean isOver() {
-      return deleted.isDone() || call.isOver();
-    }
-
-    @Override
-    public Duration timeout() {
-      return call.timeout();
-    }
-
-    @Override
-    public Principal principal() {
-      return call.principal();
-    }
-
-    @Override
-    public String client() {
-      return call.client();
+      keys.transactAlone(deleteIfCreated(key, revision));
     }
   }
 }

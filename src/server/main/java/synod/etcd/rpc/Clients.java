@@ -195,8 +195,7 @@ public final class Clients {
     ChannelPipeline pipeline = client.channel.pipeline();
     if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
       FrameCorrections.install(http2.decoder(), client.channel);
-      // Vert.x flushes the headers and body of every response separately, with one system call
-      // each.
+      // Vert.x would use separate system calls for the headers and the body of every response.
       pipeline.addBefore(
           client.channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
       http2

@@ -11,8 +11,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -81,7 +83,7 @@ public final class GrpcFormat implements Format {
       } else {
         int start = in.getTotalBytesRead();
         if (!in.skipField(tag)) {
-          throw new IOException("a group ends that has not begun");
+          throw new IOException("an end-group tag has no start-group tag");
         }
         if (field != null && field.isRepeated()) {
           // Each byte of a packed list can be an element.
@@ -129,11 +131,7 @@ public final class GrpcFormat implements Format {
 
   /** The prefix of a message of this length. */
   public static byte[] prefix(long length) {
-    byte[] prefix = new byte[PREFIX_BYTES];
-    for (int i = 1; i < PREFIX_BYTES; i++) {
-      prefix[i] = (byte) (length >>> 8 * (PREFIX_BYTES - 1 - i));
-    }
-    return prefix;
+    return ByteBuffer.allocate(PREFIX_BYTES).putInt(1, (int) length).array();
   }
 
   @Override
@@ -168,13 +166,9 @@ public final class GrpcFormat implements Format {
       if (each >= ' ' && each <= '~' && each != '%') {
         encoded.append((char) each);
       } else {
-        encoded.append('%').append(hexDigit(each >> 4)).append(hexDigit(each));
+        encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
       }
     }
     return encoded.toString();
-  }
-
-  private static char hexDigit(int of) {
-    return "0123456789ABCDEF".charAt(of & 0xf);
   }
 }

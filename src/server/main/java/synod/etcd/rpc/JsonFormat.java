@@ -1,10 +1,10 @@
 package synod.etcd.rpc;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * The format of etcd's JSON gateway. The whole body is the request, and each response of a stream
@@ -50,21 +50,34 @@ public final class JsonFormat implements Format {
   @Override
   public void fail(HttpServerResponse response, boolean hasBegun, EtcdError error) {
     int status = error.code().httpStatus();
-    if (!hasBegun) {
-      response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE);
-    }
-    Map<String, Object> body = new LinkedHashMap<>();
     if (hasBegun) {
-      body.put("grpc_code", error.code().number());
-      body.put("http_code", status);
-      body.put("message", error.getMessage());
-      response.end(Buffer.buffer(JsonMessages.line(Map.of("error", body))));
+      ObjectNode body = object();
+      body.putObject("error")
+          .put("grpc_code", error.code().number())
+          .put("http_code", status)
+          .put("message", error.getMessage());
+      response.end(body + "\n");
     } else {
-      // Some clients read "error", and other clients read "message".
-      body.put("error", error.getMessage());
-      body.put("message", error.getMessage());
-      body.put("code", error.code().number());
-      response.end(Buffer.buffer(JsonMessages.line(body)));
+      fail(response, status, error.code(), error.getMessage());
     }
+  }
+
+  /** Answers with an error, before any other response has been sent. */
+  public static void fail(
+      HttpServerResponse response, int status, EtcdError.Code code, String text) {
+    // Some clients read "error", and other clients read "message".
+    answer(
+        response,
+        status,
+        object().put("error", text).put("message", text).put("code", code.number()));
+  }
+
+  /** Answers with one line of JSON. */
+  public static void answer(HttpServerResponse response, int status, ObjectNode body) {
+    response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE).end(body + "\n");
+  }
+
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
   }
 }

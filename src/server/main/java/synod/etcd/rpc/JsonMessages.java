@@ -95,33 +95,6 @@ public final class JsonMessages {
     }
   }
 
-  /** Encodes a map of strings, integers and nested maps as one line of JSON. */
-  public static byte[] line(Map<String, ?> object) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator to = JSON.createGenerator(bytes)) {
-      write(to, object);
-      to.writeRaw('\n');
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
-  }
-
-  private static void write(JsonGenerator to, Map<?, ?> object) throws IOException {
-    to.writeStartObject();
-    for (Map.Entry<?, ?> entry : object.entrySet()) {
-      to.writeFieldName((String) entry.getKey());
-      if (entry.getValue() instanceof Map<?, ?> inner) {
-        write(to, inner);
-      } else if (entry.getValue() instanceof Integer number) {
-        to.writeNumber(number);
-      } else {
-        to.writeString((String) entry.getValue());
-      }
-    }
-    to.writeEndObject();
-  }
-
   /**
    * @param json the request; empty input gives an empty message
    * @throws EtcdError if the JSON is invalid

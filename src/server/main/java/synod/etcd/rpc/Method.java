@@ -3,6 +3,7 @@ package synod.etcd.rpc;
 import com.google.protobuf.Message;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
@@ -41,34 +42,41 @@ public record Method<Q extends Message, A extends Message>(
       this(message, null);
     }
 
+    /** Releases the memory of a response that will not be sent, and returns its message. */
+    public A release() {
+      if (memory != null) {
+        memory.release();
+      }
+      return message;
+    }
+
     /** A placeholder for a response that has already been sent in parts. */
     public static <A> Answer<A> sent() {
       return new Answer<>(null);
     }
   }
 
-  /** The handler of a unary method. */
-  public interface Single<Q, A extends Message> {
-    /**
-     * @param call supplies the caller and the timeout
-     * @return fails with an {@link EtcdError}
-     */
-    CompletionStage<Answer<A>> answer(Q request, Answers<A> call);
-  }
-
-  /** Creates a unary method, which has one request and one response. */
+  /**
+   * Creates a unary method, which has one request and one response.
+   *
+   * @param service answers a request of the given call, or fails with an {@link EtcdError}
+   */
   public static <Q extends Message, A extends Message> Method<Q, A> single(
-      Q example, Function<Q, Requirement> needed, Single<Q, A> service) {
-    return new Method<>(example, needed, false, answers -> new SingleRequest<>(service, answers));
+      Q example,
+      Function<Q, Requirement> needed,
+      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
+    return new Method<Q, A>(
+        example, needed, false, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Answers the first request and ends the call. */
-  private record SingleRequest<Q, A extends Message>(Single<Q, A> service, Answers<A> answers)
+  private record SingleRequest<Q, A extends Message>(
+      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service, Answers<A> answers)
       implements Requests<Q> {
     @Override
     public CompletionStage<Void> take(Q request) {
       return service
-          .answer(request, answers)
+          .apply(request, answers)
           .thenAccept(
               answer -> {
                 if (answer.message() == null) {
@@ -83,11 +91,5 @@ public record Method<Q extends Message, A extends Message>(
     public boolean isLasting() {
       return false;
     }
-
-    @Override
-    public void end() {}
-
-    @Override
-    public void close() {}
   }
 }

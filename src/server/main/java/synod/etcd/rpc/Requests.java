@@ -33,8 +33,8 @@ public interface Requests<Q> {
   }
 
   /** Called when the client has sent its last request. */
-  void end();
+  default void end() {}
 
   /** Called once when the call ends, for any reason. */
-  void close();
+  default void close() {}
 }

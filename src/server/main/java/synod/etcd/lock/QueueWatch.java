@@ -1,0 +1,92 @@
+package synod.etcd.lock;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.Requests;
+import synod.model.Principal;
+import synod.server.MemoryBudget;
+
+/**
+ * A watch on the keys of a queue, which the server runs on behalf of a call. It has the call's
+ * permissions and counts against the limits of the call's client. Confined to the event loop.
+ */
+final class QueueWatch implements Answers<WatchResponse> {
+  private final Answers<?> call;
+  private final Consumer<WatchResponse> onChange;
+  private final Consumer<Throwable> onFailure;
+  private final Requests<WatchRequest> watch;
+
+  /**
+   * @param onChange receives each response that has events or cancels the watch
+   */
+  QueueWatch(
+      LockService locks,
+      Answers<?> call,
+      Consumer<WatchResponse> onChange,
+      Consumer<Throwable> onFailure) {
+    this.call = call;
+    this.onChange = onChange;
+    this.onFailure = onFailure;
+    watch = locks.watching().apply(this);
+  }
+
+  CompletionStage<Void> start(WatchCreateRequest.Builder request) {
+    return watch.take(WatchRequest.newBuilder().setCreateRequest(request).build());
+  }
+
+  void close() {
+    watch.close();
+  }
+
+  @Override
+  public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation memory) {
+    if (memory != null) {
+      memory.release();
+    }
+    if (answer.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.getMessage())) {
+      fail(EtcdError.TOO_MANY_REQUESTS);
+    } else if (answer.getEventsCount() > 0 || answer.getCanceled()) {
+      onChange.accept(answer);
+    }
+    return Requests.DONE;
+  }
+
+  @Override
+  public void end(WatchResponse last, MemoryBudget.Reservation memory) {
+    send(last, memory);
+  }
+
+  @Override
+  public void end() {}
+
+  @Override
+  public void fail(Throwable failure) {
+    onFailure.accept(failure);
+  }
+
+  @Override
+  public boolean isOver() {
+    return call.isOver();
+  }
+
+  @Override
+  public Duration timeout() {
+    return call.timeout();
+  }
+
+  @Override
+  public Principal principal() {
+    return call.principal();
+  }
+
+  @Override
+  public String client() {
+    return call.client();
+  }
+}

@@ -1,0 +1,93 @@
+package synod.etcd.rpc;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import synod.etcd.rpc.Method.Answer;
+import synod.server.Requirement;
+
+/** The RPC methods of a server, indexed by gRPC name and by JSON path. */
+public final class MethodTable {
+  private final Map<String, Method<?, ?>> byName = new HashMap<>();
+  private final Map<String, Method<?, ?>> byPath = new HashMap<>();
+
+  /**
+   * Adds a method under the gRPC name that the .proto files give it.
+   *
+   * @param path the JSON path after the version; null if the method has no JSON form
+   */
+  public void add(String path, Method<?, ?> method) {
+    byName.put(nameOf(method), method);
+    if (path != null) {
+      byPath.put(path, method);
+    }
+  }
+
+  /** The type of the request, and whether responses are streamed, identify a method. */
+  private static String nameOf(Method<?, ?> method) {
+    Descriptor request = method.example().getDescriptorForType();
+    return request.getFile().getServices().stream()
+        .flatMap(service -> service.getMethods().stream())
+        .filter(
+            rpc -> rpc.getInputType() == request && rpc.isServerStreaming() == method.isStream())
+        .map(rpc -> rpc.getService().getFullName() + "/" + rpc.getName())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Adds a unary method whose response is small. See {@link Method} for the parameters. */
+  public <Q extends Message, A extends Message> void unary(
+      String path,
+      Q example,
+      Requirement needed,
+      BiFunction<Q, Answers<?>, CompletionStage<A>> handler) {
+    large(path, example, needed, handler.andThen(small -> small.thenApply(Answer::new)));
+  }
+
+  /** Adds a unary method that may reserve memory for its response. */
+  public <Q extends Message, A extends Message> void large(
+      String path,
+      Q example,
+      Requirement needed,
+      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> handler) {
+    add(path, Method.single(example, request -> needed, handler));
+  }
+
+  /** Adds a unary method that may wait indefinitely. */
+  public <Q extends Message, A extends Message> void waiting(
+      String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
+    add(path, new Method<>(example, request -> needed, false, handler));
+  }
+
+  /** Adds a method that streams its responses. */
+  public <Q extends Message, A extends Message> void streaming(
+      String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
+    add(path, new Method<>(example, request -> needed, true, handler));
+  }
+
+  /** Serves the method at an existing JSON path under a second path. */
+  public void alias(String path, String existing) {
+    byPath.put(path, byPath.get(existing));
+  }
+
+  /** The gRPC names of all methods. */
+  public Set<String> names() {
+    return byName.keySet();
+  }
+
+  /** Looks up a method by its gRPC name, such as {@code etcdserverpb.KV/Range}. */
+  public Optional<Method<?, ?>> named(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** Looks up a method by its JSON path after the version, such as {@code kv/range}. */
+  public Optional<Method<?, ?>> at(String path) {
+    return Optional.ofNullable(byPath.get(path));
+  }
+}
