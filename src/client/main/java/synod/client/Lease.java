@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.exception.Refusals;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.Command;
@@ -27,8 +26,6 @@ public final class Lease implements AutoCloseable {
 
   /** Delay before a failed renewal is retried. */
   private static final Duration PAUSE = Duration.ofMillis(100);
-
-  private static final int HEXADECIMAL = 16;
 
   private final SynodClient client;
   private final Scheduler scheduler;
@@ -63,7 +60,7 @@ public final class Lease implements AutoCloseable {
 
   /** The id in hexadecimal, as in the keys of locks and in etcdctl's output. */
   public String name() {
-    return Long.toString(id, HEXADECIMAL);
+    return Long.toHexString(id);
   }
 
   /** Returns how long the lease lasts without a renewal. */
@@ -170,14 +167,10 @@ public final class Lease implements AutoCloseable {
     return client.write(
         new Command.RevokeLease(id),
         null,
-        (result, slot) -> {
-          if (result instanceof Result.LeaseRevoked revoked) {
-            return revoked.revision();
-          } else if (result instanceof Result.LeaseNotFound) {
-            return 0L;
-          }
-          throw Refusals.of(result);
-        });
+        (result, slot) ->
+            result instanceof Result.LeaseNotFound
+                ? 0L
+                : Refusals.expect(Result.LeaseRevoked.class, result).revision());
   }
 
   /**

@@ -2,6 +2,7 @@ package synod.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -13,10 +14,11 @@ import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.concurrent.Causes;
 
 /**
  * The future result of an operation. Block on it with {@link #await}, or chain callbacks with the
- * methods of {@link java.util.concurrent.CompletionStage}.
+ * methods of {@link CompletionStage}.
  *
  * <p><b>Threads.</b> Callbacks of {@code thenApply}, {@code thenCompose} and similar methods run on
  * the client's single thread, which also receives all results, so they must not block on another
@@ -47,6 +49,20 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   /** Creates an incomplete result for the caller to complete, as the recipes do. */
   public Pending() {}
+
+  /** Returns a result that completes like the given stage, but with the unwrapped exception. */
+  public static <T> Pending<T> of(CompletionStage<T> stage) {
+    Pending<T> pending = new Pending<>();
+    stage.whenComplete(
+        (result, failure) -> {
+          if (failure == null) {
+            pending.complete(result);
+          } else {
+            pending.completeExceptionally(Causes.unwrap(failure));
+          }
+        });
+    return pending;
+  }
 
   /** Runs callbacks with the current thread marked as the client's thread. */
   static void onClientsThread(Runnable callbacks) {
@@ -116,8 +132,8 @@ public final class Pending<T> extends CompletableFuture<T> {
   private void checkThread() {
     if (!isDone() && ON_CLIENTS_THREAD.get() != null) {
       throw new IllegalStateException(
-          "this callback runs on the client's thread, which has to receive the result that it waits"
-              + " for: go on with thenCompose, or use thenApplyAsync, thenAcceptAsync or"
+          "this callback runs on the client's thread, so it cannot wait for another result: chain"
+              + " the operation with thenCompose, or use thenApplyAsync, thenAcceptAsync or"
               + " thenRunAsync for callbacks that wait");
     }
   }

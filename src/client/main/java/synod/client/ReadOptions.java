@@ -27,9 +27,7 @@ public record ReadOptions(boolean stale, long minRevision, long revision, Durati
   public ReadOptions {
     if (minRevision < 0 || (minRevision > 0 && !stale)) {
       throw new IllegalArgumentException(
-          "minRevision is "
-              + minRevision
-              + "; it is at least 0, and above it for stale reads only");
+          "minRevision is " + minRevision + "; it must be 0, or positive for a stale read");
     }
   }
 

@@ -2,9 +2,9 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -148,16 +148,12 @@ final class Revisions {
   }
 
   private void release(boolean isOver) {
-    List<Runnable> released = new ArrayList<>();
+    List<Waiter> released;
     synchronized (this) {
-      for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
-        Waiter waiter = all.next();
-        if (isOver || waiter.revision() <= known) {
-          all.remove();
-          released.add(waiter.then());
-        }
-      }
+      Predicate<Waiter> isDue = waiter -> isOver || waiter.revision() <= known;
+      released = waiters.stream().filter(isDue).toList();
+      waiters.removeIf(isDue);
     }
-    released.forEach(Runnable::run);
+    released.forEach(waiter -> waiter.then().run());
   }
 }

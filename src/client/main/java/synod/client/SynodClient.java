@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -17,12 +16,10 @@ import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LeaseEndedException;
-import synod.client.exception.Refusals;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
 import synod.client.internal.Worker;
-import synod.concurrent.Causes;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Query;
@@ -145,16 +142,16 @@ public final class SynodClient implements AutoCloseable {
   }
 
   public Pending<KeyAnswer> get(byte[] key, ReadOptions options) {
-    return options.isOfPast()
-        ? pending(
-            reading(Selection.all(KeyRange.of(key)), options)
-                .thenApply(RangeReading::result)
-                .thenApply(
-                    read ->
-                        new KeyAnswer(
-                            read.entries().isEmpty() ? null : read.entries().get(0),
-                            read.revision())))
-        : answer(options.operation(new Query.Get(key)), options.timeout(), KeyAnswer.class::cast);
+    if (!options.isOfPast()) {
+      return answer(
+          options.operation(new Query.Get(key)), options.timeout(), KeyAnswer.class::cast);
+    }
+    return Pending.of(
+        range(Range.of(KeyRange.of(key)), options)
+            .thenApply(
+                read ->
+                    new KeyAnswer(
+                        read.entries().isEmpty() ? null : read.entries().get(0), read.revision())));
   }
 
   /** Reads a key, linearizably. */
@@ -176,12 +173,13 @@ public final class SynodClient implements AutoCloseable {
    * timeout in {@code options} applies to each page.
    */
   public Pending<RangeResult> range(Range range, ReadOptions options) {
-    return pending(reading(range.selection(), options).thenApply(RangeReading::result));
+    return Pending.of(reading(range.selection(), options).thenApply(RangeReading::result));
   }
 
   /** Counts the keys in a range, ignoring its limit. */
   public Pending<Long> count(Range range, ReadOptions options) {
-    return pending(reading(range.countOnly().selection(), options).thenApply(RangeReading::count));
+    return Pending.of(
+        reading(range.countOnly().selection(), options).thenApply(RangeReading::count));
   }
 
   private CompletionStage<RangeReading> reading(Selection selection, ReadOptions options) {
@@ -219,22 +217,18 @@ public final class SynodClient implements AutoCloseable {
    * @param timeout the timeout, or null for the client's default
    */
   public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
-    return pending(
+    Pending<CompletionStage<TxnResult>> committed =
         write(
-                new Command.Transact(transaction),
-                timeout,
-                (result, slot) -> {
-                  if (result instanceof Result.Transacted done) {
-                    return new TxnReading(this, transaction, done, timeout)
-                        .results()
-                        .thenApply(
-                            steps ->
-                                new TxnResult(
-                                    done.succeeded().get(0), done.revision(), steps, slot));
-                  }
-                  throw Refusals.of(result);
-                })
-            .thenCompose(read -> read));
+            new Command.Transact(transaction),
+            timeout,
+            (result, slot) ->
+                new TxnReading(
+                        this,
+                        transaction,
+                        Refusals.expect(Result.Transacted.class, result),
+                        timeout)
+                    .result(slot));
+    return Pending.of(committed.thenCompose(read -> read));
   }
 
   /**
@@ -267,10 +261,8 @@ public final class SynodClient implements AutoCloseable {
         new Command.GrantLease(0, ttl.toMillis(), ""),
         null,
         (result, slot) -> {
-          if (result instanceof Result.LeaseGranted granted) {
-            return new Lease(this, granted.id(), Duration.ofMillis(granted.ttlMillis()), now);
-          }
-          throw Refusals.of(result);
+          Result.LeaseGranted granted = Refusals.expect(Result.LeaseGranted.class, result);
+          return new Lease(this, granted.id(), Duration.ofMillis(granted.ttlMillis()), now);
         });
   }
 
@@ -298,7 +290,7 @@ public final class SynodClient implements AutoCloseable {
   public Pending<Lease> borrowLease(Duration ttl) {
     return leases
         .takeSpare(ttl)
-        .map(lease -> pending(CompletableFuture.completedStage(lease)))
+        .map(lease -> Pending.of(CompletableFuture.completedStage(lease)))
         .orElseGet(() -> grantLease(ttl));
   }
 
@@ -310,12 +302,7 @@ public final class SynodClient implements AutoCloseable {
     return write(
         new Command.Compact(revision),
         null,
-        (result, slot) -> {
-          if (result instanceof Result.Compacted done) {
-            return done.compacted();
-          }
-          throw Refusals.of(result);
-        });
+        (result, slot) -> Refusals.expect(Result.Compacted.class, result).compacted());
   }
 
   /**
@@ -453,20 +440,6 @@ public final class SynodClient implements AutoCloseable {
       }
       stage.complete(result);
     }
-  }
-
-  /** Adapts a stage to a {@link Pending}, unwrapping a {@link CompletionException}. */
-  static <T> Pending<T> pending(CompletionStage<T> stage) {
-    Pending<T> pending = new Pending<>();
-    stage.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            pending.complete(result);
-          } else {
-            pending.completeExceptionally(Causes.unwrap(failure));
-          }
-        });
-    return pending;
   }
 
   private static WriteResult writeResult(Result result, long slot) {

@@ -17,11 +17,10 @@ import synod.model.Transaction.Step;
  * result, so that the store need not keep them for retries.
  */
 final class TxnReading {
-  private static final StepResult NOTHING = new StepResult(List.of(), 0, true);
 
   private final SynodClient client;
   private final Duration timeout;
-  private final long revision;
+  private final Result.Transacted done;
   private final Iterator<Boolean> succeeded;
   private final Iterator<Integer> deleted;
   private final Iterator<Query.Range> queries;
@@ -31,7 +30,7 @@ final class TxnReading {
       SynodClient client, Transaction transaction, Result.Transacted done, Duration timeout) {
     this.client = client;
     this.timeout = timeout;
-    revision = done.revision();
+    this.done = done;
     succeeded = done.succeeded().iterator();
     deleted = done.deleted().iterator();
     queries = transaction.reads(done).iterator();
@@ -53,15 +52,13 @@ final class TxnReading {
 
   private void add(int deletedKeys, boolean hasRead) {
     if (!hasRead) {
-      steps.add(
-          CompletableFuture.completedFuture(
-              deletedKeys == 0 ? NOTHING : new StepResult(List.of(), deletedKeys, true)));
+      steps.add(CompletableFuture.completedFuture(new StepResult(List.of(), deletedKeys, true)));
       return;
     }
     Query.Range query = queries.next();
     steps.add(
         new RangeReading(client, query, timeout)
-            .run(ReadOptions.staleFrom(revision))
+            .run(ReadOptions.staleFrom(done.revision()))
             .handle(
                 (read, failure) ->
                     failure == null
@@ -70,8 +67,10 @@ final class TxnReading {
             .toCompletableFuture());
   }
 
-  CompletionStage<List<StepResult>> results() {
+  /** Completes when the entries of all steps have been read. */
+  CompletionStage<TxnResult> result(long slot) {
     return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new))
-        .thenApply(done -> steps.stream().map(CompletableFuture::join).toList());
+        .thenApply(all -> steps.stream().map(CompletableFuture::join).toList())
+        .thenApply(read -> new TxnResult(done.succeeded().get(0), done.revision(), read, slot));
   }
 }

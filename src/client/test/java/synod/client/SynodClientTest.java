@@ -65,7 +65,7 @@ class SynodClientTest {
   }
 
   @Test
-  void everyOperationComesBackWithItsAnswer() throws Exception {
+  void everyOperationReturnsItsResult() throws Exception {
     SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
 
     assertThat(get(client.put("a", "1")))
@@ -99,7 +99,7 @@ class SynodClientTest {
   }
 
   @Test
-  void aThousandOperationsAtOnceAllComeBack() throws Exception {
+  void aThousandConcurrentOperationsAllComplete() throws Exception {
     RemoteGateway gateway = open(RemoteGateway.store());
     SynodClient client = open(SynodClient.connect(settings(gateway.port())));
     List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
@@ -112,7 +112,7 @@ class SynodClientTest {
   }
 
   @Test
-  void valuesOfTheLargestSizeGoBothWays() throws Exception {
+  void maximumSizeValuesAreWrittenAndRead() throws Exception {
     SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
     byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
     new Random(1).nextBytes(value);

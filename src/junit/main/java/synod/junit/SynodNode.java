@@ -104,7 +104,7 @@ public final class SynodNode {
             Optional.ofNullable(replica)
                 .map(running -> running.services().status())
                 .filter(status -> status.view().ready() && status.knowsAccess()),
-        name + " doesn't serve: it and a majority of the nodes must run and be connected");
+        name + " is not ready: it and a majority of the nodes must be running and connected");
   }
 
   /** Empty while the node is stopped. */

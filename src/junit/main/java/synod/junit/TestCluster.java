@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.AccessControl;
@@ -30,6 +29,7 @@ import synod.model.request.Outcome;
 import synod.node.Synod;
 import synod.node.config.Ports;
 import synod.node.status.NodeStatus;
+import synod.storage.file.DurableFiles;
 
 /** The nodes of a {@link SynodExtension}, with their files and their client. */
 final class TestCluster implements AutoCloseable {
@@ -124,7 +124,7 @@ final class TestCluster implements AutoCloseable {
                 // A partitioned leader takes a moment to notice its successor.
                 .max(Comparator.comparing(NodeStatus.View::leader))
                 .map(view -> nodes.get(view.node())),
-        "no node leads: a majority of them must run and be connected");
+        "there is no leader: a majority of the nodes must be running and connected");
   }
 
   /** Reconnects and restarts all nodes, and deletes the data that tests have stored. */
@@ -212,10 +212,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   private void deleteFiles() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      DurableFiles.deleteTree(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -62,7 +62,7 @@ class SynodLeaseTest {
   }
 
   @Test
-  void oneOwnerAtATimeHoldsIt() throws Exception {
+  void oneOwnerAtATimeHoldsTheLease() throws Exception {
     Lease ann = lease("ann");
     Lease bob = lease("bob");
     assertThat(ann.checkLease()).isFalse();
@@ -80,7 +80,7 @@ class SynodLeaseTest {
   }
 
   @Test
-  void itsOwnerAcquiresItAgainAlsoAfterARestart() throws Exception {
+  void theOwnerReacquiresTheLeaseEvenAfterARestart() throws Exception {
     Lease ann = lease("ann");
     assertThat(done(ann.acquire())).isTrue();
     assertThat(done(ann.acquire(lost::add))).isTrue();

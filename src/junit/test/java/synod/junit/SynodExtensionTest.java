@@ -101,7 +101,7 @@ class SynodExtensionTest {
   }
 
   @Test
-  void usersGoWithTheirCluster() throws Exception {
+  void usersAreDeletedBetweenTests() throws Exception {
     try (Client etcd = etcd(synod.clientEndpoints())) {
       done(etcd.getAuthClient().userAdd(bytes("ann"), bytes("secret")));
 

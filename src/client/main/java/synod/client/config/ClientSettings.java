@@ -116,7 +116,7 @@ public record ClientSettings(
   /** The credentials of a user created with {@code etcdctl user add}. */
   public record User(String name, String password) {
     public User {
-      require(!name.isEmpty() && name.indexOf(':') < 0, "no user is named \"" + name + "\"");
+      require(!name.isEmpty() && name.indexOf(':') < 0, "invalid user name \"" + name + "\"");
       Objects.requireNonNull(password, "password");
     }
 
@@ -137,7 +137,7 @@ public record ClientSettings(
   public ClientSettings {
     Objects.requireNonNull(tls, "tls");
     Objects.requireNonNull(token, "token");
-    require(token.isEmpty() || user.isEmpty(), "there are both a token and a user");
+    require(token.isEmpty() || user.isEmpty(), "set either a token or a user, not both");
     Objects.requireNonNull(failoverListener, "failoverListener");
     nodes = List.copyOf(nodes);
     require(!nodes.isEmpty(), "nodes is empty: a client needs at least one");

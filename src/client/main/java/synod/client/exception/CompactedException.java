@@ -15,9 +15,9 @@ public final class CompactedException extends RefusedException {
     this(
         "revision "
             + revision
-            + " was compacted, as all up to "
+            + " was compacted, like all revisions up to "
             + compacted
-            + ": read the keys as they are now, and watch from the revision after that",
+            + ": read the current keys, and watch from the revision after that read",
         compacted,
         null);
   }

@@ -2,9 +2,12 @@ package synod.client.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import synod.client.config.ClientSettings.Node;
 import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Query;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -50,6 +53,25 @@ final class Call {
     this.operation = operation;
     this.deadline = deadline;
     this.whenDone = whenDone;
+  }
+
+  /** Returns the reason why an application may not submit this operation, if there is one. */
+  static Optional<String> check(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      Command command = write.command();
+      boolean isOfSession =
+          command instanceof Command.OpenSession
+              || command instanceof Command.KeepAlive
+              || command instanceof Command.CloseSession;
+      return isOfSession
+          ? Optional.of("the client manages its session itself")
+          : KvLimits.check(command);
+    }
+    Query query =
+        operation instanceof Operation.LinearizableRead read
+            ? read.query()
+            : ((Operation.StaleRead) operation).query();
+    return KvLimits.check(query);
   }
 
   boolean isDone() {

@@ -1,11 +1,8 @@
 package synod.client.internal;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -16,16 +13,11 @@ import org.slf4j.Logger;
 import synod.bytes.CodecException;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
-import synod.model.Command;
-import synod.model.KvLimits;
-import synod.model.Query;
-import synod.model.Result;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
-import synod.model.request.Request;
 
 /**
  * The client's protocol logic. It sends operations in batches to the gateway of one node,
@@ -62,7 +54,7 @@ public final class ClientCore {
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
   /** Maximum number of times that a timeout or backoff doubles. */
-  private static final int DOUBLINGS = 3;
+  static final int DOUBLINGS = 3;
 
   /** Extra time after a long poll's timeout in which the node's refusal may still arrive. */
   static final Duration GRACE = Duration.ofSeconds(1);
@@ -77,12 +69,11 @@ public final class ClientCore {
   private final NodeSelector targets;
   private final Outbox outbox;
   private final SessionKeeper sessions;
-  private final AtomicLong lastAttempt;
+  private final Attempts attempts;
 
   /** All unfinished calls, sent or not. */
   private final Set<Call> calls = new LinkedHashSet<>();
 
-  private final Map<Long, Call.Attempt> attempts = new HashMap<>();
   private int outstanding;
   private boolean flushing;
   private boolean ticking;
@@ -103,11 +94,12 @@ public final class ClientCore {
       Logger log) {
     this.settings = settings;
     this.clock = clock;
-    this.lastAttempt = lastAttempt;
+
     this.shell = shell;
     this.log = log;
     this.targets = new NodeSelector(settings, first, log);
     this.outbox = new Outbox(settings.batchesInFlightMax());
+    this.attempts = new Attempts(settings.attemptTimeout(), lastAttempt, outbox, shell);
     this.sessions = new SessionKeeper(settings.sessionTtl(), clock, this::begin, this::onNoSession);
   }
 
@@ -125,7 +117,7 @@ public final class ClientCore {
    * @param whenDone called once on the client's thread, possibly before this method returns
    */
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-    Optional<String> wrong = check(operation);
+    Optional<String> wrong = Call.check(operation);
     if (wrong.isPresent()) {
       whenDone.accept(invalid(wrong.get()));
     } else if (closing) {
@@ -154,35 +146,8 @@ public final class ClientCore {
    */
   public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
     long now = clock.getAsLong();
-    Call call = new Call(read, now + timeout.toNanos(), whenDone);
-    Batch batch = outbox.begin();
-    Call.Attempt attempt =
-        new Call.Attempt(
-            lastAttempt.incrementAndGet(), call, targets.current(), batch, now, Long.MAX_VALUE);
-    batch.add(attempt);
-    attempts.put(attempt.id(), attempt);
-    outbox.end(batch);
-    Request request = call.request(attempt.id(), timeout.toMillis());
-    shell.send(
-        attempt.node(), batch, ClientCodec.encodeRequests(List.of(request)), timeout.plus(GRACE));
-  }
-
-  private static Optional<String> check(Operation operation) {
-    if (operation instanceof Operation.Write write) {
-      Command command = write.command();
-      boolean isOfSession =
-          command instanceof Command.OpenSession
-              || command instanceof Command.KeepAlive
-              || command instanceof Command.CloseSession;
-      return isOfSession
-          ? Optional.of("the client manages its session itself")
-          : KvLimits.check(command);
-    }
-    Query query =
-        operation instanceof Operation.LinearizableRead read
-            ? read.query()
-            : ((Operation.StaleRead) operation).query();
-    return KvLimits.check(query);
+    attempts.poll(
+        new Call(read, now + timeout.toNanos(), whenDone), targets.current(), now, timeout);
   }
 
   /**
@@ -281,7 +246,7 @@ public final class ClientCore {
               : outcome);
     } else if (outcome instanceof Outcome.Written written) {
       targets.answered(attempt.node());
-      finish(call, onResult(call, written));
+      finish(call, sessions.onResult(call, written));
     } else if (outcome instanceof Outcome.Answered) {
       targets.answered(attempt.node());
       finish(call, outcome);
@@ -296,25 +261,6 @@ public final class ClientCore {
     } else if (outcome instanceof Outcome.Unknown unknown) {
       onUnserved(attempt, call.lost(attempt), unknown.detail());
     }
-  }
-
-  /** Hides session-related results from the caller by converting them to outcomes. */
-  private Outcome onResult(Call call, Outcome.Written written) {
-    Result result = written.result();
-    if (result instanceof Result.SessionExpired) {
-      sessions.expired(call.session());
-      return new Outcome.Unknown("the write may or may not be applied: the session expired");
-    }
-    if (call.session() != null) {
-      call.session().heard(clock.getAsLong());
-    }
-    if (result instanceof Result.AlreadyAcknowledged) {
-      return new Outcome.Unknown("the write may or may not be applied: its result was forgotten");
-    }
-    if (result instanceof Result.OutsideWindow) {
-      return invalid("the write didn't fit into the window of its session");
-    }
-    return written;
   }
 
   private void onUnserved(Call.Attempt attempt, boolean again, String why) {
@@ -339,10 +285,7 @@ public final class ClientCore {
 
   private void finish(Call call, Outcome outcome) {
     calls.remove(call);
-    for (Call.Attempt attempt : call.unresolved()) {
-      attempts.remove(attempt.id());
-      outbox.end(attempt.batch());
-    }
+    attempts.abandon(call);
     call.finish(outcome);
   }
 
@@ -387,7 +330,7 @@ public final class ClientCore {
         break;
       }
       room -= next.size();
-      send(next, now);
+      attempts.send(next, targets.current(), now);
     }
   }
 
@@ -395,41 +338,9 @@ public final class ClientCore {
   private int room() {
     int max = settings.inFlightMax();
     if (calls.size() <= max) {
-      return max; // fast path: no need to count
+      return max; // The limit cannot be reached, so counting is unnecessary.
     }
-    int inFlight = 0;
-    for (Call call : calls) {
-      inFlight += call.current() == null ? 0 : 1;
-    }
-    return max - inFlight;
-  }
-
-  private void send(List<Call> next, long now) {
-    Node node = targets.current();
-    Batch batch = outbox.begin();
-    List<Request> requests = new ArrayList<>(next.size());
-    long longest = 0;
-    for (Call call : next) {
-      long limit = attemptLimit(call).toNanos();
-      Call.Attempt attempt =
-          new Call.Attempt(lastAttempt.incrementAndGet(), call, node, batch, now, limit);
-      batch.add(attempt);
-      attempts.put(attempt.id(), attempt);
-      call.sent(attempt);
-      // The node needn't keep working on an attempt for long after a retry elsewhere.
-      long useful = Math.min(2 * limit, call.remainingNanos(now));
-      longest = Math.max(longest, useful);
-      requests.add(call.request(attempt.id(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(useful))));
-    }
-    shell.send(node, batch, ClientCodec.encodeRequests(requests), Duration.ofNanos(longest));
-  }
-
-  /**
-   * The timeout of the next attempt. It grows if nodes are alive but slow: retries would only add
-   * load.
-   */
-  private Duration attemptLimit(Call call) {
-    return settings.attemptTimeout().multipliedBy(1L << Math.min(call.slowAttempts(), DOUBLINGS));
+    return max - (int) calls.stream().filter(call -> call.current() != null).count();
   }
 
   // Timers

@@ -280,7 +280,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (isUnsent) {
       asked.finished(answered, true, "it closed the connection");
     } else if (status == OK) {
-      asked.finished(answered, false, "it left out an answer");
+      asked.finished(answered, false, "its response lacks a reply");
     } else if (isLoggingIn && status < SERVER_ERROR) {
       String user = login.get().user().name();
       asked.rejected(answered, "node " + node.name() + " refuses user " + user + ": " + problem());

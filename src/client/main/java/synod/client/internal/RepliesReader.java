@@ -43,7 +43,7 @@ public final class RepliesReader {
     isInList = !isInList;
     expected = isInList ? ByteBuffer.wrap(whole).getInt() : Integer.BYTES;
     if (expected <= 0 || expected > MAX_BYTES) {
-      throw new IOException("a list of replies of " + expected + " bytes");
+      throw new IOException("invalid length of a list of replies: " + expected + " bytes");
     }
     return isInList ? next(from) : whole;
   }

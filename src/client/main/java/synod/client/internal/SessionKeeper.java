@@ -74,11 +74,26 @@ final class SessionKeeper {
     // Otherwise no node answered in time; the next flush retries if writes are still waiting.
   }
 
-  /** Forgets a session that the store has expired. */
-  void expired(ClientSession gone) {
-    if (session == gone) {
-      session = null;
+  /** Hides session-related results from the caller by converting them to outcomes. */
+  Outcome onResult(Call call, Outcome.Written written) {
+    Result result = written.result();
+    if (result instanceof Result.SessionExpired) {
+      if (session == call.session()) {
+        session = null;
+      }
+      return new Outcome.Unknown("the write may or may not be applied: the session expired");
     }
+    if (call.session() != null) {
+      call.session().heard(clock.getAsLong());
+    }
+    if (result instanceof Result.AlreadyAcknowledged) {
+      return new Outcome.Unknown("the write may or may not be applied: its result was forgotten");
+    }
+    if (result instanceof Result.OutsideWindow) {
+      return new Outcome.Refused(
+          Outcome.Reason.INVALID, "the write didn't fit into the window of its session");
+    }
+    return written;
   }
 
   /** Keeps the session alive while it is in use, and closes it when idle. */

@@ -22,9 +22,7 @@ public final class Counter {
    *     the addition may or may not have been applied
    */
   public Pending<Long> add(long number) {
-    Pending<Long> sum = new Pending<>();
-    tryAdd(number).whenComplete((result, failure) -> LockQueue.complete(sum, result, failure));
-    return sum;
+    return Pending.of(tryAdd(number));
   }
 
   private CompletionStage<Long> tryAdd(long number) {

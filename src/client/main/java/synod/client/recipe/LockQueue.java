@@ -47,12 +47,8 @@ final class LockQueue {
 
   /** The owner's key with its value. */
   Pending<Optional<KeyValue>> owner() {
-    Pending<Optional<KeyValue>> owner = new Pending<>();
-    client
-        .range(keys().limit(1))
-        .thenApply(read -> read.entries().stream().findFirst())
-        .whenComplete((found, failure) -> complete(owner, found, failure));
-    return owner;
+    return Pending.of(
+        client.range(keys().limit(1)).thenApply(read -> read.entries().stream().findFirst()));
   }
 
   /** Joins the queue. Completes when the request reaches the front. */
@@ -75,7 +71,7 @@ final class LockQueue {
           if (turn.isCancelled()) {
             result.complete(Optional.empty());
           } else if (failure != null) {
-            complete(result, null, failure);
+            result.completeExceptionally(Causes.unwrap(failure));
           } else if (!result.complete(Optional.of(owned))) {
             owned.release();
           }
@@ -103,7 +99,7 @@ final class LockQueue {
               if (failure == null) {
                 enter(value, waits, turn, lease);
               } else {
-                complete(turn, null, failure);
+                turn.completeExceptionally(Causes.unwrap(failure));
               }
             });
   }
@@ -136,7 +132,7 @@ final class LockQueue {
                 // The pooled lease has expired meanwhile. Retry with another lease.
                 enter(value, waits, turn);
               } else {
-                complete(turn, null, failure);
+                turn.completeExceptionally(Causes.unwrap(failure));
               }
             });
   }
@@ -149,20 +145,12 @@ final class LockQueue {
       turn.completeExceptionally(
           new RefusedException(
               Reason.UNAVAILABLE,
-              name + " was lost before the store's answer came: try again, or with a longer ttl"));
+              name + " was lost before the store responded: try again, or use a longer TTL"));
     }
   }
 
   /** The range that selects a request's predecessor in the queue, without its value. */
   private Range before(Ownership place) {
     return keys().createdUpTo(place.token() - 1).descending().limit(1).keysOnly();
-  }
-
-  static <T> void complete(Pending<T> pending, T result, Throwable failure) {
-    if (failure == null) {
-      pending.complete(result);
-    } else {
-      pending.completeExceptionally(Causes.unwrap(failure));
-    }
   }
 }

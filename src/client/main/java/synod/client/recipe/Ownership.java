@@ -126,24 +126,23 @@ public final class Ownership implements AutoCloseable {
    * responds, the next waiter takes over when the TTL expires.
    */
   public Pending<Void> release() {
-    Pending<Void> released = new Pending<>();
     if (!isReleased.compareAndSet(false, true)) {
-      released.complete(null);
-      return released;
+      return Pending.of(CompletableFuture.completedStage(null));
     }
-    client
-        .delete(key)
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure == null) {
-                lease.giveBack();
-              } else {
-                // Even if the revocation fails, renewals stop and the key expires with the lease.
-                lease.revoke();
-              }
-              LockQueue.complete(released, null, failure);
-            });
-    return released;
+    return Pending.of(
+        client
+            .delete(key)
+            .whenComplete(
+                (deleted, failure) -> {
+                  if (failure == null) {
+                    lease.giveBack();
+                  } else {
+                    // Even if the revocation fails, renewals stop and the key expires with the
+                    // lease.
+                    lease.revoke();
+                  }
+                })
+            .thenAccept(deleted -> {}));
   }
 
   /** {@link #release Releases} ownership and waits for the result. */

@@ -1,7 +1,6 @@
 package synod.client.recipe;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import synod.client.Pending;
 import synod.client.Range;
@@ -59,7 +58,7 @@ final class QueuedRequest {
     CompletableFuture<RangeResult> previous = client.range(before);
     client
         .get(place.key())
-        .thenCombine(
+        .thenAcceptBoth(
             previous,
             (own, found) -> {
               if (own.found() == null) {
@@ -69,12 +68,11 @@ final class QueuedRequest {
               } else if (!place.begin(turn)) {
                 fail("its lease could not be renewed in time");
               }
-              return Optional.empty();
             })
         .exceptionally(
             failure -> {
               client.scheduler().later(PAUSE, this::look);
-              return Optional.empty();
+              return null;
             });
   }
 

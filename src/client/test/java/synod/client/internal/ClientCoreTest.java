@@ -59,7 +59,7 @@ class ClientCoreTest {
   // Sessions
 
   @Test
-  void aWriteOpensASessionAndLaterOnesFollowInIt() {
+  void aWriteOpensASessionAndLaterWritesReuseIt() {
     cluster.client("n1");
     execute(put("a"));
     SessionId session = cluster.openSession("n1");
@@ -386,7 +386,7 @@ class ClientCoreTest {
   }
 
   @Test
-  void aWriteThatWasNeverSentIsRefusedAtItsDeadlineAndAReadAlways() {
+  void readsAndUnsentWritesAreRefusedAtTheirDeadline() {
     cluster.client("n1");
     execute(put("a"), ofMillis(100));
     cluster.receive("n1");

@@ -1,19 +1,29 @@
-package synod.client.exception;
+package synod.client;
 
+import synod.client.exception.LeaseEndedException;
+import synod.client.exception.RefusedException;
 import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.request.Outcome.Reason;
 
 /** Converts the error results of writes, which changed nothing, to exceptions. */
-public final class Refusals {
+final class Refusals {
   private Refusals() {}
 
-  public static RuntimeException of(Result result) {
+  /** Returns the result if it has the expected type, and otherwise throws its exception. */
+  static <R extends Result> R expect(Class<R> type, Result result) {
+    if (!type.isInstance(result)) {
+      throw of(result);
+    }
+    return type.cast(result);
+  }
+
+  static RuntimeException of(Result result) {
     if (result instanceof Result.LeaseNotFound) {
       return new LeaseEndedException("there is no such lease, or it has ended", null);
     }
     if (result instanceof Result.LeaseExists) {
-      return invalid("there is a lease with this id already");
+      return invalid("a lease with this id already exists");
     }
     if (result instanceof Result.LeaseFull) {
       return invalid("the lease has the maximum number of keys: use another lease");
@@ -25,17 +35,17 @@ public final class Refusals {
               + " they expire");
     }
     if (result instanceof Result.NotFound) {
-      return invalid("a key whose value or lease was to be kept doesn't exist");
+      return invalid("a put cannot keep the value or lease of a key that doesn't exist");
     }
     if (result instanceof Result.RangeTooLarge) {
       return invalid(
           "the transaction's ranges have more than "
               + KvLimits.MAX_TRANSACTION_KEYS
-              + " keys, or more than 16 MiB of them: take fewer at a time");
+              + " keys, or more than 16 MiB of keys: use smaller ranges");
     }
     if (result instanceof Result.Unreadable unreadable) {
       return invalid(
-          "the transaction reads a revision outside of those that can be read, which are "
+          "the transaction reads an unavailable revision; the readable revisions are "
               + unreadable.oldest()
               + " to "
               + unreadable.revision());

@@ -1,0 +1,90 @@
+package synod.client.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import synod.client.config.ClientSettings.Node;
+import synod.model.request.ClientCodec;
+import synod.model.request.Request;
+
+/**
+ * Sends attempts of calls to nodes, and tracks each attempt until its reply arrives. Confined to
+ * the client's thread. Times are in nanoseconds.
+ */
+final class Attempts {
+  private final Duration timeout;
+  private final AtomicLong lastId;
+  private final Outbox outbox;
+  private final ClientCore.Shell shell;
+  private final Map<Long, Call.Attempt> unanswered = new HashMap<>();
+
+  /**
+   * @param timeout the timeout of a call's first attempt
+   */
+  Attempts(Duration timeout, AtomicLong lastId, Outbox outbox, ClientCore.Shell shell) {
+    this.timeout = timeout;
+    this.lastId = lastId;
+    this.outbox = outbox;
+    this.shell = shell;
+  }
+
+  /** Sends calls to a node in one batch. */
+  void send(List<Call> next, Node node, long now) {
+    Batch batch = outbox.begin();
+    List<Request> requests = new ArrayList<>(next.size());
+    long longest = 0;
+    for (Call call : next) {
+      long limit = attemptLimit(call).toNanos();
+      Call.Attempt attempt = start(call, node, batch, now, limit);
+      call.sent(attempt);
+      // The node needn't keep working on an attempt for long after a retry elsewhere.
+      long useful = Math.min(2 * limit, call.remainingNanos(now));
+      longest = Math.max(longest, useful);
+      requests.add(call.request(attempt.id(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(useful))));
+    }
+    shell.send(node, batch, ClientCodec.encodeRequests(requests), Duration.ofNanos(longest));
+  }
+
+  /**
+   * The timeout of the next attempt. It grows if nodes are alive but slow: retries would only add
+   * load.
+   */
+  private Duration attemptLimit(Call call) {
+    return timeout.multipliedBy(1L << Math.min(call.slowAttempts(), ClientCore.DOUBLINGS));
+  }
+
+  /** Sends a long poll in a batch of its own, which does not count as in flight. */
+  void poll(Call call, Node node, long now, Duration wait) {
+    Batch batch = outbox.begin();
+    Call.Attempt attempt = start(call, node, batch, now, Long.MAX_VALUE);
+    outbox.end(batch);
+    Request request = call.request(attempt.id(), wait.toMillis());
+    shell.send(
+        node, batch, ClientCodec.encodeRequests(List.of(request)), wait.plus(ClientCore.GRACE));
+  }
+
+  private Call.Attempt start(Call call, Node node, Batch batch, long now, long limit) {
+    Call.Attempt attempt =
+        new Call.Attempt(lastId.incrementAndGet(), call, node, batch, now, limit);
+    batch.add(attempt);
+    unanswered.put(attempt.id(), attempt);
+    return attempt;
+  }
+
+  /** Stops tracking an attempt. Returns null if it was already answered or abandoned. */
+  Call.Attempt remove(long id) {
+    return unanswered.remove(id);
+  }
+
+  /** Stops waiting for replies to a call that has ended. */
+  void abandon(Call call) {
+    for (Call.Attempt attempt : call.unresolved()) {
+      unanswered.remove(attempt.id());
+      outbox.end(attempt.batch());
+    }
+  }
+}
