@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The parent of the modules under src/: versions, plugins and checks are set here once. docs/architecture.md tells what each module is for. -->
+<!-- The parent of the modules under src/: versions, plugins and checks are set here once. docs/architecture.md describes each module. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -158,7 +158,7 @@ ensure_package() {
   with_build_lock build_package_if_needed || exit 1
 }
 
-# Prints flags that only newer JVMs have: Akka uses sun.misc.Unsafe, which JDK 24 and newer report at every start unless told that it is known.
+# Prints flags that only newer JVMs have: Akka uses sun.misc.Unsafe, which JDK 24 and newer report at every start unless it is explicitly allowed.
 version_flags() {
   if [[ "$JAVA_MAJOR" -ge 24 ]]; then echo --sun-misc-unsafe-memory-access=allow; fi
 }

@@ -24,10 +24,7 @@ public final class FakeStore implements Function<Request, Outcome> {
     if (request.operation() instanceof Operation.Write write) {
       return new Outcome.Written(change(write.command()), 17);
     }
-    Query query =
-        request.operation() instanceof Operation.LinearizableRead read
-            ? read.query()
-            : ((Operation.StaleRead) request.operation()).query();
+    Query query = ((Operation.Read) request.operation()).query();
     return new Outcome.Answered(read(query), revision);
   }
 

@@ -35,7 +35,7 @@ public record SessionId(long slot, int index) implements Comparable<SessionId> {
         }
       }
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("not a session id (slot-index, as in 17-0): " + text, e);
+      // Reported below, like any other malformed text.
     }
     throw new IllegalArgumentException("not a session id (slot-index, as in 17-0): " + text);
   }

@@ -171,10 +171,7 @@ public final class Gateway {
       return sessionProblem(write.command().bare(), request.session())
           .or(() -> KvLimits.check(write.command()));
     }
-    Query query =
-        request.operation() instanceof Operation.LinearizableRead read
-            ? read.query()
-            : ((Operation.StaleRead) request.operation()).query();
+    Query query = ((Operation.Read) request.operation()).query();
     return KvLimits.check(query);
   }
 

@@ -11,14 +11,14 @@ import synod.model.Query;
 
 /**
  * Encodes the messages between a client and a gateway: lists of requests and lists of replies.
- * Malformed input causes a {@link synod.bytes.CodecException} and no other exception. The store's
- * limits are checked by the gateway, not here.
+ * Malformed input causes a {@link CodecException} and no other exception. The store's limits are
+ * checked by the gateway, not here.
  */
 public final class ClientCodec {
-  /** Limit on the requests in a list. */
+  /** Maximum number of requests in a list. */
   public static final int MAX_REQUESTS = 4_096;
 
-  /** Limit on the requests of a list and their {@linkplain #parts parts} together. */
+  /** Maximum number of requests in a list, counting each of their {@linkplain #parts parts} too. */
   public static final int MAX_PARTS = 32_768;
 
   /** An upper bound on the size of all numbers in a step or a comparison of a transaction. */
@@ -36,10 +36,7 @@ public final class ClientCodec {
   private static final int REFUSED = 3;
   private static final int UNKNOWN = 4;
 
-  private static final int INVALID = 1;
-  private static final int OVERLOADED = 2;
-  private static final int UNAVAILABLE = 3;
-  private static final int QUOTA_EXCEEDED = 4;
+  private static final Outcome.Reason[] REASONS = Outcome.Reason.values();
 
   /** An upper bound on the size of all numbers in a request or a reply. */
   private static final int NUMBERS_BYTES = 96;
@@ -56,7 +53,7 @@ public final class ClientCodec {
   }
 
   /**
-   * @throws CodecException if the bytes are not those of a list of requests, or the list exceeds
+   * @throws CodecException if the bytes do not encode a list of requests, or the list exceeds
    *     {@link #MAX_REQUESTS} or {@link #MAX_PARTS}
    */
   public static List<Request> decodeRequests(byte[] bytes) {
@@ -75,7 +72,7 @@ public final class ClientCodec {
   }
 
   /**
-   * @throws synod.bytes.CodecException if the bytes are not those of a list of replies
+   * @throws CodecException if the bytes do not encode a list of replies
    */
   public static List<Reply> decodeReplies(byte[] bytes) {
     return decode(new ByteReader(bytes), "a list of replies", ClientCodec::readReply);
@@ -90,13 +87,7 @@ public final class ClientCodec {
       int steps = write.command() instanceof Command.Transact ? parts(operation) : 0;
       return NUMBERS_BYTES + steps * STEP_BYTES + write.command().payloadBytes();
     }
-    if (operation instanceof Operation.LinearizableRead read) {
-      return NUMBERS_BYTES + sizeOf(read.query());
-    }
-    if (operation instanceof Operation.StaleRead read) {
-      return NUMBERS_BYTES + sizeOf(read.query());
-    }
-    throw unknown(operation);
+    return NUMBERS_BYTES + sizeOf(((Operation.Read) operation).query());
   }
 
   /** The number of steps, comparisons or leases in an operation. */
@@ -165,23 +156,21 @@ public final class ClientCodec {
     } else if (operation instanceof Operation.StaleRead read) {
       QueryCodec.writeQuery(to.oneByte(STALE_READ).varint(read.minRevision()), read.query());
     } else {
-      throw unknown(operation);
+      throw FieldCodec.unknown(operation);
     }
   }
 
   private static Operation readOperation(ByteReader from) {
     int kind = from.oneByte();
-    switch (kind) {
-      case WRITE:
-        return new Operation.Write(KvCommandCodec.readCommand(from));
-      case LINEARIZABLE_READ:
-        return new Operation.LinearizableRead(QueryCodec.readQuery(from));
-      case STALE_READ:
+    return switch (kind) {
+      case WRITE -> new Operation.Write(KvCommandCodec.readCommand(from));
+      case LINEARIZABLE_READ -> new Operation.LinearizableRead(QueryCodec.readQuery(from));
+      case STALE_READ -> {
         long minRevision = from.varint();
-        return new Operation.StaleRead(QueryCodec.readQuery(from), minRevision);
-      default:
-        throw from.malformed("no operation of kind " + kind + " is known");
-    }
+        yield new Operation.StaleRead(QueryCodec.readQuery(from), minRevision);
+      }
+      default -> throw from.malformed("no operation of kind " + kind + " is known");
+    };
   }
 
   private static void writeReply(ByteWriter to, Reply reply) {
@@ -193,11 +182,11 @@ public final class ClientCodec {
       to.oneByte(ANSWERED).varint(answered.appliedSlot());
       QueryCodec.writeAnswer(to, answered.answer());
     } else if (outcome instanceof Outcome.Refused refused) {
-      to.oneByte(REFUSED).oneByte(number(refused.reason())).string(refused.detail());
+      to.oneByte(REFUSED).oneByte(refused.reason().ordinal()).string(refused.detail());
     } else if (outcome instanceof Outcome.Unknown unknown) {
       to.oneByte(UNKNOWN).string(unknown.detail());
     } else {
-      throw unknown(outcome);
+      throw FieldCodec.unknown(outcome);
     }
   }
 
@@ -207,43 +196,18 @@ public final class ClientCodec {
 
   private static Outcome readOutcome(ByteReader from) {
     int kind = from.oneByte();
-    switch (kind) {
-      case WRITTEN:
+    return switch (kind) {
+      case WRITTEN -> {
         long slot = from.varint();
-        return new Outcome.Written(ResultCodec.readResult(from), slot);
-      case ANSWERED:
+        yield new Outcome.Written(ResultCodec.readResult(from), slot);
+      }
+      case ANSWERED -> {
         long appliedSlot = from.varint();
-        return new Outcome.Answered(QueryCodec.readAnswer(from), appliedSlot);
-      case REFUSED:
-        return new Outcome.Refused(readReason(from), from.string());
-      case UNKNOWN:
-        return new Outcome.Unknown(from.string());
-      default:
-        throw from.malformed("no outcome of kind " + kind + " is known");
-    }
-  }
-
-  private static int number(Outcome.Reason reason) {
-    return switch (reason) {
-      case INVALID -> INVALID;
-      case OVERLOADED -> OVERLOADED;
-      case UNAVAILABLE -> UNAVAILABLE;
-      case QUOTA_EXCEEDED -> QUOTA_EXCEEDED;
+        yield new Outcome.Answered(QueryCodec.readAnswer(from), appliedSlot);
+      }
+      case REFUSED -> new Outcome.Refused(FieldCodec.readOne(from, REASONS), from.string());
+      case UNKNOWN -> new Outcome.Unknown(from.string());
+      default -> throw from.malformed("no outcome of kind " + kind + " is known");
     };
-  }
-
-  private static Outcome.Reason readReason(ByteReader from) {
-    int number = from.oneByte();
-    return switch (number) {
-      case INVALID -> Outcome.Reason.INVALID;
-      case OVERLOADED -> Outcome.Reason.OVERLOADED;
-      case UNAVAILABLE -> Outcome.Reason.UNAVAILABLE;
-      case QUOTA_EXCEEDED -> Outcome.Reason.QUOTA_EXCEEDED;
-      default -> throw from.malformed("no reason of number " + number + " is known");
-    };
-  }
-
-  private static IllegalArgumentException unknown(Object value) {
-    return new IllegalArgumentException("no binary form for " + value.getClass().getName());
   }
 }

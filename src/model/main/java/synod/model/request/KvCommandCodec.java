@@ -24,14 +24,14 @@ public final class KvCommandCodec {
   private static final int RAISE_VERSION = 6;
   private static final int COMPACT = 7;
   private static final int REPORT_STATE = 8;
-  private static final int TRANSACT = 9;
-  private static final int GRANT_LEASE = 10;
-  private static final int RENEW_LEASES = 11;
-  private static final int REVOKE_LEASE = 12;
-  private static final int TICK = 13;
-  private static final int SET_ACCESS = 14;
-  private static final int AUTHORIZED = 15;
-  private static final int CONFIGURE = 16;
+  private static final int TRANSACT = 10;
+  private static final int GRANT_LEASE = 11;
+  private static final int RENEW_LEASES = 12;
+  private static final int REVOKE_LEASE = 13;
+  private static final int TICK = 14;
+  private static final int SET_ACCESS = 15;
+  private static final int AUTHORIZED = 16;
+  private static final int CONFIGURE = 17;
 
   private static final int STEP_PUT = 1;
   private static final int STEP_DELETE = 2;

@@ -13,8 +13,13 @@ public sealed interface Operation {
     }
   }
 
+  /** A query, which does not go through the log. */
+  sealed interface Read extends Operation {
+    Query query();
+  }
+
   /** A linearizable read: it sees every write that was acknowledged before it arrived. */
-  record LinearizableRead(Query query) implements Operation {
+  record LinearizableRead(Query query) implements Read {
     public LinearizableRead {
       Objects.requireNonNull(query, "query");
     }
@@ -26,7 +31,7 @@ public sealed interface Operation {
    * @param minRevision the revision that the replica must reach before it answers; 0 to answer
    *     immediately
    */
-  record StaleRead(Query query, long minRevision) implements Operation {
+  record StaleRead(Query query, long minRevision) implements Read {
     public StaleRead {
       Objects.requireNonNull(query, "query");
     }

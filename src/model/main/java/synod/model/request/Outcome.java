@@ -23,7 +23,7 @@ public sealed interface Outcome {
   /** The write may have been applied, or may still be applied later. */
   record Unknown(String detail) implements Outcome {}
 
-  /** The reason for refusing a request. */
+  /** The reason for refusing a request. The ordinals are part of the binary format. */
   enum Reason {
     /**
      * The request is invalid: for example, it exceeds a limit or has inconsistent sequence numbers.

@@ -6,9 +6,9 @@ import synod.model.SessionId;
 /**
  * One request to a gateway.
  *
- * @param id the sender's id for it, which is returned with the reply
+ * @param id an id chosen by the sender, which is returned with the reply
  * @param session the client's own session, for writes that it may retry at another node; null to
- *     use the gateway's
+ *     use the gateway's session
  * @param timeoutMillis the gateway answers within this time, counted from the request's arrival
  */
 public record Request(long id, Operation operation, Stamp session, long timeoutMillis) {
@@ -16,12 +16,12 @@ public record Request(long id, Operation operation, Stamp session, long timeoutM
     Objects.requireNonNull(operation, "operation");
   }
 
-  /** This request with another operation. */
+  /** Returns a copy of this request with a different operation. */
   public Request with(Operation another) {
     return new Request(id, another, session, timeoutMillis);
   }
 
-  /** This request with another timeout. */
+  /** Returns a copy of this request with a different timeout. */
   public Request within(long millis) {
     return new Request(id, operation, session, millis);
   }

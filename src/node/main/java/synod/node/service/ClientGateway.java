@@ -48,10 +48,7 @@ public final class ClientGateway {
       Principal client, Operation operation, Request.Stamp session, Duration timeout) {
     AccessControl access = status.access();
     if (!(operation instanceof Operation.Write write)) {
-      Query query =
-          operation instanceof Operation.LinearizableRead read
-              ? read.query()
-              : ((Operation.StaleRead) operation).query();
+      Query query = ((Operation.Read) operation).query();
       AccessControl.Verdict verdict = access.judge(client, query);
       return verdict == AccessControl.Verdict.ALLOWED
           ? gateway

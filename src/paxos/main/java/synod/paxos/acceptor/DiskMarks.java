@@ -134,17 +134,15 @@ public final class DiskMarks {
    * Handles another node's answer to a query from this process.
    *
    * @param votes whether that node's acceptor can be part of a quorum
-   * @param known null if that node's version keeps no marks; it cannot know a later mark, so it
-   *     counts as holding the latest
+   * @param known the histories the node knows, by acceptor
    * @return records for the new information
    */
   public List<DurableRecord> answered(
       String from, boolean votes, Map<String, DiskHistory> known, long now) {
-    List<DurableRecord> news = known == null ? List.of() : heard(known);
+    List<DurableRecord> news = heard(known);
     if (!setBack && others.contains(from)) {
       boolean holdsMark =
-          known == null
-              || known.getOrDefault(node, DiskHistory.NONE).latest().equals(of(node).latest());
+          known.getOrDefault(node, DiskHistory.NONE).latest().equals(of(node).latest());
       replies.put(from, new Reply(votes, holdsMark));
       checkEnough(now);
     }

@@ -88,20 +88,6 @@ class DiskMarksTest {
   }
 
   @Test
-  void aPeerThatKeepsNoMarksDelaysNoAcceptor() {
-    World world = new World(3);
-    world.start("a");
-    for (int round = 0; round < 2; round++) {
-      world.running.get("a").marks.answered("b", true, null, 0);
-      world.running.get("a").marks.answered("c", true, null, 0);
-      world.proceed("a");
-      world.endWrites("a");
-    }
-
-    assertThat(world.mayVote("a")).isTrue();
-  }
-
-  @Test
   void aCopyOfAStoppedNodesDiskIsNoticed() {
     World world = new World(3);
     world.startAndMeetAll("a");

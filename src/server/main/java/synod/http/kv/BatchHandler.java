@@ -208,10 +208,7 @@ public final class BatchHandler {
   }
 
   private static Query query(Operation operation) {
-    if (operation instanceof Operation.LinearizableRead read) {
-      return read.query();
-    }
-    return operation instanceof Operation.StaleRead read ? read.query() : null;
+    return operation instanceof Operation.Read read ? read.query() : null;
   }
 
   /**

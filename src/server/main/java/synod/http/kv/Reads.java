@@ -106,10 +106,7 @@ public final class Reads {
       long bytes,
       Duration timeout,
       Function<Outcome, CompletionStage<HttpResponse>> answer) {
-    Query query =
-        read instanceof Operation.StaleRead stale
-            ? stale.query()
-            : ((Operation.LinearizableRead) read).query();
+    Query query = ((Operation.Read) read).query();
     Operation first =
         read instanceof Operation.StaleRead stale
             ? new Operation.StaleRead(new Query.Revisions(), stale.minRevision())
