@@ -56,6 +56,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jline.version>4.7.0</jline.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.16.0</lz4.version>
     <!-- The one that Vert.x was built with. -->
@@ -288,6 +289,11 @@
         <version>${lz4.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>${scala.version}</version>
@@ -487,8 +493,15 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What tests of every module are written with. -->
   <dependencies>
+    <!-- Nullness annotations. Nothing needs them at run time, so a project that uses Synod does not inherit them. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <optional>true</optional>
+    </dependency>
+
+    <!-- The test libraries of every module. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -154,7 +154,8 @@ class ArchitectureTest {
   /** Returns the rule that a package uses only itself, the JDK and the allowed packages. */
   private static ArchRule usesOnly(String own, String... allowed) {
     String[] all =
-        Stream.concat(Stream.of(own, "java.."), Stream.of(allowed)).toArray(String[]::new);
+        Stream.concat(Stream.of(own, "java..", "org.jspecify.annotations"), Stream.of(allowed))
+            .toArray(String[]::new);
     return classes()
         .that()
         .resideInAPackage(own)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the encoding that {@link ByteWriter} produces. Malformed input causes a {@link
@@ -155,7 +156,7 @@ public final class ByteReader {
   }
 
   /** Reads an optional value; returns null if it is absent. */
-  public <T> T optional(Function<ByteReader, ? extends T> read) {
+  public <T> @Nullable T optional(Function<ByteReader, ? extends T> read) {
     return bool() ? read.apply(this) : null;
   }
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the compact binary encoding that {@link ByteReader} reads. Every value has exactly one
@@ -67,10 +68,8 @@ public final class ByteWriter {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * @param value may be null
-   */
-  public <T> ByteWriter optional(T value, BiConsumer<ByteWriter, ? super T> write) {
+  /** Writes a value that may be absent. */
+  public <T> ByteWriter optional(@Nullable T value, BiConsumer<ByteWriter, ? super T> write) {
     bool(value != null);
     if (value != null) {
       write.accept(this, value);

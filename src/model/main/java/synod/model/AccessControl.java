@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
@@ -190,9 +191,13 @@ public record AccessControl(
    */
   public boolean mayHoldMore(Principal user, int held, int free) {
     boolean writes =
-        users.get(user.user()).roles().stream()
-            .anyMatch(role -> !roles.get(role).writable().ranges().isEmpty());
+        Objects.requireNonNull(users.get(user.user())).roles().stream()
+            .anyMatch(role -> !role(role).writable().ranges().isEmpty());
     return held < free && (writes || held < MAX_HELD_BY_READER);
+  }
+
+  private Role role(String name) {
+    return Objects.requireNonNull(roles.get(name), name);
   }
 
   /** Whether the combined roles of a user cover all keys in a range. */
@@ -202,7 +207,7 @@ public record AccessControl(
     while (true) {
       byte[] furthest = null;
       for (String name : user.roles()) {
-        Role role = roles.get(name);
+        Role role = role(name);
         byte[] end = (writes ? role.writable() : role.readable()).endFrom(from);
         if (end != null && (furthest == null || KeyRangeSet.isBehind(end, furthest))) {
           furthest = end;
@@ -257,7 +262,7 @@ public record AccessControl(
     try {
       return readFields(from);
     } catch (IllegalArgumentException e) {
-      throw from.malformed(e.getMessage());
+      throw from.malformed(String.valueOf(e.getMessage()));
     }
   }
 
@@ -288,7 +293,7 @@ public record AccessControl(
   }
 
   /** Reads what {@link #encode} wrote. Null means that no user or role was ever stored. */
-  public static AccessControl decode(byte[] stored) {
+  public static AccessControl decode(byte @Nullable [] stored) {
     if (stored == null) {
       return NONE;
     }

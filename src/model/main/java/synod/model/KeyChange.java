@@ -2,6 +2,7 @@ package synod.model;
 
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change to a key. All changes made by a transaction share one revision, and a key changes at
@@ -13,13 +14,19 @@ import java.util.Objects;
  * @param lease the key's lease after the change; 0 for none
  */
 public record KeyChange(
-    long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
+    long revision,
+    byte[] key,
+    byte @Nullable [] value,
+    long createRevision,
+    long version,
+    long lease) {
   public KeyChange {
     Objects.requireNonNull(key, "key");
   }
 
   /** Creates a change that leaves the key without a lease. */
-  public KeyChange(long revision, byte[] key, byte[] value, long createRevision, long version) {
+  public KeyChange(
+      long revision, byte[] key, byte @Nullable [] value, long createRevision, long version) {
     this(revision, key, value, createRevision, version, 0);
   }
 

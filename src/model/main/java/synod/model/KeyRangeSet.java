@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of keys, represented by the smallest possible number of ranges. The ranges are sorted and
@@ -61,7 +62,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
   }
 
   /** Returns the end of the range that contains a key, or null if no range does. */
-  byte[] endFrom(byte[] key) {
+  byte @Nullable [] endFrom(byte[] key) {
     int low = 0;
     int high = ranges.size();
     while (low < high) {

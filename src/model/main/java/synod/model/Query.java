@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A read by a client. Reads don't go through the log. */
 public sealed interface Query {
@@ -103,7 +104,7 @@ public sealed interface Query {
    * @param after an exclusive lower bound; null for none
    * @param limit the maximum number of sessions, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
    */
-  record ListSessions(String client, SessionId after, int limit) implements Query {
+  record ListSessions(String client, @Nullable SessionId after, int limit) implements Query {
     public ListSessions {
       Objects.requireNonNull(client, "client");
     }
@@ -160,7 +161,7 @@ public sealed interface Query {
   /**
    * @param found the key's value and metadata, null if it doesn't exist
    */
-  record KeyAnswer(KeyValue found, long revision) implements Answer {}
+  record KeyAnswer(@Nullable KeyValue found, long revision) implements Answer {}
 
   /**
    * One part of a range. To get the first keys of the whole range, merge the entries of all parts
@@ -173,7 +174,12 @@ public sealed interface Query {
    * @param readAt the revision that was read, at which the remaining parts must be read
    */
   record RangeAnswer(
-      List<KeyValue> entries, boolean more, long count, byte[] next, long readAt, long revision)
+      List<KeyValue> entries,
+      boolean more,
+      long count,
+      byte @Nullable [] next,
+      long readAt,
+      long revision)
       implements Answer {
     public RangeAnswer {
       entries = List.copyOf(entries);
@@ -217,7 +223,11 @@ public sealed interface Query {
    *     {@code changes} is empty
    */
   record ChangesAnswer(
-      List<KeyChange> changes, List<KeyValue> previous, long next, long compacted, long revision)
+      List<KeyChange> changes,
+      List<@Nullable KeyValue> previous,
+      long next,
+      long compacted,
+      long revision)
       implements Answer {
     public ChangesAnswer {
       changes = List.copyOf(changes);
@@ -259,7 +269,7 @@ public sealed interface Query {
    * @param found null if the lease is unknown or has ended
    * @param more whether further keys follow the last one
    */
-  record LeaseAnswer(OpenLease found, List<byte[]> keys, boolean more, long revision)
+  record LeaseAnswer(@Nullable OpenLease found, List<byte[]> keys, boolean more, long revision)
       implements Answer {
     public LeaseAnswer {
       keys = List.copyOf(keys);

@@ -1,6 +1,7 @@
 package synod.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a command. Kept in the session table and returned to every retry. */
 public sealed interface Result {
@@ -11,7 +12,7 @@ public sealed interface Result {
    * @param version the key's version after the write; 0 after a delete
    * @param previous the key's previous value if it was requested and existed; otherwise null
    */
-  record Applied(long revision, long version, KeyValue previous) implements Result {}
+  record Applied(long revision, long version, @Nullable KeyValue previous) implements Result {}
 
   /**
    * The key to delete does not exist, or a transaction tried to keep the value or lease of a key

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list of steps that are applied atomically in one revision, as in etcd. Comparisons decide which
@@ -97,7 +98,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
    * @param value null to keep the current value
    * @param lease 0 for none, or {@link #PRESENT_LEASE} to keep the current lease
    */
-  public record Put(byte[] key, byte[] value, long lease, boolean wantPrevious) implements Step {
+  public record Put(byte[] key, byte @Nullable [] value, long lease, boolean wantPrevious)
+      implements Step {
     public static final long PRESENT_LEASE = -1;
 
     public Put {
@@ -105,7 +107,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     }
 
     /** Creates a put that leaves the key without a lease. */
-    public Put(byte[] key, byte[] value, boolean wantPrevious) {
+    public Put(byte[] key, byte @Nullable [] value, boolean wantPrevious) {
       this(key, value, 0, wantPrevious);
     }
 

@@ -1,6 +1,5 @@
 package synod.model;
 
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +82,7 @@ final class TransactionCheck {
 
   /** The keys that the steps of one branch may change. */
   private static final class Touched {
-    private final Set<ByteBuffer> puts = new HashSet<>();
+    private final Set<KeyRange> puts = new HashSet<>();
     private final Set<KeyRange> deletes = new HashSet<>();
 
     /** Adds steps; returns false if they change a key twice, counting the steps added earlier. */
@@ -91,7 +90,7 @@ final class TransactionCheck {
       for (Step step : steps) {
         Touched touched = new Touched();
         if (step instanceof Transaction.Put put) {
-          touched.puts.add(ByteBuffer.wrap(put.key()));
+          touched.puts.add(KeyRange.of(put.key()));
         } else if (step instanceof Transaction.Delete delete) {
           touched.deletes.add(delete.range());
         } else if (step instanceof Transaction.Nested nested) {
@@ -119,7 +118,7 @@ final class TransactionCheck {
           .anyMatch(
               key ->
                   puts.contains(key)
-                      || deletes.stream().anyMatch(range -> range.contains(key.array())));
+                      || deletes.stream().anyMatch(range -> range.contains(key.key())));
     }
   }
 }

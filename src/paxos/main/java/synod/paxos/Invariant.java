@@ -1,6 +1,7 @@
 package synod.paxos;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assertions that stay enabled in production. A violation stops the role before it sends anything
@@ -12,7 +13,7 @@ public final class Invariant {
   /**
    * @throws InvariantViolation if the condition doesn't hold
    */
-  public static void check(boolean condition, String message, Object... arguments) {
+  public static void check(boolean condition, String message, @Nullable Object... arguments) {
     if (!condition) {
       throw new InvariantViolation(String.format(Locale.ROOT, message, arguments));
     }

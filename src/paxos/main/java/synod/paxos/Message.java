@@ -1,6 +1,7 @@
 package synod.paxos;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that roles exchange. A message may be lost, delayed, duplicated or reordered, but
@@ -160,7 +161,7 @@ public sealed interface Message {
    * @param configuration the configuration that decides {@code firstUnchosenSlot}; null in messages
    *     between nodes
    */
-  record Progress(long firstUnchosenSlot, long chosenUpTo, Configuration configuration)
+  record Progress(long firstUnchosenSlot, long chosenUpTo, @Nullable Configuration configuration)
       implements Message {
     public Progress(long firstUnchosenSlot, long chosenUpTo) {
       this(firstUnchosenSlot, chosenUpTo, null);

@@ -3,6 +3,7 @@ package synod.gateway;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
@@ -175,7 +176,7 @@ public final class Gateway {
     return KvLimits.check(query);
   }
 
-  private Optional<String> sessionProblem(Command command, Request.Stamp stamp) {
+  private Optional<String> sessionProblem(Command command, Request.@Nullable Stamp stamp) {
     if (stamp == null) {
       return command instanceof Command.KeepAlive || command instanceof Command.CloseSession
           ? Optional.of("a session is kept alive or closed by a command of that session")

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.gateway.Gateway.LocalRead;
 import synod.model.Query;
 import synod.model.request.Outcome;
@@ -56,7 +57,7 @@ final class ReadBatcher {
      * retried: within a process, a message is lost only if its role has stopped, and a learner
      * announces its restart. Retries would only make a slow learner slower.
      */
-    LocalRead local;
+    @Nullable LocalRead local;
 
     Round(long id, List<Read> reads, RetryTimer retry) {
       this.id = id;

@@ -1,5 +1,6 @@
 package synod.gateway;
 
+import static java.util.Objects.requireNonNull;
 import static synod.gateway.GatewayContext.INTERNAL;
 
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
@@ -48,7 +50,7 @@ final class WriteBatcher {
   private final TreeMap<Long, Submission> submissions = new TreeMap<>();
 
   /** The gateway's own session; null while it is not open. */
-  private SessionId session;
+  private @Nullable SessionId session;
 
   private boolean opening;
   private long lastSequence;
@@ -62,15 +64,15 @@ final class WriteBatcher {
     final boolean inOwnSession;
 
     /** The client's stamp, or the gateway's stamp once the write is submitted. */
-    Request.Stamp stamp;
+    Request.@Nullable Stamp stamp;
 
     /** Identifies the command's result; 0 until the write is submitted. */
     long tag;
 
     /** The batch that contains the write; null until the write is submitted. */
-    Submission submission;
+    @Nullable Submission submission;
 
-    Write(long handle, long deadline, Command command, Request.Stamp stamp) {
+    Write(long handle, long deadline, Command command, Request.@Nullable Stamp stamp) {
       super(handle, deadline);
       this.command = command;
       this.stamp = stamp;
@@ -114,7 +116,7 @@ final class WriteBatcher {
   }
 
   /** Queues a client's write. The stamp is null if the client has no session. */
-  void add(long handle, long deadline, Command command, Request.Stamp stamp) {
+  void add(long handle, long deadline, Command command, Request.@Nullable Stamp stamp) {
     Write write = new Write(handle, deadline, command, stamp);
     context.add(write);
     (write.inOwnSession ? unstamped : stamped).add(write);
@@ -168,7 +170,7 @@ final class WriteBatcher {
   }
 
   /** Dequeues and stamps the next write that may be sent; returns null if there is none. */
-  private Write nextWrite(long now) {
+  private @Nullable Write nextWrite(long now) {
     Write write = stamped.poll();
     if (write != null || unstamped.isEmpty() || session == null || !hasRoom()) {
       return write;
@@ -278,19 +280,19 @@ final class WriteBatcher {
 
   /** Stops tracking a submitted write whose result is known or no longer awaited. */
   private void forget(Write write) {
-    Submission submission = write.submission;
+    Submission submission = requireNonNull(write.submission);
     sent.remove(write.tag);
     submission.tags().remove(write.tag);
     if (submission.tags().isEmpty()) {
       submissions.remove(submission.message().id());
     }
-    if (isInCurrentSession(write)) {
+    if (write.stamp != null && isInCurrentSession(write)) {
       outstanding.remove(write.stamp.sequence());
     }
   }
 
   private boolean isInCurrentSession(Write write) {
-    return write.inOwnSession && isOwnSession(write.stamp.session());
+    return write.inOwnSession && write.stamp != null && isOwnSession(write.stamp.session());
   }
 
   // Timers

@@ -165,7 +165,7 @@ public final class QueryCodec {
   private static void writeChange(ByteWriter to, KeyChange change) {
     to.varint(change.revision()).varint(change.lease());
     to.bool(change.isDelete()).bytes(change.key());
-    if (!change.isDelete()) {
+    if (change.value() != null) {
       to.bytes(change.value()).varint(change.createRevision()).varint(change.version());
     }
   }

@@ -1,6 +1,7 @@
 package synod.model.request;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.SessionId;
 
 /**
@@ -11,7 +12,7 @@ import synod.model.SessionId;
  *     use the gateway's session
  * @param timeoutMillis the gateway answers within this time, counted from the request's arrival
  */
-public record Request(long id, Operation operation, Stamp session, long timeoutMillis) {
+public record Request(long id, Operation operation, @Nullable Stamp session, long timeoutMillis) {
   public Request {
     Objects.requireNonNull(operation, "operation");
   }

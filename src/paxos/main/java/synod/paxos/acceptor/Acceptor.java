@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
@@ -39,13 +40,13 @@ public final class Acceptor {
   private final LogOverlay entries;
 
   /** Null until the first call of {@link #enter}. Invariant: the epoch never decreases. */
-  private Configuration configuration;
+  private @Nullable Configuration configuration;
 
   /** Whether the configuration admits this disk. */
   private boolean admitted;
 
   /** The highest prepare of a later epoch, to be answered in that epoch; null if there is none. */
-  private Message.Prepare early;
+  private Message.@Nullable Prepare early;
 
   /** Invariant: never decreases, and is at least the ballot of every accepted entry. */
   private Ballot promised;
@@ -198,7 +199,7 @@ public final class Acceptor {
   }
 
   private boolean answers(Ballot ballot) {
-    return admitted && ballot.epoch() == configuration.epoch();
+    return admitted && configuration != null && ballot.epoch() == configuration.epoch();
   }
 
   /** Whether a ballot belongs to an epoch that this node has not reached. */

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Quorums;
@@ -70,7 +71,7 @@ public final class DiskMarks {
   private final Map<String, Reply> replies = new HashMap<>();
 
   /** When enough peers had answered; null until then. */
-  private Long enoughSince;
+  private @Nullable Long enoughSince;
 
   private boolean setBack;
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Configuration;
 
 /**
@@ -61,13 +62,13 @@ public final class Formation {
    * @param restoredFrom the name of the snapshot that it was restored from, empty if it started
    *     without data
    */
-  public record Report(Standing standing, String clusterId, String restoredFrom) {
+  public record Report(Standing standing, @Nullable String clusterId, String restoredFrom) {
     public Report {
       Objects.requireNonNull(restoredFrom, "restoredFrom");
     }
 
     /** The report of a node that started without data. */
-    public Report(Standing standing, String clusterId) {
+    public Report(Standing standing, @Nullable String clusterId) {
       this(standing, clusterId, "");
     }
   }
@@ -194,10 +195,10 @@ public final class Formation {
   }
 
   private boolean isOf(Report report, Standing standing) {
-    return report.standing() == standing && self.clusterId().equals(report.clusterId());
+    return report.standing() == standing && Objects.equals(self.clusterId(), report.clusterId());
   }
 
-  private Optional<Report> step(boolean taken, Standing standing, String clusterId) {
+  private Optional<Report> step(boolean taken, Standing standing, @Nullable String clusterId) {
     return taken
         ? Optional.of(new Report(standing, clusterId, self.restoredFrom()))
         : Optional.empty();

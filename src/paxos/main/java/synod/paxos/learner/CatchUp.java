@@ -1,9 +1,12 @@
 package synod.paxos.learner;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -44,7 +47,7 @@ final class CatchUp {
   private long missingSince;
 
   /** Null unless a snapshot is being fetched. */
-  private SnapshotTransfer transfer;
+  private @Nullable SnapshotTransfer transfer;
 
   private record Source(String node, Role role) {}
 
@@ -217,7 +220,7 @@ final class CatchUp {
   }
 
   void part(String peer, Message.SnapshotPart part, long now, List<Effect> effects) {
-    if (isFetchingFrom(peer, part.snapshot())) {
+    if (transfer != null && isFetchingFrom(peer, part.snapshot())) {
       effects.addAll(transfer.part(part, now));
     }
   }
@@ -235,7 +238,7 @@ final class CatchUp {
   }
 
   List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
-    return isFetching(snapshot) ? transfer.kept(upTo, now) : List.of();
+    return transfer != null && isFetching(snapshot) ? transfer.kept(upTo, now) : List.of();
   }
 
   List<Effect> snapshotFailed(Snapshot snapshot, String reason, long now) {
@@ -253,14 +256,14 @@ final class CatchUp {
   }
 
   private boolean isFetchingFrom(String peer, Snapshot snapshot) {
-    return isFetching(snapshot) && transfer.peer().equals(peer);
+    return transfer != null && isFetching(snapshot) && transfer.peer().equals(peer);
   }
 
   private void drop(String reason, List<Effect> effects) {
+    SnapshotTransfer dropped = requireNonNull(transfer);
     effects.add(
         new Effect.Publish(
-            new ProtocolEvent.SnapshotDropped(
-                transfer.snapshot().slot(), transfer.peer(), reason)));
+            new ProtocolEvent.SnapshotDropped(dropped.snapshot().slot(), dropped.peer(), reason)));
     transfer = null;
   }
 }

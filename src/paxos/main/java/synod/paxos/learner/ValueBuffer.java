@@ -2,6 +2,7 @@ package synod.paxos.learner;
 
 import java.util.Arrays;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Invariant;
@@ -63,7 +64,7 @@ final class ValueBuffer {
   }
 
   /** The value chosen at a slot, or null if it is unknown. */
-  byte[] chosenAt(long slot) {
+  byte @Nullable [] chosenAt(long slot) {
     byte[] known = chosen.get(slot);
     if (known != null) {
       return known;

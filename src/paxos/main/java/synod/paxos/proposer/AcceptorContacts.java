@@ -1,7 +1,6 @@
 package synod.paxos.proposer;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import synod.paxos.PaxosSettings;
@@ -46,9 +45,9 @@ final class AcceptorContacts {
    */
   Set<String> responsive(long now) {
     long since = now - timeouts.quorumTimeout();
-    Set<String> responsive = new HashSet<>(heardAt.keySet());
-    responsive.removeIf(acceptor -> heardAt.get(acceptor) < since);
-    return responsive;
+    Map<String, Long> responsive = new HashMap<>(heardAt);
+    responsive.values().removeIf(at -> at < since);
+    return responsive.keySet();
   }
 
   void discountPause(long pause, long now) {

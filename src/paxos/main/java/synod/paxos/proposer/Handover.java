@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -45,7 +46,7 @@ final class Handover {
    * @param excluded the nodes that must not be asked again
    * @return null if no node is left to ask
    */
-  static Handover start(
+  static @Nullable Handover start(
       ProposerContext context,
       AcceptorContacts contacts,
       Set<String> excluded,
@@ -76,7 +77,7 @@ final class Handover {
    * Repeats the request or moves on to the next node. Returns the current handover, or null if no
    * node is left to ask.
    */
-  Handover tick(long now, List<Effect> effects) {
+  @Nullable Handover tick(long now, List<Effect> effects) {
     if (now >= deadline) {
       return askNext(now, effects);
     }
@@ -87,7 +88,7 @@ final class Handover {
   }
 
   /** Gives up on this successor. Returns the next handover, or null if no node is left to ask. */
-  Handover askNext(long now, List<Effect> effects) {
+  @Nullable Handover askNext(long now, List<Effect> effects) {
     return start(context, contacts, asked, now, effects);
   }
 

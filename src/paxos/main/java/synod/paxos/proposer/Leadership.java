@@ -3,6 +3,7 @@ package synod.paxos.proposer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -27,10 +28,10 @@ final class Leadership implements ProposerState {
   private long heartbeatAt;
 
   /** Null once the last piece of the promises has been passed to phase 2. */
-  private Recovery recovery;
+  private @Nullable Recovery recovery;
 
   /** Null unless a successor has been asked to take over. */
-  private Handover handover;
+  private @Nullable Handover handover;
 
   /** The rest of phase 1, when the promises report a log that is too long for one piece. */
   private static final class Recovery {
@@ -85,7 +86,7 @@ final class Leadership implements ProposerState {
 
   /** Proposes recovered and queued values, and starts a round of reads. */
   ProposerState flush(long now, List<Effect> effects) {
-    if (canRecoverMore()) {
+    if (recovery != null && canRecoverMore()) {
       Phase1 phase1 = recovery.phase1;
       Set<String> promisedBy = phase1.promisedBy();
       Phase1.Piece next = phase1.take();
@@ -169,10 +170,6 @@ final class Leadership implements ProposerState {
     }
   }
 
-  private boolean awaitsPromises() {
-    return recovery != null && !recovery.phase1.isComplete();
-  }
-
   private boolean canRecoverMore() {
     return recovery != null && recovery.phase1.isComplete() && phase2.wantsNextPiece();
   }
@@ -224,7 +221,7 @@ final class Leadership implements ProposerState {
     if (handover != null) {
       next = Math.min(next, handover.wakeUpAt());
     }
-    if (awaitsPromises()) {
+    if (recovery != null && !recovery.phase1.isComplete()) {
       next = Math.min(next, recovery.repeatAt);
     }
     return reads.isInFlight() ? Math.min(next, reads.repeatAt()) : next;
@@ -243,7 +240,7 @@ final class Leadership implements ProposerState {
     } else if (!context.mayLead()) {
       handOver(now, effects);
     }
-    if (awaitsPromises() && now >= recovery.repeatAt) {
+    if (recovery != null && !recovery.phase1.isComplete() && now >= recovery.repeatAt) {
       recovery.repeatAt = now + context.timeouts.prepareInterval();
       ProposerState.addRepeated(recovery.phase1.prepares(), effects);
     }

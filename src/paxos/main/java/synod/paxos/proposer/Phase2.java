@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
@@ -276,7 +277,7 @@ final class Phase2 {
   /**
    * @return the slot, if this vote made it chosen; null otherwise
    */
-  ChosenSlot vote(String acceptor, long slot) {
+  @Nullable ChosenSlot vote(String acceptor, long slot) {
     InFlight proposal = inFlight.get(slot);
     if (proposal == null) {
       return null;

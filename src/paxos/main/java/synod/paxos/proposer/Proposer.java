@@ -1,5 +1,7 @@
 package synod.paxos.proposer;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -296,8 +298,9 @@ public final class Proposer {
   private void reported(String learner, Message.Progress progress, long now, List<Effect> effects) {
     if (learner.equals(context.node)) {
       context.appliedBelow(progress.firstUnchosenSlot());
-      if (progress.configuration().epoch() > context.configuration().epoch()) {
-        enter(progress.configuration(), now, effects);
+      Configuration reported = requireNonNull(progress.configuration());
+      if (reported.epoch() > context.configuration().epoch()) {
+        enter(reported, now, effects);
       }
     } else if (state instanceof Leadership leadership && leadership.isSuccessor(learner)) {
       leadership.successorReported(progress, now, effects);

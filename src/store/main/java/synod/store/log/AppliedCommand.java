@@ -1,6 +1,7 @@
 package synod.store.log;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.Result;
 
 /**
@@ -12,7 +13,8 @@ import synod.model.Result;
  * @param slot the slot that contains this attempt
  * @param result null if it was omitted to limit memory use; the session still stores it
  */
-public record AppliedCommand(String origin, long incarnation, long tag, long slot, Result result) {
+public record AppliedCommand(
+    String origin, long incarnation, long tag, long slot, @Nullable Result result) {
   public AppliedCommand {
     Objects.requireNonNull(origin, "origin");
   }

@@ -2,6 +2,7 @@ package synod.store.log;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
@@ -92,7 +93,7 @@ public final class CommandCodec {
     return new Batch(incarnation, origin, commands);
   }
 
-  private static void write(ByteWriter to, SessionCommand command, SessionId last) {
+  private static void write(ByteWriter to, SessionCommand command, @Nullable SessionId last) {
     to.varint(command.tag());
     if (command.session() == null) {
       to.oneByte(NO_SESSION);
@@ -107,7 +108,7 @@ public final class CommandCodec {
     KvCommandCodec.writeCommand(to, command.command());
   }
 
-  private static SessionCommand read(ByteReader from, SessionId last) {
+  private static SessionCommand read(ByteReader from, @Nullable SessionId last) {
     long tag = from.varint();
     SessionId session = readSession(from, last);
     long sequence = from.varint();
@@ -119,7 +120,7 @@ public final class CommandCodec {
     return new SessionCommand(tag, session, sequence, acknowledged, command);
   }
 
-  private static SessionId readSession(ByteReader from, SessionId last) {
+  private static @Nullable SessionId readSession(ByteReader from, @Nullable SessionId last) {
     int kind = from.oneByte();
     if (kind == SESSION) {
       return FieldCodec.readSessionId(from);

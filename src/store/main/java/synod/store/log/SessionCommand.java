@@ -1,6 +1,7 @@
 package synod.store.log;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.Command;
 import synod.model.SessionId;
 
@@ -14,7 +15,7 @@ import synod.model.SessionId;
  *     discarded; at least {@code sequence - KvLimits.SESSION_WINDOW}
  */
 public record SessionCommand(
-    long tag, SessionId session, long sequence, long acknowledged, Command command) {
+    long tag, @Nullable SessionId session, long sequence, long acknowledged, Command command) {
   public SessionCommand {
     Objects.requireNonNull(command, "command");
     if (!fit(session, command)) {
@@ -24,7 +25,7 @@ public record SessionCommand(
   }
 
   /** Whether a command is valid with this session, which may be null. */
-  static boolean fit(SessionId session, Command command) {
+  static boolean fit(@Nullable SessionId session, Command command) {
     return (session == null) == (command.bare() instanceof Command.OpenSession);
   }
 }
