@@ -1,37 +1,38 @@
 package synod.bench;
 
+import static synod.bench.Checks.atLeast;
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+import static synod.bench.Checks.require;
+import static synod.bench.target.TargetName.ETCD;
+import static synod.bench.target.TargetName.SYNOD;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import synod.bench.load.Distribution;
-import synod.bench.load.Driver;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
-import synod.bench.scenario.FailoverReport;
+import synod.bench.report.FailoverReport;
+import synod.bench.report.Report.Setting;
 import synod.bench.scenario.FailoverRun;
-import synod.bench.scenario.ProgressBar;
-import synod.bench.target.EtcdFault;
 import synod.bench.target.EtcdServers;
+import synod.bench.target.IsolatedSynodServers;
+import synod.bench.target.LocalSynodServers;
+import synod.bench.target.Machine;
 import synod.bench.target.ReplacementFault;
-import synod.bench.target.RunDirectory;
 import synod.bench.target.ServerFault;
-import synod.bench.target.SynodDriver;
-import synod.bench.target.SynodFault;
-import synod.bench.target.SynodServers;
+import synod.bench.target.Servers;
 import synod.bench.target.TargetName;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
-import synod.node.config.NodeConfig;
 
 /**
  * {@code synod bench failover}: measures how long a cluster is unavailable for writes after its
@@ -39,8 +40,6 @@ import synod.node.config.NodeConfig;
  */
 @Command(
     name = "failover",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Measure how long a cluster is unavailable for writes after its leader fails.",
       "Fails the leader repeatedly while clients write at the other nodes, and prints how long no"
@@ -53,24 +52,22 @@ import synod.node.config.NodeConfig;
           + " Synod only).",
       ""
     },
-    exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:everything possible on this machine was measured",
       "1:the run failed or is incomplete; its measurements are printed",
       "2:invalid command line"
     })
-final class FailoverCommand implements Callable<Integer> {
+final class FailoverCommand extends BenchmarkCommand<FailoverReport> {
+  private static final String KILL = "kill";
+  private static final String CHAOS = "chaos";
   private static final String CUT = "cut";
-  private static final List<String> WAYS =
-      List.of("kill", "chaos", CUT, ReplacementFault.OF_LEADER, ReplacementFault.OF_FOLLOWER);
+  private static final String REPLACE = "replace";
+  private static final String REPLACE_FOLLOWER = "replace-follower";
   private static final int KEYS = 1_000;
   private static final int KEY_BYTES = 16;
   private static final int VALUE_BYTES = 100;
-  private static final int IN_FLIGHT_MAX = 4_096;
 
-  private final IsolatedClusters isolated;
-
-  @Spec private CommandSpec spec;
+  private final BiFunction<Path, Integer, IsolatedSynodServers> isolated;
 
   @Option(
       names = "--targets",
@@ -120,158 +117,119 @@ final class FailoverCommand implements Callable<Integer> {
           "Time without an answer after which a client tries another write (${DEFAULT-VALUE}).")
   private Duration attempt;
 
-  @Option(
-      names = "--etcd",
-      paramLabel = "FILE",
-      description = "The etcd program (the one on the PATH).")
-  private Path etcd;
+  @Mixin private EtcdOption etcd;
 
-  @Mixin private RunOptions run;
+  /** One measurement. Its cluster is created when its turn comes, so that its ports are free. */
+  private record Plan(String target, String how, Supplier<Setup> setup) {}
 
-  /** Creates a cluster of this many nodes in a directory, each in its own network namespace. */
-  interface IsolatedClusters {
-    /**
-     * @throws CommandFailedException with the reason why this machine can't do that
-     */
-    SynodServers create(Path directory, int nodes);
-  }
+  private record Setup(Servers servers, ServerFault fault) {}
 
   FailoverCommand() {
-    this(SynodServers::createIsolated);
+    this(IsolatedSynodServers::create);
   }
 
-  FailoverCommand(IsolatedClusters isolated) {
+  /**
+   * @param isolated replaces {@link IsolatedSynodServers#create} in tests
+   */
+  FailoverCommand(BiFunction<Path, Integer, IsolatedSynodServers> isolated) {
     this.isolated = isolated;
   }
 
   @Override
-  public Integer call() throws Exception {
-    check();
-    if (targets.contains(TargetName.ETCD)) {
-      TargetOptions.requireGrpc();
-      EtcdServers.find(etcd);
-    }
-    return run.run(
-        machine ->
-            new FailoverReport(
-                machine,
-                "%d nodes, %d clients, each with one write of %d bytes in flight"
-                    .formatted(nodes, clients, VALUE_BYTES)),
-        this::play);
+  void check() {
+    targets.forEach(target -> oneOf("--targets", target, SYNOD, ETCD));
+    ways.forEach(way -> oneOf("--how", way, KILL, CHAOS, CUT, REPLACE, REPLACE_FOLLOWER));
+    require(
+        targets.contains(SYNOD) || ways.contains(KILL), "--how: etcd's leader can only be killed");
+    atLeast("--trials", trials, 1);
+    inRange("--nodes", nodes, 3, Checks.NODES_MAX);
+    inRange("--clients", clients, 1, Checks.CLIENTS_MAX);
+    targets.forEach(target -> etcd.requireInstalled(TargetName.of(target)));
   }
 
-  private void check() {
-    for (String target : targets) {
-      run.require(
-          List.of(TargetName.SYNOD, TargetName.ETCD).contains(target),
-          "unknown target \"" + target + "\": there are synod, etcd");
-    }
-    for (String way : ways) {
-      run.require(
-          WAYS.contains(way), "--how: one of " + String.join(", ", WAYS) + ", not \"" + way + "\"");
-    }
-    run.require(
-        targets.contains(TargetName.SYNOD) || ways.contains("kill"),
-        "--how: etcd's leader can only be killed");
-    run.require(trials >= 1, "--trials: at least 1, not " + trials);
-    run.require(nodes >= 3 && nodes <= 9, "--nodes: from 3 to 9, not " + nodes);
-    run.require(clients >= 1 && clients <= 1_000, "--clients: from 1 to 1000, not " + clients);
+  @Override
+  FailoverReport createReport(Machine machine) {
+    String description =
+        "%d nodes, %d clients, each with one write of %d bytes in flight"
+            .formatted(nodes, clients, VALUE_BYTES);
+    return new FailoverReport(new Setting(machine, description, null));
   }
 
-  private void play(RunDirectory runDirectory, FailoverReport report, ProgressBar progress)
-      throws InterruptedException {
-    Workload workload =
-        new Workload(new KeyGenerator(KEYS, KEY_BYTES), VALUE_BYTES, Distribution.uniform(KEYS), 1);
-    FailoverRun failover = new FailoverRun(workload, clients, attempt, progress);
-    List<Plan> plans = plans(runDirectory, report);
-    for (Plan plan : plans) {
-      try (ServerFault fault = plan.making().get()) {
-        fault.prepare(progress::begin);
-        for (int trial = 1; trial <= trials; trial++) {
-          double done = plans.indexOf(plan) + (trial - 1.0) / trials;
-          progress.reach(done / plans.size());
-          progress.begin(
-              "%s, %s: trial %d of %d".formatted(fault.target(), fault.how(), trial, trials));
-          report.add(fault, failover.run(fault));
-          fault.repair(waiting -> progress.step(waiting));
+  @Override
+  void play() throws InterruptedException {
+    Workload workload = Workload.uniform(KEYS, KEY_BYTES, VALUE_BYTES);
+    FailoverRun failover = new FailoverRun(workload, clients, attempt, trials, progress);
+    List<Plan> plans = plans();
+    for (int i = 0; i < plans.size(); i++) {
+      Plan plan = plans.get(i);
+      String name = plan.target() + ", " + plan.how();
+      double plansDone = i;
+      try {
+        Setup setup = plan.setup().get();
+        try (Servers servers = setup.servers()) {
+          servers.start(progress::begin);
+          report.addVersion(servers.version());
+          failover.run(
+              servers,
+              setup.fault(),
+              trial -> {
+                progress.reach((plansDone + (trial - 1.0) / trials) / plans.size());
+                progress.begin("%s: trial %d of %d".formatted(name, trial, trials));
+              },
+              result -> report.add(plan.target(), plan.how(), result));
         }
       } catch (LostException e) {
-        report.markIncomplete(plan.name() + ": " + e.getMessage());
+        report.markIncomplete(name + ": " + e.getMessage());
       } catch (CommandFailedException e) {
-        throwIfInterrupted(e);
-        report.markIncomplete(plan.name() + ": " + e.getMessage());
-      } finally {
-        progress.clear();
+        report.markIncomplete(name + ": " + reason(e));
       }
     }
   }
 
-  /** One measurement, on a new cluster. */
-  private record Plan(String name, Supplier<ServerFault> making) {}
-
-  private List<Plan> plans(RunDirectory runDirectory, FailoverReport report) {
+  private List<Plan> plans() {
     List<Plan> plans = new ArrayList<>();
     for (String way : new LinkedHashSet<>(ways)) {
       for (String target : new LinkedHashSet<>(targets)) {
-        if (target.equals(TargetName.SYNOD) && way.equals(CUT)) {
-          addCut(plans, runDirectory, report);
-        } else if (target.equals(TargetName.SYNOD)) {
-          plans.add(new Plan("synod, " + way, () -> synod(runDirectory, way)));
-        } else if (way.equals("kill")) {
-          plans.add(new Plan("etcd, kill", () -> etcd(runDirectory)));
+        if (target.equals(SYNOD) && way.equals(CUT)) {
+          cut().ifPresent(setup -> plans.add(new Plan(SYNOD, CUT, () -> setup)));
+        } else if (target.equals(SYNOD)) {
+          plans.add(new Plan(SYNOD, way, () -> synod(way)));
+        } else if (way.equals(KILL)) {
+          plans.add(new Plan(ETCD, KILL, this::etcd));
         }
       }
     }
     return plans;
   }
 
-  /**
-   * Checks before the first trial whether this machine supports network namespaces, and reports if
-   * not.
-   */
-  private void addCut(List<Plan> plans, RunDirectory runDirectory, FailoverReport report) {
-    String name = "synod, " + CUT;
+  /** Creates the network namespaces, or reports before the first trial that this isn't possible. */
+  private Optional<Setup> cut() {
     try {
-      SynodServers servers =
-          runDirectory.hold(isolated.create(directory(runDirectory, CUT), nodes));
-      plans.add(new Plan(name, () -> SynodFault.cut(servers, node -> driver(servers, node))));
+      IsolatedSynodServers servers = directory.hold(isolated.apply(directory.next(), nodes));
+      return Optional.of(new Setup(servers, servers));
     } catch (CommandFailedException e) {
-      throwIfInterrupted(e);
-      report.without(name, e.getMessage());
-      spec.commandLine().getErr().println("synod: without " + name + ": " + e.getMessage());
-      spec.commandLine().getErr().flush();
+      String why = SYNOD + ", " + CUT + ": " + reason(e);
+      report.without(why);
+      progress.say("without " + why);
+      return Optional.empty();
     }
   }
 
-  private static void throwIfInterrupted(CommandFailedException failure) {
-    if (Thread.currentThread().isInterrupted()) {
-      throw failure;
-    }
+  private Setup synod(String way) {
+    int spares = way.startsWith(REPLACE) ? 1 : 0;
+    LocalSynodServers servers =
+        directory.hold(LocalSynodServers.create(directory.next(), nodes + spares, "", null));
+    ServerFault fault =
+        switch (way) {
+          case KILL -> servers::kill;
+          case CHAOS -> ServerFault.CHAOS;
+          default -> new ReplacementFault(servers, way.equals(REPLACE));
+        };
+    return new Setup(servers, fault);
   }
 
-  private ServerFault synod(RunDirectory runDirectory, String way) {
-    boolean isReplacement = way.startsWith(ReplacementFault.OF_LEADER);
-    SynodServers servers =
-        runDirectory.hold(
-            SynodServers.create(directory(runDirectory, way), isReplacement ? nodes + 1 : nodes));
-    if (isReplacement) {
-      return new ReplacementFault(way, servers, node -> driver(servers, node));
-    }
-    return way.equals("kill")
-        ? SynodFault.kill(servers, node -> driver(servers, node))
-        : SynodFault.chaos(servers, node -> driver(servers, node));
-  }
-
-  private static Path directory(RunDirectory runDirectory, String way) {
-    return runDirectory.directory().resolve("synod-" + way);
-  }
-
-  private ServerFault etcd(RunDirectory runDirectory) {
-    Path directory = runDirectory.directory().resolve(TargetName.ETCD);
-    return new EtcdFault(runDirectory.hold(EtcdServers.create(directory, nodes, etcd)));
-  }
-
-  private static Driver driver(SynodServers servers, NodeConfig.Node node) {
-    return new SynodDriver(List.of(node), IN_FLIGHT_MAX, false);
+  private Setup etcd() {
+    EtcdServers servers = directory.hold(new EtcdServers(directory.next(), nodes, etcd.program));
+    return new Setup(servers, servers::kill);
   }
 }

@@ -1,13 +1,19 @@
 package synod.bench;
 
-import java.time.Duration;
+import static synod.bench.Checks.atLeast;
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+import static synod.bench.Checks.require;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.bench.load.Distribution;
 import synod.bench.load.KeyGenerator;
@@ -17,18 +23,14 @@ import synod.bench.load.OperationKind;
 import synod.bench.load.Size;
 import synod.bench.load.Workload;
 import synod.bench.load.Zipf;
-import synod.bench.scenario.BenchRun;
+import synod.bench.scenario.Rounds;
 import synod.model.KvLimits;
 
-/**
- * Options that define the load. Each method throws an {@link IllegalArgumentException} that names
- * the invalid option.
- */
+/** Options that define the load. The fields appear in the JSON results. */
+@JsonAutoDetect(fieldVisibility = Visibility.ANY)
 final class LoadOptions {
   private static final String MIX = "mix";
   private static final String ZIPF = "zipf";
-  private static final int MOST_OUTSTANDING = 100_000;
-  private static final int MOST_CLIENTS = 1_000;
 
   @Option(
       names = "--operations",
@@ -114,7 +116,7 @@ final class LoadOptions {
       paramLabel = "S",
       defaultValue = "0.99",
       description = "Exponent of the Zipf distribution: larger is more uneven (${DEFAULT-VALUE}).")
-  private double exponent;
+  private double zipfExponent;
 
   @Option(
       names = "--consistency",
@@ -123,212 +125,109 @@ final class LoadOptions {
       description = "Consistency of gets: linearizable or stale (${DEFAULT-VALUE}).")
   private String consistency;
 
-  @Option(
-      names = "--rounds",
-      paramLabel = "N",
-      defaultValue = "5",
-      description = "Number of rounds (${DEFAULT-VALUE}).")
-  private int rounds;
-
-  @Option(
-      names = "--seconds",
-      paramLabel = "SECONDS",
-      defaultValue = "5",
-      description = "Duration of each measurement, after a short ramp-up (${DEFAULT-VALUE}).")
-  private double seconds;
-
-  @Option(
-      names = "--warm-up",
-      paramLabel = "SECONDS",
-      defaultValue = "20",
-      description = "Warm-up time of each target before the first round (${DEFAULT-VALUE}).")
-  private double warmUp;
+  @JsonUnwrapped @Mixin private RoundOptions rounds;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       description = "Seed for values and for the order of keys (random by default).")
-  private Long seed;
+  private long seed = new Random().nextLong() >>> 1;
 
-  List<Integer> keys() {
-    for (int count : keys) {
-      require(count >= 1, "--keys: at least 1, not " + count);
-    }
-    return keys;
-  }
+  /**
+   * @throws IllegalArgumentException naming the invalid option
+   */
+  void check() {
+    outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
+    inRange("--outstanding-max", outstandingMax, 1, Checks.OUTSTANDING_MAX);
+    clients.forEach(count -> inRange("--clients", count, 1, Checks.CLIENTS_MAX));
+    rates.forEach(rate -> atLeast("--rate", rate, 1));
+    keys.forEach(count -> atLeast("--keys", count, 1));
+    inRange("--key-bytes", keyBytes, 1, KvLimits.MAX_KEY_BYTES);
+    valueBytes.forEach(bytes -> inRange("--value-bytes", bytes, 0, KvLimits.MAX_VALUE_BYTES));
+    oneOf("--distribution", distribution, "uniform", ZIPF);
+    require(zipfExponent > 0 && zipfExponent <= 10, "--zipf-exponent: above 0 and up to 10");
+    oneOf("--consistency", consistency, "linearizable", "stale");
+    rounds.check();
 
-  List<Integer> valueBytes() {
-    for (int bytes : valueBytes) {
+    List<Load> loads = loads();
+    require(Set.copyOf(loads).size() == loads.size(), "a load is listed twice");
+    String limit = rates.isEmpty() ? "--outstanding" : "--outstanding-max";
+    for (Load load : loads) {
       require(
-          bytes >= 0 && bytes <= KvLimits.MAX_VALUE_BYTES,
-          "--value-bytes: from 0 to " + KvLimits.MAX_VALUE_BYTES + ", not " + bytes);
+          load.clients() <= load.outstanding(),
+          "--clients: %d clients need %s %d or more, not %d"
+              .formatted(load.clients(), limit, load.clients(), load.outstanding()));
+      require(
+          !keys.contains(1) || !load.mix().weights().containsKey(OperationKind.TXN),
+          "--keys: txn needs at least 2");
     }
-    return valueBytes;
   }
 
+  List<Size> sizes(List<Integer> nodes) {
+    return Size.of(nodes, keys, valueBytes);
+  }
+
+  /** One load for each operation, intensity and number of clients. */
   List<Load> loads() {
     List<Load> loads = new ArrayList<>();
     for (String operation : operations) {
-      Mix of = mixOf(operation);
+      Mix weights = mixOf(operation);
       if (rates.isEmpty()) {
-        for (int count : outstanding) {
-          require(
-              count >= 1 && count <= MOST_OUTSTANDING,
-              "--outstanding: from 1 to " + MOST_OUTSTANDING + ", not " + count);
-          addTo(loads, Load.closed(operation, of, count), "--outstanding");
-        }
+        outstanding.forEach(count -> loads.add(Load.of(operation, weights, count, 0)));
       } else {
-        require(
-            outstandingMax >= 1 && outstandingMax <= MOST_OUTSTANDING,
-            "--outstanding-max: from 1 to " + MOST_OUTSTANDING + ", not " + outstandingMax);
-        for (int rate : rates) {
-          require(rate >= 1, "--rate: at least 1, not " + rate);
-          addTo(loads, Load.open(operation, of, outstandingMax, rate), "--outstanding-max");
-        }
+        rates.forEach(rate -> loads.add(Load.of(operation, weights, outstandingMax, rate)));
       }
     }
-    require(loads.stream().distinct().count() == loads.size(), "a load is there twice");
-    return loads;
-  }
-
-  /** Adds one copy of this load for each number of clients. */
-  private void addTo(List<Load> loads, Load load, String limit) {
-    for (int count : clients) {
-      require(
-          count >= 1 && count <= MOST_CLIENTS,
-          "--clients: from 1 to " + MOST_CLIENTS + ", not " + count);
-      require(
-          count <= load.outstanding(),
-          "--clients: "
-              + count
-              + " clients need "
-              + limit
-              + " "
-              + count
-              + " or more, not "
-              + load.outstanding());
-      loads.add(load.by(count));
-    }
+    return loads.stream().flatMap(load -> clients.stream().map(load::by)).toList();
   }
 
   private Mix mixOf(String operation) {
+    if (!operation.equals(MIX)) {
+      oneOf("--operations", operation, "put", "get", "delete", "txn", MIX);
+      return Mix.of(Mix.kind(operation));
+    }
     try {
-      return operation.equals(MIX) ? Mix.parse(mix) : Mix.of(Mix.kind(operation));
+      return Mix.parse(mix);
     } catch (IllegalArgumentException e) {
-      String option = operation.equals(MIX) ? "--mix: " : "--operations: ";
-      throw new IllegalArgumentException(
-          option + e.getMessage() + (operation.equals(MIX) ? "" : ", and mix"), e);
+      throw new IllegalArgumentException("--mix: " + e.getMessage(), e);
     }
   }
 
-  /** Whether any load has transactions. */
-  private boolean hasTransactions() {
-    return loads().stream().anyMatch(load -> load.mix().weights().containsKey(OperationKind.TXN));
-  }
-
-  /** The maximum number of operations in flight in any load. */
-  int mostOutstanding() {
-    return loads().stream().mapToInt(Load::outstanding).max().orElseThrow();
-  }
-
+  /**
+   * @throws IllegalArgumentException if the keys are too short for their number
+   */
   Workload workload(Size size) {
-    require(
-        keyBytes >= 1 && keyBytes <= KvLimits.MAX_KEY_BYTES,
-        "--key-bytes: from 1 to " + KvLimits.MAX_KEY_BYTES + ", not " + keyBytes);
-    require(size.keys() >= 2 || !hasTransactions(), "--keys: txn needs at least 2");
-    if (seed == null) {
-      seed = new Random().nextLong() >>> 1;
-    }
-    return new Workload(all(size.keys()), size.valueBytes(), choice(size.keys()), seed);
-  }
-
-  private KeyGenerator all(int count) {
+    int count = size.keys();
+    Distribution choice =
+        distribution.equals(ZIPF) ? new Zipf(count, zipfExponent) : Distribution.uniform(count);
     try {
-      return new KeyGenerator(count, keyBytes);
+      return new Workload(new KeyGenerator(count, keyBytes), size.valueBytes(), choice, seed);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--keys: " + e.getMessage(), e);
     }
   }
 
-  private Distribution choice(int count) {
-    require(exponent > 0 && exponent <= 10, "--zipf-exponent: above 0 and up to 10");
-    return switch (distribution) {
-      case "uniform" -> Distribution.uniform(count);
-      case ZIPF -> new Zipf(count, exponent);
-      default ->
-          throw new IllegalArgumentException(
-              "--distribution: uniform or zipf, not \"" + distribution + "\"");
-    };
-  }
-
   boolean stale() {
-    require(
-        consistency.equals("linearizable") || consistency.equals("stale"),
-        "--consistency: linearizable or stale, not \"" + consistency + "\"");
     return consistency.equals("stale");
   }
 
-  BenchRun.Plan plan() {
-    require(rounds >= 1, "--rounds: at least 1, not " + rounds);
-    require(seconds >= 0.1 && seconds <= 86_400, "--seconds: from 0.1 to 86400, not " + seconds);
-    require(warmUp >= 0 && warmUp <= 86_400, "--warm-up: from 0 to 86400, not " + warmUp);
-    return new BenchRun.Plan(rounds, duration(seconds), duration(warmUp));
+  Rounds rounds() {
+    return rounds.rounds();
   }
 
-  private static Duration duration(double seconds) {
-    return Duration.ofNanos((long) (seconds * 1e9));
-  }
-
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
-    }
-  }
-
-  /** A human-readable summary of the options. */
   String description() {
-    return String.format(
-        Locale.ROOT,
-        "%s keys of %d bytes, %s; values of %s bytes; %s gets; %d rounds of %s s after %s s of warm-up%s",
-        listed(keys),
-        keyBytes,
-        distribution.equals(ZIPF) ? "zipf " + exponent : distribution,
-        listed(valueBytes),
-        consistency,
-        rounds,
-        number(seconds),
-        number(warmUp),
-        operations.contains(MIX) ? "; mix " + mix : "");
+    return "%s keys of %d bytes, %s; values of %s bytes; %s gets; %s%s"
+        .formatted(
+            listed(keys),
+            keyBytes,
+            distribution.equals(ZIPF) ? "zipf " + zipfExponent : distribution,
+            listed(valueBytes),
+            consistency,
+            rounds.description(),
+            operations.contains(MIX) ? "; mix " + mix : "");
   }
 
-  private static String listed(List<Integer> numbers) {
-    return numbers.stream()
-        .map(number -> String.format(Locale.ROOT, "%,d", number))
-        .collect(Collectors.joining(" / "));
-  }
-
-  private static String number(double value) {
-    return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
-  }
-
-  /** The options as JSON values. */
-  Map<String, Object> toMap() {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("operations", operations);
-    json.put("mix", mix);
-    json.put("outstanding", outstanding);
-    json.put("clients", clients);
-    json.put("rates", rates);
-    json.put("keys", keys);
-    json.put("keyBytes", keyBytes);
-    json.put("valueBytes", valueBytes);
-    json.put("distribution", distribution);
-    json.put("zipfExponent", exponent);
-    json.put("consistency", consistency);
-    json.put("rounds", rounds);
-    json.put("seconds", seconds);
-    json.put("warmUpSeconds", warmUp);
-    json.put("seed", seed);
-    return json;
+  static String listed(List<Integer> numbers) {
+    return numbers.stream().map("%,d"::formatted).collect(Collectors.joining(" / "));
   }
 }

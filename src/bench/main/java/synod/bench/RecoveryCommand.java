@@ -1,48 +1,44 @@
 package synod.bench;
 
+import static synod.bench.Checks.atLeast;
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.require;
+
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
-import synod.bench.load.Distribution;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.report.RecoveryReport;
-import synod.bench.scenario.ProgressBar;
+import synod.bench.report.Report.Setting;
 import synod.bench.scenario.Recovery;
-import synod.bench.target.RunDirectory;
-import synod.bench.target.SynodServers;
-import synod.bench.target.TargetName;
+import synod.bench.target.LocalSynodServers;
+import synod.bench.target.Machine;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
+import synod.model.KvLimits;
 
 /** {@code synod bench recovery}: measures the cost of a large state. */
 @Command(
     name = "recovery",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Measure the cost of a large state for snapshots and recovery.",
       "Fills a cluster with a large state and measures how long puts stall while all nodes take a snapshot, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals next to the results.",
       ""
     },
-    exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:all measurements are complete, whether or not the goals are met",
       "1:the run failed or is incomplete; its measurements are printed",
       "2:invalid command line"
     })
-final class RecoveryCommand implements Callable<Integer> {
+final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
   private static final int KEY_BYTES = 16;
 
   private static final int SMALL_KEYS = 10_000;
@@ -112,8 +108,6 @@ final class RecoveryCommand implements Callable<Integer> {
       description = "Puts of 100 bytes in flight while a node catches up (${DEFAULT-VALUE}).")
   private int outstanding;
 
-  @Mixin private RunOptions run;
-
   /** Parses sizes as in the configuration. */
   static final class Bytes implements ITypeConverter<Long> {
     @Override
@@ -127,72 +121,52 @@ final class RecoveryCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws Exception {
-    check();
-    return run.run(machine -> new RecoveryReport(machine, description()), this::play);
-  }
-
-  private void check() {
-    run.require(
-        valueBytes >= 1 && valueBytes <= 1 << 20,
-        "--value-bytes: from 1 to 1048576, not " + valueBytes);
-    run.require(
+  void check() {
+    inRange("--value-bytes", valueBytes, 1, KvLimits.MAX_VALUE_BYTES);
+    require(
         keys() >= 1 && keys() <= Integer.MAX_VALUE,
-        "--state-bytes: from one value to 2^31 of them, not " + stateBytes + " bytes");
-    run.require(nodes >= 3 && nodes <= 9, "--nodes: from 3 to 9, not " + nodes);
-    run.require(rounds >= 1, "--rounds: at least 1, not " + rounds);
-    run.require(rate >= 1 && rate <= 1_000_000, "--rate: from 1 to 1000000, not " + rate);
-    run.require(
-        outstanding >= 1 && outstanding <= 4_096,
-        "--outstanding: from 1 to 4096, not " + outstanding);
+        "--state-bytes: enough for 1 to 2^31 values, not " + stateBytes + " bytes");
+    inRange("--nodes", nodes, 3, Checks.NODES_MAX);
+    atLeast("--rounds", rounds, 1);
+    inRange("--rate", rate, 1, 1_000_000);
+    inRange("--outstanding", outstanding, 1, 4_096);
   }
 
   private long keys() {
     return stateBytes / (KEY_BYTES + valueBytes);
   }
 
-  private String description() {
-    return String.format(
-        Locale.ROOT,
-        "%d nodes; a state of %,d MB: %,d values of %,d bytes; %,d puts a second of %d bytes beside snapshots, %d in flight beside a catch-up",
-        nodes,
-        stateBytes / 1_000_000,
-        keys(),
-        valueBytes,
-        rate,
-        SMALL_VALUE_BYTES,
-        outstanding);
+  @Override
+  RecoveryReport createReport(Machine machine) {
+    String description =
+        "%d nodes; a state of %,d MB: %,d values of %,d bytes; %,d puts per second of %d bytes during snapshots, %d in flight during a catch-up"
+            .formatted(
+                nodes,
+                stateBytes / 1_000_000,
+                keys(),
+                valueBytes,
+                rate,
+                SMALL_VALUE_BYTES,
+                outstanding);
+    return new RecoveryReport(new Setting(machine, description, null));
   }
 
-  private void play(RunDirectory runDirectory, RecoveryReport report, ProgressBar progress)
-      throws InterruptedException {
+  @Override
+  void play() throws LostException, InterruptedException {
     try {
-      requireSpace(runDirectory.directory());
-      Path directory = runDirectory.directory().resolve(TargetName.SYNOD);
-      SynodServers servers =
-          runDirectory.hold(
-              SynodServers.create(directory, nodes, "synod.storage.after-disk-loss = learn"));
+      requireSpace(directory.directory());
+      String settings = "synod.storage.after-disk-loss = learn";
+      LocalSynodServers servers =
+          directory.hold(LocalSynodServers.create(directory.next(), nodes, settings, null));
       progress.begin("starting");
-      servers.start(waiting -> progress.step(waiting));
+      servers.start(progress::step);
       Recovery.Plan plan = new Recovery.Plan(rounds, window, rate, outstanding);
-      Workload state = workload((int) keys(), KEY_BYTES, valueBytes);
-      Workload small = workload(SMALL_KEYS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES);
-      new Recovery(servers, state, small, plan, report, progress).run();
-    } catch (LostException e) {
-      report.markIncomplete(e.getMessage());
+      Workload small = Workload.uniform(SMALL_KEYS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES);
+      new Recovery(servers, small, plan, report, progress)
+          .run(Workload.uniform((int) keys(), KEY_BYTES, valueBytes));
     } catch (CommandFailedException e) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw e;
-      }
-      report.markIncomplete(e.getMessage());
-    } finally {
-      progress.clear();
+      report.markIncomplete(reason(e));
     }
-  }
-
-  private static Workload workload(int keys, int keyBytes, int valueBytes) {
-    return new Workload(
-        new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
   }
 
   /** Fails early instead of filling a disk that other programs may use. */
@@ -202,13 +176,8 @@ final class RecoveryCommand implements Callable<Integer> {
       long usable = Files.getFileStore(directory).getUsableSpace();
       if (usable < needed) {
         throw new CommandFailedException(
-            String.format(
-                Locale.ROOT,
-                "%s has room for %,d MB; %d nodes with this state may need %,d MB; choose another --dir or a smaller --state-bytes",
-                directory,
-                usable / 1_000_000,
-                nodes,
-                needed / 1_000_000));
+            "%s has room for %,d MB; %d nodes with this state may need %,d MB; choose another --dir or a smaller --state-bytes"
+                .formatted(directory, usable / 1_000_000, nodes, needed / 1_000_000));
       }
     } catch (IOException e) {
       throw new CommandFailedException(directory + " can't be used: " + e, e);

@@ -1,5 +1,10 @@
 package synod.bench;
 
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+import static synod.bench.Checks.require;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,13 +15,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.IntFunction;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.bench.load.Size;
+import synod.bench.load.Driver;
 import synod.bench.target.EtcdDriver;
+import synod.bench.target.EtcdServers;
 import synod.bench.target.HttpDriver;
 import synod.bench.target.RunDirectory;
 import synod.bench.target.Servers;
+import synod.bench.target.Servers.Member;
 import synod.bench.target.SynodDriver;
 import synod.bench.target.SynodServers;
 import synod.bench.target.Target;
@@ -24,13 +32,10 @@ import synod.bench.target.TargetName;
 import synod.cli.io.CommandFailedException;
 import synod.node.config.NodeConfig;
 
-/**
- * Options that select the stores to measure. Each method throws an {@link IllegalArgumentException}
- * that names the invalid option.
- */
+/** Options that select the stores to measure. */
 final class TargetOptions {
   private static final String ANY = "any";
-  private static final List<String> PLACES = List.of(ANY, "leader", "follower");
+  private static final String FOLLOWER = "follower";
 
   @Option(
       names = "--targets",
@@ -72,19 +77,14 @@ final class TargetOptions {
           "Measure the running Synod cluster that this cluster.conf describes. It must not use TLS or tokens.")
   private Path clusterFile;
 
-  @Option(
-      names = "--etcd",
-      paramLabel = "FILE",
-      description = "The etcd program (the one on the PATH).")
-  private Path etcd;
+  @Mixin private EtcdOption etcd;
 
   /** The targets' names, in the order in which they take turns. */
-  Set<String> names() {
+  private Set<String> names() {
     Set<String> names = new LinkedHashSet<>(targets);
     if (base != null) {
       names.add(base);
     }
-    names.forEach(TargetName::of);
     return names;
   }
 
@@ -98,99 +98,68 @@ final class TargetOptions {
     return nodes;
   }
 
+  /**
+   * @throws IllegalArgumentException naming the invalid option
+   */
   void check() {
-    names();
-    if (!PLACES.contains(node)) {
-      throw new IllegalArgumentException("--node: any, leader or follower, not \"" + node + "\"");
-    }
-    for (int count : nodes) {
-      if (count < 1 || count > 9) {
-        throw new IllegalArgumentException("--nodes: from 1 to 9, not " + count);
-      }
-    }
-    if (node.equals("follower") && nodes.contains(1) && clusterFile == null) {
-      throw new IllegalArgumentException("--node: a cluster of one has no follower");
-    }
+    oneOf("--node", node, ANY, "leader", FOLLOWER);
+    nodes.forEach(count -> inRange("--nodes", count, 1, Checks.NODES_MAX));
+    require(
+        !node.equals(FOLLOWER) || !nodes.contains(1) || clusterFile != null,
+        "--node: a cluster of one node has no follower");
+    names().forEach(name -> etcd.requireInstalled(TargetName.of(name)));
   }
 
   /**
-   * Prepares all targets for one size, in a new directory; starts nothing.
+   * Prepares all targets with new clusters of this size; starts nothing.
    *
-   * @param runDirectory stops all started servers at the end
-   * @param mostOutstanding the maximum number of operations in flight
+   * @param directory stops all started servers at the end
+   * @param outstanding the maximum number of operations in flight
    */
-  List<Target> targets(
-      RunDirectory runDirectory, Path directory, Size size, int mostOutstanding, boolean stale) {
+  List<Target> targets(RunDirectory directory, int size, int outstanding, boolean stale) {
+    // All targets of a build share its cluster.
     Map<Path, SynodServers> clusters = new HashMap<>();
     List<Target> made = new ArrayList<>();
     for (String name : names()) {
       TargetName parts = TargetName.of(name);
-      if (parts.usesGrpc()) {
-        requireGrpc();
-      }
-      Path own = directory.resolve(Integer.toString(made.size()));
       if (parts.client().equals(TargetName.ETCD)) {
-        Servers servers = runDirectory.hold(parts.servers(own, size.nodes(), etcd));
+        Servers servers = directory.hold(new EtcdServers(directory.next(), size, etcd.program));
         made.add(
-            new Target(
-                name, servers, number -> new EtcdDriver(servers.leading().address(), stale)));
-        continue;
+            new Target(name, servers, number -> new EtcdDriver(servers.leader().grpc(), stale)));
+      } else {
+        SynodServers servers =
+            clusters.computeIfAbsent(
+                parts.build(), build -> directory.synod(clusterFile, size, build));
+        made.add(
+            new Target(name, servers, connecting(parts.client(), servers, outstanding, stale)));
       }
-      // All targets of a build share its cluster.
-      SynodServers servers =
-          clusters.computeIfAbsent(
-              parts.build(),
-              build ->
-                  runDirectory.hold(
-                      build == null && clusterFile != null
-                          ? SynodServers.running(clusterFile)
-                          : parts.synod(own, size.nodes())));
-      made.add(
-          new Target(
-              name,
-              servers,
-              switch (parts.client()) {
-                case TargetName.HTTP ->
-                    number -> new HttpDriver(addresses(asked(servers), number), stale);
-                case TargetName.GRPC ->
-                    number -> new EtcdDriver(etcdMember(servers).address(), stale);
-                default -> number -> new SynodDriver(asked(servers), mostOutstanding, stale);
-              }));
     }
     return made;
   }
 
-  /**
-   * Checks that gRPC is on the class path.
-   *
-   * @throws CommandFailedException if it is missing
-   */
-  static void requireGrpc() {
-    if (TargetOptions.class.getResource("/io/grpc/Channel.class") == null) {
-      throw new CommandFailedException(
-          "etcd and grpc can't be measured here: release packages don't include gRPC; build from source");
-    }
+  private IntFunction<Driver> connecting(
+      String client, SynodServers servers, int outstanding, boolean stale) {
+    return switch (client) {
+      case TargetName.HTTP ->
+          number -> new HttpDriver(addresses(servers.nodes(asked(servers)), number), stale);
+      case TargetName.GRPC -> number -> new EtcdDriver(one(servers).grpc(), stale);
+      default -> number -> new SynodDriver(servers.nodes(asked(servers)), outstanding, stale);
+    };
   }
 
-  /** The node that receives the gRPC requests. */
-  private Servers.Member etcdMember(SynodServers servers) {
-    return node.equals(ANY) ? servers.leading() : servers.member(asked(servers).get(0));
+  /** The nodes that receive the load. */
+  private List<Member> asked(SynodServers servers) {
+    return node.equals(ANY) ? servers.members() : List.of(one(servers));
   }
 
-  private List<NodeConfig.Node> asked(SynodServers servers) {
-    if (node.equals(ANY)) {
-      return servers.nodes();
+  /** The node that receives the load if there can be only one: a follower or the leader. */
+  private Member one(SynodServers servers) {
+    if (!node.equals(FOLLOWER)) {
+      return servers.leader();
     }
-    NodeConfig.Node leader =
-        servers.leader().orElseThrow(() -> new CommandFailedException("Synod has no leader"));
-    if (node.equals("leader")) {
-      return List.of(leader);
-    }
-    return List.of(
-        servers.nodes().stream()
-            .filter(each -> !each.name().equals(leader.name()))
-            .findFirst()
-            .orElseThrow(() -> new CommandFailedException("there is no follower")));
+    return servers.without(servers.leader()).stream()
+        .findFirst()
+        .orElseThrow(() -> new CommandFailedException("there is no follower"));
   }
 
   /**
@@ -198,26 +167,21 @@ final class TargetOptions {
    * nodes.
    */
   private static List<InetSocketAddress> addresses(List<NodeConfig.Node> nodes, int client) {
-    List<InetSocketAddress> addresses =
-        new ArrayList<>(
-            nodes.stream()
-                .map(each -> new InetSocketAddress(each.host(), each.httpPort()))
-                .toList());
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    nodes.forEach(each -> addresses.add(new InetSocketAddress(each.host(), each.httpPort())));
     Collections.rotate(addresses, -client);
     return addresses;
   }
 
-  /** A human-readable summary of the options. */
   String description() {
-    return (clusterFile == null ? listed() + " nodes" : "the nodes of " + clusterFile)
+    return (clusterFile == null
+            ? LoadOptions.listed(nodes) + " nodes"
+            : "the nodes of " + clusterFile)
         + (node.equals(ANY) ? "" : ", asking a " + node);
   }
 
-  private String listed() {
-    return nodes.stream().map(String::valueOf).collect(Collectors.joining(" / "));
-  }
-
-  /** The options as JSON values. */
+  /** The options in the JSON results. */
+  @JsonAnyGetter
   Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("targets", List.copyOf(names()));

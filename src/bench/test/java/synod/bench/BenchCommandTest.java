@@ -162,10 +162,9 @@ class BenchCommandTest {
         "--targets=zookeeper | unknown target \"zookeeper\"",
         "--compare=/no/such/synod.jar | /no/such/synod.jar",
         "--compare=raft | unknown target \"raft\"",
-        "--targets=http:/no/such/synod.jar | http:/no/such/synod.jar is no file",
+        "--targets=http:/no/such/synod.jar | http:/no/such/synod.jar is not a readable file",
         "--targets=grpc --operations=txn --keys=1 | --keys: txn needs at least 2",
-        "--operations=scan | unknown operation \"scan\": there are put, get, delete and txn, and"
-            + " mix",
+        "--operations=scan | --operations: one of put, get, delete, txn, mix, not \"scan\"",
         "--operations=mix --mix=get:x | --mix",
         "--outstanding=0 | --outstanding",
         "--outstanding=some | --outstanding",

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import synod.bench.target.IsolatedSynodServers;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
@@ -22,7 +24,7 @@ import synod.testkit.PackagedNodes;
 /** Checks that leaders are failed, replaced and restored, not how fast that happens. */
 @Timeout(300)
 class FailoverCommandTest {
-  private static final FailoverCommand.IsolatedClusters NOT_HERE =
+  private static final BiFunction<Path, Integer, IsolatedSynodServers> NOT_HERE =
       (where, nodes) -> {
         throw new CommandFailedException("no machines here");
       };
@@ -88,7 +90,7 @@ class FailoverCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--targets=raft | unknown target \"raft\"",
+        "--targets=raft | --targets: one of synod, etcd, not \"raft\"",
         "--how=flood | --how",
         "--targets=etcd --how=chaos | etcd's leader can only be killed",
         "--trials=0 | --trials",

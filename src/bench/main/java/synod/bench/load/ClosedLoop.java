@@ -3,7 +3,6 @@ package synod.bench.load;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,33 +11,26 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClosedLoop implements Generator {
   private final List<Driver> clients;
-  private final Workload.Source[] sources;
+  private final List<Workload.Source> sources;
   private final OutcomeCounts outcomes;
-  private final ScheduledExecutorService timer;
   private final CountDownLatch running;
   private volatile boolean stopped;
 
   /**
    * @param clients the clients, which share the operations in flight evenly
    * @param sources one for each operation in flight
-   * @param timer schedules retries
    */
-  public ClosedLoop(
-      List<Driver> clients,
-      Workload.Source[] sources,
-      OutcomeCounts outcomes,
-      ScheduledExecutorService timer) {
+  public ClosedLoop(List<Driver> clients, List<Workload.Source> sources, OutcomeCounts outcomes) {
     this.clients = clients;
     this.sources = sources;
     this.outcomes = outcomes;
-    this.timer = timer;
-    this.running = new CountDownLatch(sources.length);
+    this.running = new CountDownLatch(sources.size());
   }
 
   @Override
   public void start() {
-    for (int i = 0; i < sources.length; i++) {
-      new Worker(clients.get(i % clients.size()), sources[i]).next();
+    for (int i = 0; i < sources.size(); i++) {
+      new Worker(clients.get(i % clients.size()), sources.get(i)).next();
     }
   }
 
@@ -87,11 +79,7 @@ public final class ClosedLoop implements Generator {
     @Override
     public void failed(String why) {
       outcomes.failed(why);
-      if (stopped) {
-        running.countDown();
-      } else {
-        timer.schedule(this::again, RETRY_NANOS, TimeUnit.NANOSECONDS);
-      }
+      AFTER_RETRY_DELAY.execute(this::again);
     }
 
     private void again() {

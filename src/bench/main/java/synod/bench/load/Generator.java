@@ -1,12 +1,16 @@
 package synod.bench.load;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** Generates load for a driver from {@link #start} to {@link #stop}. Not thread-safe. */
 public interface Generator {
-  /** Delay before a failed operation is retried. */
-  long RETRY_NANOS = 10_000_000;
+  /** Runs the retry of a failed operation after 10 ms, on the JDK's timer thread. */
+  Executor AFTER_RETRY_DELAY =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
   void start();
 

@@ -15,12 +15,17 @@ import java.util.Locale;
  */
 public record Load(
     String operation, Mix mix, int outstanding, int rate, int clients, Size.Varied varied) {
-  public static Load closed(String operation, Mix mix, int outstanding) {
-    return new Load(operation, mix, outstanding, 0, 1, null);
+  /**
+   * Returns a load of puts from one client.
+   *
+   * @param rate 0 for a closed loop
+   */
+  public static Load puts(int outstanding, int rate) {
+    return of("put", Mix.of(OperationKind.PUT), outstanding, rate);
   }
 
-  public static Load open(String operation, Mix mix, int outstandingMax, int rate) {
-    return new Load(operation, mix, outstandingMax, rate, 1, null);
+  public static Load of(String operation, Mix mix, int outstanding, int rate) {
+    return new Load(operation, mix, outstanding, rate, 1, null);
   }
 
   /** The same load, divided among this many clients. */
@@ -37,19 +42,13 @@ public record Load(
     return rate > 0;
   }
 
-  /** The load's intensity, without the operation. */
-  String strength() {
-    return isOpen() ? String.format(Locale.ROOT, "%,d/s", rate) : Integer.toString(outstanding);
-  }
-
+  /** The load's name in tables, as in {@code put 64, 4 clients, 5 nodes}. */
   public String label() {
-    return varied == null
-        ? name()
-        : String.format(Locale.ROOT, "%s, %,d %s", name(), varied.value(), varied.name());
-  }
-
-  /** The load's name, without the size. */
-  String name() {
-    return operation + " " + strength() + (clients == 1 ? "" : ", " + clients + " clients");
+    return operation
+        + (isOpen() ? String.format(Locale.ROOT, " %,d/s", rate) : " " + outstanding)
+        + (clients == 1 ? "" : ", " + clients + " clients")
+        + (varied == null
+            ? ""
+            : String.format(Locale.ROOT, ", %,d %s", varied.value(), varied.name()));
   }
 }

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 
 /**
  * A load's mix of operations, with weights.
@@ -13,7 +12,7 @@ import java.util.stream.Collectors;
  */
 public record Mix(Map<OperationKind, Integer> weights) {
   public Mix {
-    weights = Map.copyOf(new EnumMap<>(weights));
+    weights = Map.copyOf(weights);
   }
 
   public static Mix of(OperationKind kind) {
@@ -32,10 +31,10 @@ public record Mix(Map<OperationKind, Integer> weights) {
       OperationKind kind = kind(words[0]);
       if (words.length != 2 || !words[1].matches("\\d{1,6}")) {
         throw new IllegalArgumentException(
-            "\"" + part + "\" is not a kind with its weight, as in get:90");
+            "\"" + part + "\" is not an operation with its weight, as in get:90");
       }
       if (weights.put(kind, Integer.parseInt(words[1])) != null) {
-        throw new IllegalArgumentException(kind.label() + " is there twice");
+        throw new IllegalArgumentException(kind.label() + " is listed twice");
       }
     }
     if (weights.values().stream().allMatch(weight -> weight == 0)) {
@@ -54,7 +53,7 @@ public record Mix(Map<OperationKind, Integer> weights) {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "unknown operation \"" + label + "\": there are put, get, delete and txn"));
+                    "unknown operation \"" + label + "\": expected put, get, delete or txn"));
   }
 
   OperationKind pick(SplittableRandom random) {
@@ -73,13 +72,5 @@ public record Mix(Map<OperationKind, Integer> weights) {
       }
     }
     throw new IllegalStateException("weights of " + this);
-  }
-
-  @Override
-  public String toString() {
-    return Arrays.stream(OperationKind.values())
-        .filter(weights::containsKey)
-        .map(kind -> kind.label() + ":" + weights.get(kind))
-        .collect(Collectors.joining(","));
   }
 }

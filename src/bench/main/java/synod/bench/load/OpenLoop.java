@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -13,7 +12,7 @@ import org.HdrHistogram.Histogram;
  * when an operation was due.
  */
 public final class OpenLoop implements Generator {
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private final Workload.Source source;
   private final OutcomeCounts outcomes;
@@ -55,15 +54,10 @@ public final class OpenLoop implements Generator {
   private void pace() {
     try {
       for (long number = 0; !stopped; number++) {
-        long due = schedule.at(number);
-        for (long wait = due - System.nanoTime();
-            wait > 0 && !stopped;
-            wait = due - System.nanoTime()) {
-          LockSupport.parkNanos(wait);
-        }
+        long due = schedule.await(number, () -> stopped);
         Worker worker = null;
         while (worker == null && !stopped) {
-          worker = idle.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+          worker = idle.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         if (worker != null && stopped) {
           idle.add(worker);

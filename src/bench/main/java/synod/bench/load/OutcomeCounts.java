@@ -16,10 +16,23 @@ public final class OutcomeCounts {
   private final LongAdder failures = new LongAdder();
   private final LongAdder succeeded = new LongAdder();
   private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+  private final Runnable onSuccess;
+
+  public OutcomeCounts() {
+    this(() -> {});
+  }
+
+  /**
+   * @param onSuccess called for each success, on the thread that reports it
+   */
+  public OutcomeCounts(Runnable onSuccess) {
+    this.onSuccess = onSuccess;
+  }
 
   public void succeeded(long tookNanos) {
     nanos.recordValue(Math.max(1, Math.min(LONGEST_NANOS, tookNanos)));
     succeeded.increment();
+    onSuccess.run();
   }
 
   public void failed(String why) {

@@ -1,5 +1,8 @@
 package synod.bench.load;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
 /**
  * Due times of an open loop's operations: the first is due at the start, and the rest follow at
  * equal intervals. Latency counts from the due time, not from the actual start; otherwise a stalled
@@ -21,8 +24,17 @@ public final class Schedule {
   }
 
   /** The due time of the operation with this zero-based index. */
-  public long at(long number) {
+  long at(long number) {
     return startNanos + (long) (number * intervalNanos);
+  }
+
+  /** Waits until an operation is due or the condition holds, and returns the due time. */
+  public long await(long number, BooleanSupplier cancelled) {
+    long due = at(number);
+    while (due - System.nanoTime() > 0 && !cancelled.getAsBoolean()) {
+      LockSupport.parkNanos(due - System.nanoTime());
+    }
+    return due;
   }
 
   /** The number of operations that are due at or before this time. */

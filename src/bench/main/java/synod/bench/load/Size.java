@@ -38,7 +38,7 @@ public record Size(int nodes, int keys, int valueBytes, Varied varied) {
     }
     if (sizes.stream().distinct().count() < sizes.size()) {
       throw new IllegalArgumentException(
-          "a value of --nodes, --keys or --value-bytes is there twice");
+          "a value of --nodes, --keys or --value-bytes is listed twice");
     }
     return sizes;
   }

@@ -32,6 +32,12 @@ public final class Workload {
     this.seeds = new SplittableRandom(seed);
   }
 
+  /** Returns a workload in which all keys are equally likely, with a fixed seed. */
+  public static Workload uniform(int keys, int keyBytes, int valueBytes) {
+    return new Workload(
+        new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
+  }
+
   private static byte[][] values(int bytes, long seed) {
     int count = Math.max(1, Math.min(VALUES_MAX, VALUES_BYTES_MAX / Math.max(1, bytes)));
     byte[][] values = new byte[count][bytes];
@@ -42,8 +48,8 @@ public final class Workload {
     return values;
   }
 
-  public KeyGenerator keys() {
-    return keys;
+  public int keys() {
+    return keys.count();
   }
 
   public int valueBytes() {

@@ -4,194 +4,161 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import synod.bench.load.Load;
-import synod.bench.target.Machine;
-import synod.cli.io.Table;
 
-/** Prints a run's results as tables or JSON. */
+/** Results of {@code bench}: each load on each target, and the ratios to a baseline target. */
 public final class BenchReport extends Report {
-  private static final List<Figure> COLUMNS =
-      List.of(
-          Figure.P50,
-          Figure.P90,
-          Figure.P99,
-          Figure.P999,
-          Figure.MAX,
-          Figure.SERVER_CPU,
-          Figure.CLIENT_CPU,
-          Figure.FLUSHES,
-          Figure.RESIDENT,
-          Figure.PEAK_RESIDENT,
-          Figure.ELECTIONS,
-          Figure.FAILED);
   private static final List<Figure> COMPARED =
       List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.CPU, Figure.FLUSHES);
 
-  private final Results results;
-  private final Setting setting;
   private final String base;
+  private final List<Measurement> measurements = new ArrayList<>();
 
-  /**
-   * Conditions of the measurement.
-   *
-   * @param versions the versions of the targets' servers
-   * @param description a human-readable summary of the other conditions
-   */
-  public record Setting(
-      Machine machine, List<String> versions, String description, Map<String, Object> options) {}
+  /** All rounds of one load on one target. */
+  public record Series(String target, Load load, List<Measurement> rounds) {
+    public Spread spread(Figure figure) {
+      return Spread.of(rounds, round -> round.get(figure));
+    }
+
+    /** The figure in one round; NaN if the target didn't complete that round. */
+    private double get(int round, Figure figure) {
+      return rounds.stream()
+          .filter(each -> each.round() == round)
+          .mapToDouble(each -> each.get(figure))
+          .findAny()
+          .orElse(Double.NaN);
+    }
+  }
 
   /**
    * @param base the baseline target; null for no comparison
    */
-  public BenchReport(Results results, Setting setting, String base) {
-    this.results = results;
-    this.setting = setting;
+  public BenchReport(Setting setting, String base) {
+    super(setting, "loads");
     this.base = base;
   }
 
-  @Override
-  public void markIncomplete(String why) {
-    results.markIncomplete(why);
+  public synchronized void add(Measurement measurement) {
+    measurements.add(measurement);
+  }
+
+  public synchronized List<Measurement> measurements() {
+    return List.copyOf(measurements);
+  }
+
+  public Series series(String target, Load load) {
+    return new Series(
+        target,
+        load,
+        measurements().stream()
+            .filter(each -> each.target().equals(target) && each.load().equals(load))
+            .toList());
+  }
+
+  private List<String> targets() {
+    return measurements.stream().map(Measurement::target).distinct().toList();
+  }
+
+  /** Returns a series for each combination of load and target, even if it has no rounds. */
+  private List<Series> all() {
+    return measurements.stream()
+        .map(Measurement::load)
+        .distinct()
+        .flatMap(load -> targets().stream().map(target -> series(target, load)))
+        .toList();
+  }
+
+  private List<Series> measured() {
+    return all().stream().filter(series -> !series.rounds().isEmpty()).toList();
+  }
+
+  private List<Series> compared() {
+    return all().stream().filter(series -> !series.target().equals(base)).toList();
+  }
+
+  /**
+   * Compares a target with the baseline round by round, over the rounds that both completed, so
+   * that a temporary slowdown of the machine affects both sides of a ratio.
+   */
+  Spread ratio(Series series, Figure figure) {
+    Series baseline = series(base, series.load());
+    return Spread.of(
+        series.rounds(), each -> each.get(figure) / baseline.get(each.round(), figure));
   }
 
   @Override
-  public List<String> shortfalls() {
-    return results.shortfalls();
-  }
-
-  @Override
-  public void printResults(PrintWriter out) {
-    out.println("machine  " + setting.machine());
-    out.println("stores   " + String.join(", ", setting.versions()));
-    out.println("loads    " + setting.description());
-    if (!results.measurements().isEmpty()) {
-      out.println();
-      out.println(table());
-    }
-    if (base != null && results.targets().contains(base) && results.targets().size() > 1) {
-      out.println();
-      out.println("Against " + base + ", round by round (median, least to most):");
-      out.println(ratios());
-    }
-  }
-
-  private String table() {
-    List<List<String>> lines = new ArrayList<>();
-    List<String> headings = new ArrayList<>(List.of("LOAD", "TARGET", "ROUNDS"));
-    headings.addAll(List.of(Figure.RATE.heading(), "LEAST TO MOST"));
-    COLUMNS.forEach(figure -> headings.add(figure.heading()));
-    lines.add(headings);
-    for (Load load : results.loads()) {
-      for (String target : results.targets()) {
-        int rounds = results.rounds(target, load).size();
-        if (rounds > 0) {
-          lines.add(line(load, target, rounds));
-        }
+  void printResults(PrintWriter out) {
+    Columns<Series> medians = loadAndTarget().numeric("ROUNDS", row -> row.rounds().size());
+    for (Figure figure : Figure.OF_ROUNDS) {
+      // The table shows the CPU time of servers and clients separately.
+      if (figure != Figure.CPU) {
+        medians.numeric(figure.heading(), row -> figure.format(row.spread(figure).median()));
+      }
+      if (figure == Figure.RATE) {
+        medians.numeric("LEAST TO MOST", row -> row.spread(figure).range(0));
       }
     }
-    return Table.renderNumbers(lines, 2);
-  }
-
-  private List<String> line(Load load, String target, int rounds) {
-    List<String> cells = new ArrayList<>(List.of(load.label(), target, Integer.toString(rounds)));
-    Results.Spread rate = results.spread(target, load, Figure.RATE);
-    cells.add(Figure.RATE.format(rate.median()));
-    cells.add(Figure.RATE.format(rate.least()) + " to " + Figure.RATE.format(rate.most()));
-    for (Figure figure : COLUMNS) {
-      cells.add(figure.format(results.spread(target, load, figure).median()));
-    }
-    return cells;
-  }
-
-  private String ratios() {
-    List<List<String>> lines = new ArrayList<>();
-    List<String> headings = new ArrayList<>(List.of("LOAD", "TARGET"));
-    COMPARED.forEach(figure -> headings.add(figure.heading().replaceAll(" (us|ms/1000)", "")));
-    lines.add(headings);
-    for (Load load : results.loads()) {
-      for (String target : results.targets()) {
-        if (!target.equals(base)) {
-          List<String> cells = new ArrayList<>(List.of(load.label(), target));
-          for (Figure figure : COMPARED) {
-            cells.add(ratio(results.ratio(target, base, load, figure)));
-          }
-          lines.add(cells);
-        }
+    medians.print(out, measured());
+    if (targets().stream().anyMatch(target -> target.equals(base))) {
+      Columns<Series> ratios = loadAndTarget();
+      for (Figure figure : COMPARED) {
+        String withoutUnit = figure.heading().replaceAll(" (us|ms/1000)", "");
+        ratios.numeric(withoutUnit, row -> format(ratio(row, figure)));
       }
+      ratios.print(
+          out, compared(), "Against " + base + ", round by round (median, least to most):");
     }
-    return Table.renderNumbers(lines, 2);
   }
 
-  private static String ratio(Results.Spread spread) {
-    return Double.isNaN(spread.median())
+  private static Columns<Series> loadAndTarget() {
+    return new Columns<Series>()
+        .text("LOAD", row -> row.load().label())
+        .text("TARGET", Series::target);
+  }
+
+  private static String format(Spread ratio) {
+    return Double.isNaN(ratio.median())
         ? "-"
-        : String.format(
-            Locale.ROOT, "%.2fx (%.2f to %.2f)", spread.median(), spread.least(), spread.most());
+        : number(ratio.median(), 2) + "x (" + ratio.range(2) + ")";
   }
 
   @Override
-  public Map<String, Object> toMap() {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("machine", setting.machine().toMap());
-    json.put("versions", setting.versions());
-    json.put("options", setting.options());
-    json.put("partial", !results.shortfalls().isEmpty());
-    json.put("shortfalls", results.shortfalls());
-    json.put("medians", medians());
+  void putResults(Map<String, Object> json) {
+    json.put("medians", measured().stream().map(BenchReport::medianJson).toList());
     if (base != null) {
-      json.put("ratios", ratioMaps());
+      json.put("ratios", compared().stream().map(this::ratioJson).toList());
     }
-    json.put("rounds", results.measurements().stream().map(BenchReport::toMap).toList());
+    json.put("rounds", measurements.stream().map(BenchReport::roundJson).toList());
+  }
+
+  private static Map<String, Object> medianJson(Series series) {
+    Map<String, Object> json = loadJson(series.target(), series.load());
+    json.put("rounds", series.rounds().size());
+    Figure.OF_ROUNDS.forEach(figure -> json.put(figure.field(), series.spread(figure).median()));
+    json.put("perSecondLeast", series.spread(Figure.RATE).least());
+    json.put("perSecondMost", series.spread(Figure.RATE).most());
     return json;
   }
 
-  private List<Map<String, Object>> medians() {
-    List<Map<String, Object>> medians = new ArrayList<>();
-    for (Load load : results.loads()) {
-      for (String target : results.targets()) {
-        int rounds = results.rounds(target, load).size();
-        if (rounds > 0) {
-          Map<String, Object> json = head(target, load);
-          json.put("rounds", rounds);
-          for (Figure figure : Figure.OF_ROUNDS) {
-            json.put(figure.field(), jsonNumber(results.spread(target, load, figure).median()));
-          }
-          Results.Spread rate = results.spread(target, load, Figure.RATE);
-          json.put("perSecondLeast", jsonNumber(rate.least()));
-          json.put("perSecondMost", jsonNumber(rate.most()));
-          medians.add(json);
-        }
-      }
+  private Map<String, Object> ratioJson(Series series) {
+    Map<String, Object> json = loadJson(series.target(), series.load());
+    json.put("to", base);
+    for (Figure figure : COMPARED) {
+      Spread ratio = ratio(series, figure);
+      json.put(figure.field(), Double.isNaN(ratio.median()) ? null : ratio);
     }
-    return medians;
+    return json;
   }
 
-  private List<Map<String, Object>> ratioMaps() {
-    List<Map<String, Object>> ratios = new ArrayList<>();
-    for (Load load : results.loads()) {
-      for (String target : results.targets()) {
-        if (!target.equals(base)) {
-          Map<String, Object> json = head(target, load);
-          json.put("to", base);
-          for (Figure figure : COMPARED) {
-            Results.Spread spread = results.ratio(target, base, load, figure);
-            json.put(
-                figure.field(),
-                Double.isNaN(spread.median())
-                    ? null
-                    : Map.of(
-                        "median", spread.median(), "least", spread.least(), "most", spread.most()));
-          }
-          ratios.add(json);
-        }
-      }
-    }
-    return ratios;
+  private static Map<String, Object> roundJson(Measurement measurement) {
+    Map<String, Object> json = loadJson(measurement.target(), measurement.load());
+    json.put("round", measurement.round());
+    Figure.OF_ROUNDS.forEach(figure -> json.put(figure.field(), measurement.get(figure)));
+    return json;
   }
 
-  private static Map<String, Object> head(String target, Load load) {
+  private static Map<String, Object> loadJson(String target, Load load) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("target", target);
     json.put("operation", load.operation());
@@ -200,15 +167,6 @@ public final class BenchReport extends Report {
     json.put("clients", load.clients());
     if (load.varied() != null) {
       json.put(load.varied().name(), load.varied().value());
-    }
-    return json;
-  }
-
-  private static Map<String, Object> toMap(Measurement measurement) {
-    Map<String, Object> json = head(measurement.target(), measurement.load());
-    json.put("round", measurement.round());
-    for (Figure figure : Figure.OF_ROUNDS) {
-      json.put(figure.field(), jsonNumber(measurement.get(figure)));
     }
     return json;
   }

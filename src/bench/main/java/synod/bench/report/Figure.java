@@ -1,8 +1,8 @@
 package synod.bench.report;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 
 /** A measured quantity. An unavailable value is {@link Double#NaN}. */
@@ -13,7 +13,7 @@ public enum Figure {
   P99("p99Micros", "P99 us", 0),
   P999("p999Micros", "P99.9 us", 0),
   MAX("maxMicros", "MAX us", 0),
-  /** Processor time of all servers per 1,000 operations. */
+  /** CPU time of all servers per 1,000 operations. */
   SERVER_CPU("serverCpuMillisPer1000", "SERVER CPU ms/1000", 1),
   CLIENT_CPU("clientCpuMillisPer1000", "CLIENT CPU ms/1000", 1),
   CPU("cpuMillisPer1000", "CPU ms/1000", 1),
@@ -41,6 +41,9 @@ public enum Figure {
   /** Snapshots taken by a node since its start. */
   SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0);
 
+  /** Number of bytes in the unit of sizes. */
+  public static final double MEBIBYTE = 1 << 20;
+
   /** The quantities measured in each round. */
   static final Set<Figure> OF_ROUNDS = Collections.unmodifiableSet(EnumSet.range(RATE, FAILED));
 
@@ -55,6 +58,7 @@ public enum Figure {
   }
 
   /** The name in JSON. */
+  @JsonValue
   String field() {
     return field;
   }
@@ -64,6 +68,6 @@ public enum Figure {
   }
 
   String format(double value) {
-    return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,." + decimals + "f", value);
+    return Report.number(value, decimals);
   }
 }

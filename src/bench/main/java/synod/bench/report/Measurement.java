@@ -7,13 +7,9 @@ import synod.bench.load.Load;
  * The result of one load in one round on one target.
  *
  * @param round the round, starting at 1
- * @param figures a value for every figure
+ * @param figures the known figures
  */
 public record Measurement(String target, Load load, int round, Map<Figure, Double> figures) {
-  public Measurement {
-    figures = Map.copyOf(figures);
-  }
-
   double get(Figure figure) {
     return figures.getOrDefault(figure, Double.NaN);
   }

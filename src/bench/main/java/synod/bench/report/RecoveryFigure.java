@@ -12,7 +12,7 @@ public enum RecoveryFigure {
   RESTART_STOPPED("restart to ready, s: after SIGTERM", "at most", 10),
   RESTART_KILLED("restart to ready, s: after kill -9", "at most", 10),
   CATCH_UP_RATE("catch-up of a wiped node, MB/s", "at least", 50),
-  CATCH_UP_KEPT("throughput meanwhile, % of the whole's", "at least", 80),
+  CATCH_UP_KEPT("throughput meanwhile, % of whole cluster", "at least", 80),
   THROUGHPUT_WHOLE("throughput of the whole cluster, puts/s"),
   THROUGHPUT_MEANWHILE("throughput meanwhile, puts/s"),
   CATCH_UP_SECONDS("snapshot fetched and installed, s"),
@@ -38,11 +38,7 @@ public enum RecoveryFigure {
 
   /** The goal in human-readable form; empty if there is none. */
   String goal() {
-    return hasGoal() ? bound + " " + Math.round(goal) : "";
-  }
-
-  boolean hasGoal() {
-    return !bound.isEmpty();
+    return bound.isEmpty() ? "" : bound + " " + Math.round(goal);
   }
 
   /** Whether a larger value is better; also defined for quantities without a goal. */
@@ -52,7 +48,7 @@ public enum RecoveryFigure {
 
   /** Whether a measured value reaches the goal; empty if there is no goal. */
   Optional<Boolean> isMet(double value) {
-    if (!hasGoal()) {
+    if (bound.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(moreIsBetter() ? value >= goal : value <= goal);

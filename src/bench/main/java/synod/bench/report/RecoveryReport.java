@@ -3,29 +3,49 @@ package synod.bench.report;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import synod.bench.target.Machine;
-import synod.cli.io.Table;
 
-/**
- * Results of {@code bench recovery} with their goals. One thread adds results; any thread may read
- * at any time.
- */
+/** Results of {@code bench recovery}, with their goals. */
 public final class RecoveryReport extends Report {
-  private final Machine machine;
-  private final String description;
   private final Map<RecoveryFigure, List<Double>> measured = new EnumMap<>(RecoveryFigure.class);
   private final List<String> notes = new ArrayList<>();
 
   /**
-   * @param description a human-readable summary of the conditions
+   * One figure, as a row of the table and as a JSON object.
+   *
+   * @param medianMeetsIt null if the figure has no goal
    */
-  public RecoveryReport(Machine machine, String description) {
-    this.machine = machine;
-    this.description = description;
+  private record Row(
+      String figure,
+      String label,
+      String goal,
+      Boolean medianMeetsIt,
+      double median,
+      double best,
+      double worst,
+      List<Double> values) {
+    static Row of(RecoveryFigure figure, List<Double> values) {
+      Spread spread = Spread.of(values, Double::doubleValue);
+      return new Row(
+          figure.name().toLowerCase(Locale.ROOT),
+          figure.label(),
+          figure.goal(),
+          figure.isMet(spread.median()).orElse(null),
+          spread.median(),
+          figure.moreIsBetter() ? spread.most() : spread.least(),
+          figure.moreIsBetter() ? spread.least() : spread.most(),
+          values);
+    }
+
+    String verdict() {
+      return medianMeetsIt == null ? "" : medianMeetsIt ? "yes" : "no";
+    }
+  }
+
+  public RecoveryReport(Setting setting) {
+    super(setting, "run");
   }
 
   public synchronized void add(RecoveryFigure figure, double value) {
@@ -40,79 +60,34 @@ public final class RecoveryReport extends Report {
   /** Whether all measurements are complete, whatever their values. */
   @Override
   public synchronized boolean isComplete() {
-    return super.isComplete() && measured.keySet().size() == RecoveryFigure.values().length;
+    return super.isComplete() && measured.size() == RecoveryFigure.values().length;
+  }
+
+  private List<Row> rows() {
+    return measured.keySet().stream().map(figure -> Row.of(figure, measured.get(figure))).toList();
   }
 
   @Override
-  public synchronized void printResults(PrintWriter out) {
-    out.println("machine  " + machine);
-    out.println("run      " + description);
+  void printResults(PrintWriter out) {
     notes.forEach(line -> out.println("         " + line));
-    if (!measured.isEmpty()) {
-      out.println();
-      out.println(table());
-    }
+    new Columns<Row>()
+        .text("MEASURED", Row::label)
+        .text("GOAL", Row::goal)
+        .text("MEDIAN MEETS IT", Row::verdict)
+        .numeric("TIMES", row -> row.values().size())
+        .numeric("MEDIAN", row -> format(row.median()))
+        .numeric("BEST", row -> format(row.best()))
+        .numeric("WORST", row -> format(row.worst()))
+        .print(out, rows());
   }
 
-  private String table() {
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("MEASURED", "GOAL", "MEDIAN MEETS IT", "TIMES", "MEDIAN", "BEST", "WORST"));
-    measured.forEach(
-        (figure, values) -> {
-          Results.Spread spread = spread(values);
-          lines.add(
-              List.of(
-                  figure.label(),
-                  figure.goal(),
-                  figure.isMet(spread.median()).map(met -> met ? "yes" : "no").orElse(""),
-                  Integer.toString(values.size()),
-                  number(spread.median()),
-                  number(best(figure, spread)),
-                  number(worst(figure, spread))));
-        });
-    return Table.renderNumbers(lines, 3);
-  }
-
-  private static Results.Spread spread(List<Double> values) {
-    return Results.Spread.of(values.stream().mapToDouble(value -> value));
-  }
-
-  private static double best(RecoveryFigure figure, Results.Spread spread) {
-    return figure.moreIsBetter() ? spread.most() : spread.least();
-  }
-
-  private static double worst(RecoveryFigure figure, Results.Spread spread) {
-    return figure.moreIsBetter() ? spread.least() : spread.most();
-  }
-
-  private static String number(double value) {
-    return String.format(Locale.ROOT, value >= 1_000 ? "%,.0f" : "%.1f", value);
+  private static String format(double value) {
+    return number(value, value >= 1_000 ? 0 : 1);
   }
 
   @Override
-  public synchronized Map<String, Object> toMap() {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("machine", machine.toMap());
-    json.put("how", description);
+  void putResults(Map<String, Object> json) {
     json.put("notes", notes);
-    json.put("partial", !isComplete());
-    json.put("shortfalls", shortfalls());
-    List<Map<String, Object>> figures = new ArrayList<>();
-    measured.forEach(
-        (figure, values) -> {
-          Results.Spread spread = spread(values);
-          Map<String, Object> one = new LinkedHashMap<>();
-          one.put("figure", figure.name().toLowerCase(Locale.ROOT));
-          one.put("label", figure.label());
-          one.put("goal", figure.goal());
-          one.put("medianMeetsIt", figure.isMet(spread.median()).orElse(null));
-          one.put("median", spread.median());
-          one.put("best", best(figure, spread));
-          one.put("worst", worst(figure, spread));
-          one.put("values", values);
-          figures.add(one);
-        });
-    json.put("figures", figures);
-    return json;
+    json.put("figures", rows());
   }
 }

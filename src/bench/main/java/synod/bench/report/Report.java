@@ -1,21 +1,55 @@
 package synod.bench.report;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import synod.bench.target.Machine;
 
-/** Results of a run. One thread adds results; any thread may read at any time. */
+/**
+ * The results of a run, with the conditions under which they were measured. One thread adds
+ * results; any thread may read them at any time.
+ */
 public abstract class Report {
+  private final Setting setting;
+  private final String subject;
+  private final Set<String> versions = new LinkedHashSet<>();
   private final List<String> shortfalls = new ArrayList<>();
 
+  /**
+   * The conditions of a run.
+   *
+   * @param description a human-readable summary of the options
+   * @param options the options, as an object that Jackson can write; null to omit them
+   */
+  public record Setting(Machine machine, String description, Object options) {}
+
+  /**
+   * @param subject the label that is printed before the description
+   */
+  Report(Setting setting, String subject) {
+    this.setting = setting;
+    this.subject = subject;
+  }
+
+  /** Records the name and version of a measured store. Duplicates are ignored. */
+  public final synchronized void addVersion(String version) {
+    versions.add(version);
+  }
+
   /** Marks the run as incomplete, with the reason. */
-  public synchronized void markIncomplete(String why) {
+  public final synchronized void markIncomplete(String why) {
     shortfalls.add(why);
   }
 
@@ -29,26 +63,59 @@ public abstract class Report {
   }
 
   /** Prints the results in human-readable form. */
-  public final void print(PrintWriter out) {
+  public final synchronized void print(PrintWriter out) {
+    out.println("machine  " + setting.machine());
+    if (!versions.isEmpty()) {
+      out.println("stores   " + String.join(", ", versions));
+    }
+    out.printf("%-9s%s%n", subject, setting.description());
     printResults(out);
-    shortfalls().forEach(line -> out.println(System.lineSeparator() + "PARTIAL: " + line));
+    shortfalls().forEach(line -> out.printf("%nPARTIAL: %s%n", line));
     out.flush();
   }
 
-  public abstract void printResults(PrintWriter out);
+  /** Prints the tables. The caller holds this report's lock. */
+  abstract void printResults(PrintWriter out);
 
-  /** The results as JSON values. */
-  public abstract Map<String, Object> toMap();
-
-  /** Writes the results as JSON; replaces the file. */
-  public final void writeJson(Path file) throws IOException {
-    Files.write(
-        file,
-        new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValueAsBytes(toMap()));
+  /** Writes the results as JSON, replacing the file. */
+  public final synchronized void writeJson(Path file) throws IOException {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("machine", setting.machine());
+    json.put("versions", versions);
+    json.put("how", setting.description());
+    if (setting.options() != null) {
+      json.put("options", setting.options());
+    }
+    json.put("partial", !isComplete());
+    json.put("shortfalls", shortfalls());
+    putResults(json);
+    new ObjectMapper()
+        .registerModule(
+            new SimpleModule()
+                .addSerializer(Double.class, new FiniteOrNull())
+                .addSerializer(double.class, new FiniteOrNull()))
+        .writerWithDefaultPrettyPrinter()
+        .writeValue(file.toFile(), json);
   }
 
-  /** Null for NaN, which JSON can't represent. */
-  static Double jsonNumber(double value) {
-    return Double.isFinite(value) ? value : null;
+  /** Adds the results as objects that Jackson can write. The caller holds this report's lock. */
+  abstract void putResults(Map<String, Object> json);
+
+  /** Formats a number with thousands separators, and NaN as a dash. */
+  static String number(double value, int decimals) {
+    return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,." + decimals + "f", value);
+  }
+
+  /** Writes null for NaN and infinity, which JSON can't represent. */
+  private static final class FiniteOrNull extends JsonSerializer<Double> {
+    @Override
+    public void serialize(Double value, JsonGenerator json, SerializerProvider provider)
+        throws IOException {
+      if (Double.isFinite(value)) {
+        json.writeNumber(value);
+      } else {
+        json.writeNull();
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package synod.bench.report;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.util.Map;
 
 /**
@@ -7,11 +8,9 @@ import java.util.Map;
  *
  * @param seconds the time since the start of the load
  * @param store figures of the whole cluster, over the time since the previous sample
- * @param nodes figures of each node at that moment, by name; a node that didn't answer is missing
+ * @param nodes figures of each node at that moment, by name; empty for a node that didn't answer
  */
 public record SoakSample(
-    double seconds, Map<Figure, Double> store, Map<String, Map<Figure, Double>> nodes) {
-  public SoakSample {
-    store = Map.copyOf(store);
-  }
-}
+    double seconds,
+    @JsonAnyGetter Map<Figure, Double> store,
+    Map<String, Map<Figure, Double>> nodes) {}

@@ -1,25 +1,42 @@
 package synod.bench.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
- * Time series of one figure, of one node or the whole cluster.
+ * A summary of one figure over the time of a soak test. Unknown values are NaN.
  *
  * @param node null for the whole cluster
- * @param seconds the samples' times, since the start of the load
- * @param values the values at those times; NaN if unknown
+ * @param beginning the mean over the first {@link #interval}; likewise {@code middle} and {@code
+ *     end}
+ * @param drift the relative increase of the mean from the second fifth of the run to the last fifth
+ * @param last the last known value
  */
-record SoakSeries(Figure figure, String node, double[] seconds, double[] values) {
-  /**
-   * Number of parts that the run is divided into for the drift; the first part is ignored as
-   * warm-up.
-   */
+record SoakSeries(
+    Figure figure,
+    String node,
+    double beginning,
+    double middle,
+    double end,
+    double least,
+    double most,
+    double drift,
+    @JsonIgnore double last) {
+  /** Number of parts that the run is divided into. The drift ignores the first part as warm-up. */
   private static final int PARTS = 5;
 
-  /** The series of all nodes, or the single one of the whole cluster. */
+  private static final double INTERVAL_MAX_SECONDS = 60;
+
+  /** The averaging interval for a run of this length, in seconds. */
+  static double interval(double seconds) {
+    return Math.min(INTERVAL_MAX_SECONDS, seconds / PARTS);
+  }
+
+  /** Returns the series of the whole cluster and of each node, if the figure is known for them. */
   static List<SoakSeries> of(List<SoakSample> samples, Figure figure) {
     List<SoakSeries> all = new ArrayList<>();
     if (samples.stream().anyMatch(sample -> sample.store().containsKey(figure))) {
@@ -30,64 +47,42 @@ record SoakSeries(Figure figure, String node, double[] seconds, double[] values)
         .distinct()
         .sorted()
         .map(node -> of(samples, figure, node, sample -> sample.nodes().get(node).get(figure)))
-        .filter(SoakSeries::isKnown)
+        .filter(series -> !Double.isNaN(series.last()))
         .forEach(all::add);
     return all;
   }
 
   private static SoakSeries of(
-      List<SoakSample> samples, Figure figure, String node, Function<SoakSample, Double> value) {
+      List<SoakSample> samples, Figure figure, String node, Function<SoakSample, Double> quantity) {
+    NavigableMap<Double, Double> bySecond = new TreeMap<>();
+    for (SoakSample sample : samples) {
+      Double value = quantity.apply(sample);
+      if (value != null && !value.isNaN()) {
+        bySecond.put(sample.seconds(), value);
+      }
+    }
+    double end = samples.get(samples.size() - 1).seconds();
+    double interval = interval(end);
+    double part = end / PARTS;
+    double drift = mean(bySecond, end - part, end) / mean(bySecond, part, 2 * part) - 1;
+    Spread spread = Spread.of(bySecond.values(), Double::doubleValue);
     return new SoakSeries(
         figure,
         node,
-        samples.stream().mapToDouble(SoakSample::seconds).toArray(),
-        samples.stream()
-            .map(value)
-            .mapToDouble(number -> number == null ? Double.NaN : number)
-            .toArray());
+        mean(bySecond, 0, interval),
+        mean(bySecond, (end - interval) / 2, (end + interval) / 2),
+        mean(bySecond, end - interval, end),
+        spread.least(),
+        spread.most(),
+        Double.isFinite(drift) ? drift : Double.NaN,
+        bySecond.isEmpty() ? Double.NaN : bySecond.lastEntry().getValue());
   }
 
-  private boolean isKnown() {
-    return IntStream.range(0, values.length).anyMatch(i -> !Double.isNaN(values[i]));
-  }
-
-  /**
-   * The mean over an interval; NaN if all values are unknown.
-   *
-   * @param from the start in seconds, exclusive
-   * @param to the end in seconds, inclusive
-   */
-  double mean(double from, double to) {
-    return IntStream.range(0, values.length)
-        .filter(i -> seconds[i] > from && seconds[i] <= to)
-        .mapToDouble(i -> values[i])
-        .filter(value -> !Double.isNaN(value))
+  /** The mean of the values from one time (exclusive) to another (inclusive). */
+  private static double mean(NavigableMap<Double, Double> bySecond, double from, double to) {
+    return bySecond.subMap(from, false, to, true).values().stream()
+        .mapToDouble(Double::doubleValue)
         .average()
         .orElse(Double.NaN);
-  }
-
-  /** Median, minimum and maximum over the whole run. */
-  Results.Spread spread() {
-    return Results.Spread.of(values);
-  }
-
-  /** The last known value; NaN if there is none. */
-  double last() {
-    return IntStream.iterate(values.length - 1, i -> i >= 0, i -> i - 1)
-        .mapToDouble(i -> values[i])
-        .filter(value -> !Double.isNaN(value))
-        .findFirst()
-        .orElse(Double.NaN);
-  }
-
-  /**
-   * Relative increase of the mean from the second fifth of the time to the last; NaN if either is
-   * unknown.
-   */
-  double drift() {
-    double end = seconds[seconds.length - 1];
-    double part = end / PARTS;
-    double drift = mean(end - part, end) / mean(part, 2 * part) - 1;
-    return Double.isFinite(drift) ? drift : Double.NaN;
   }
 }

@@ -4,32 +4,24 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
-import synod.cli.io.Table;
 
-/**
- * Event latency and memory use of watches. One thread adds results; any thread may read at any
- * time.
- */
+/** Results of {@code bench watch}: the event latency and memory use of watches. */
 public final class WatchReport extends Report {
-  private static final double MEBIBYTE = 1 << 20;
-
-  private final BenchReport.Setting setting;
   private final int watches;
   private final int idle;
   private final Map<String, List<Delays>> delays = new LinkedHashMap<>();
-  private final Map<String, List<Memory>> memory = new LinkedHashMap<>();
+  private final Map<String, Growth> memory = new LinkedHashMap<>();
 
   /**
    * Delays of one round's events, in milliseconds.
    *
-   * @param cpu processor time of all servers for 1,000 events, in milliseconds
+   * @param cpu CPU time of all servers per 1,000 events, in milliseconds
    */
   public record Delays(long events, double p50, double p99, double max, double cpu) {
-    public static Delays of(Histogram nanos, long cpuNanos) {
+    public static Delays of(Histogram nanos, double cpuNanos) {
       return new Delays(
           nanos.getTotalCount(),
           nanos.getValueAtPercentile(50) / 1e6,
@@ -42,16 +34,18 @@ public final class WatchReport extends Report {
   /**
    * Memory of one server, in bytes.
    *
-   * @param live heap in use right after a collection
+   * @param live heap in use right after a garbage collection
    */
   public record Memory(long live, long resident) {}
+
+  private record Growth(Memory without, Memory with) {}
 
   /**
    * @param watches the number of watches whose delays are measured
    * @param idle the number of idle watches whose memory is measured
    */
-  public WatchReport(BenchReport.Setting setting, int watches, int idle) {
-    this.setting = setting;
+  public WatchReport(Setting setting, int watches, int idle) {
+    super(setting, "loads");
     this.watches = watches;
     this.idle = idle;
   }
@@ -61,95 +55,55 @@ public final class WatchReport extends Report {
   }
 
   public synchronized void add(String target, Memory without, Memory with) {
-    memory.put(target, List.of(without, with));
+    memory.put(target, new Growth(without, with));
   }
 
   @Override
-  public synchronized void printResults(PrintWriter out) {
-    out.println("machine  " + setting.machine());
-    out.println("stores   " + String.join(", ", setting.versions()));
-    out.println("loads    " + setting.description());
-    if (!delays.isEmpty()) {
-      out.println();
-      out.printf(Locale.ROOT, "From a put to its event at each of %,d watches, in ms:%n", watches);
-      out.println(delaysTable());
-    }
-    if (!memory.isEmpty()) {
-      out.println();
-      out.printf(
-          Locale.ROOT, "Memory of the server without and with %,d idle watches, in MiB:%n", idle);
-      out.println(memoryTable());
-    }
+  void printResults(PrintWriter out) {
+    String caption =
+        "From a put to its event at each of " + number(watches, 0) + " watches, in ms:";
+    new Columns<String>()
+        .text("TARGET", target -> target)
+        .numeric("ROUNDS", target -> delays.get(target).size())
+        .numeric("EVENTS", target -> number(events(target), 0))
+        .numeric("P50", target -> number(spread(target, Delays::p50).median(), 1))
+        .numeric("P99", target -> number(spread(target, Delays::p99).median(), 1))
+        .numeric("LEAST TO MOST", target -> spread(target, Delays::p99).range(1))
+        .numeric("MAX", target -> number(spread(target, Delays::max).most(), 1))
+        .numeric("SERVER CPU ms/1000", target -> number(spread(target, Delays::cpu).median(), 1))
+        .print(out, delays.keySet(), caption);
+
+    Columns<String> growth = new Columns<String>().text("TARGET", target -> target);
+    addMemory(growth, "LIVE HEAP", Memory::live);
+    addMemory(growth, "RSS", Memory::resident);
+    caption = "Memory of the server without and with " + number(idle, 0) + " idle watches, in MiB:";
+    growth.print(out, memory.keySet(), caption);
   }
 
-  private String delaysTable() {
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(
-        List.of(
-            "TARGET",
-            "ROUNDS",
-            "EVENTS",
-            "P50",
-            "P99",
-            "LEAST TO MOST",
-            "MAX",
-            "SERVER CPU ms/1000"));
-    delays.forEach(
-        (target, rounds) -> {
-          Results.Spread p99 = spread(rounds, Delays::p99);
-          lines.add(
-              List.of(
-                  target,
-                  Integer.toString(rounds.size()),
-                  String.format(
-                      Locale.ROOT, "%,d", rounds.stream().mapToLong(Delays::events).sum()),
-                  number(spread(rounds, Delays::p50).median()),
-                  number(p99.median()),
-                  number(p99.least()) + " to " + number(p99.most()),
-                  number(spread(rounds, Delays::max).most()),
-                  number(spread(rounds, Delays::cpu).median())));
-        });
-    return Table.renderNumbers(lines, 1);
+  private long events(String target) {
+    return delays.get(target).stream().mapToLong(Delays::events).sum();
   }
 
-  private static Results.Spread spread(List<Delays> rounds, ToDoubleFunction<Delays> of) {
-    return Results.Spread.of(rounds.stream().mapToDouble(of));
+  private Spread spread(String target, ToDoubleFunction<Delays> quantity) {
+    return Spread.of(delays.get(target), quantity);
   }
 
-  private static String number(double value) {
-    return String.format(Locale.ROOT, "%,.1f", value);
+  private void addMemory(Columns<String> columns, String heading, ToDoubleFunction<Memory> bytes) {
+    ToDoubleFunction<String> without = row -> bytes.applyAsDouble(memory.get(row).without());
+    ToDoubleFunction<String> with = row -> bytes.applyAsDouble(memory.get(row).with());
+    columns
+        .numeric(heading, row -> mebibytes(without.applyAsDouble(row)))
+        .numeric("WITH", row -> mebibytes(with.applyAsDouble(row)))
+        .numeric("MORE", row -> mebibytes(with.applyAsDouble(row) - without.applyAsDouble(row)));
   }
 
-  private String memoryTable() {
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("TARGET", "LIVE HEAP", "WITH", "MORE", "RSS", "WITH", "MORE"));
-    memory.forEach(
-        (target, of) -> {
-          List<String> cells = new ArrayList<>(List.of(target));
-          for (ToDoubleFunction<Memory> part :
-              List.<ToDoubleFunction<Memory>>of(Memory::live, Memory::resident)) {
-            double without = part.applyAsDouble(of.get(0)) / MEBIBYTE;
-            double with = part.applyAsDouble(of.get(1)) / MEBIBYTE;
-            cells.addAll(List.of(number(without), number(with), number(with - without)));
-          }
-          lines.add(cells);
-        });
-    return Table.renderNumbers(lines, 1);
+  private static String mebibytes(double bytes) {
+    return number(bytes / Figure.MEBIBYTE, 1);
   }
 
   @Override
-  public synchronized Map<String, Object> toMap() {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("machine", setting.machine().toMap());
-    json.put("versions", setting.versions());
-    json.put("options", setting.options());
-    json.put("partial", !isComplete());
-    json.put("shortfalls", shortfalls());
+  void putResults(Map<String, Object> json) {
     json.put("delaysMillis", delays);
-    Map<String, Object> ofIdle = new LinkedHashMap<>();
-    memory.forEach(
-        (target, of) -> ofIdle.put(target, Map.of("without", of.get(0), "with", of.get(1))));
-    json.put("memoryBytes", ofIdle);
-    return json;
+    json.put("memoryBytes", memory);
   }
 }

@@ -1,17 +1,22 @@
 package synod.bench.scenario;
 
+import static synod.bench.report.Figure.MEBIBYTE;
+
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
+import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
+import synod.bench.report.BenchReport;
+import synod.bench.report.Figure;
 import synod.bench.report.Measurement;
-import synod.bench.report.Results;
+import synod.bench.target.Processes;
 import synod.bench.target.Servers;
 import synod.bench.target.Target;
 
@@ -19,106 +24,100 @@ import synod.bench.target.Target;
  * One run: starts the servers, fills and warms them up, and runs each load on each target in turn,
  * round after round, so that disturbances of the machine affect all of them. A target that becomes
  * unavailable is skipped from then on.
+ *
+ * @param targets the targets in the order in which they take turns; unavailable targets are removed
  */
-public final class BenchRun {
+public record BenchRun(
+    List<Target> targets,
+    List<Load> loads,
+    Workload workload,
+    BenchReport report,
+    ProgressBar progress) {
   private static final long DRAIN_NANOS = 200_000_000;
-  private static final int SETTLING_PERCENT = 125;
+  private static final Duration RAMP_UP_MAX = Duration.ofSeconds(1);
 
-  private final List<Target> targets;
-  private final List<Load> loads;
-  private final Plan plan;
-  private final Workload workload;
-  private final Results results;
-  private final ProgressBar progress;
-
-  /**
-   * @param warmUp warm-up time of each target, for all loads together
-   * @param window the duration of each measurement
-   */
-  public record Plan(int rounds, Duration window, Duration warmUp) {}
-
-  public BenchRun(
-      List<Target> targets,
-      List<Load> loads,
-      Plan plan,
-      Workload workload,
-      Results results,
-      ProgressBar progress) {
-    this.targets = new ArrayList<>(targets);
-    this.loads = loads;
-    this.plan = plan;
-    this.workload = workload;
-    this.results = results;
-    this.progress = progress;
+  public BenchRun {
+    targets = new ArrayList<>(targets);
   }
 
   /** Runs all rounds, and leaves the servers running and the clients connected. */
-  public void play() throws InterruptedException {
-    Set<Servers> clusters = new LinkedHashSet<>();
-    targets.forEach(target -> clusters.add(target.servers()));
-    clusters.forEach(servers -> servers.start(progress::begin));
-    try (Meter meter = new Meter(workload)) {
-      fill(meter, clusters);
-      long step = plan.window().toNanos() * SETTLING_PERCENT / 100 + DRAIN_NANOS;
-      progress.expect(
-          targets.size() * (plan.warmUp().toNanos() + step * loads.size() * plan.rounds()));
-      if (!plan.warmUp().isZero()) {
-        pass(meter, 0, plan.warmUp().dividedBy(loads.size()));
-      }
-      for (int round = 1; round <= plan.rounds(); round++) {
-        pass(meter, round, plan.window());
-      }
-    } finally {
-      progress.clear();
+  public void play(Rounds rounds) throws InterruptedException {
+    targets.stream().map(Target::servers).distinct().forEach(each -> each.start(progress::begin));
+    fill();
+    long step = rounds.window().plus(rampUp(rounds.window())).toNanos() + DRAIN_NANOS;
+    progress.expect(
+        targets.size() * (rounds.warmUp().toNanos() + step * loads.size() * rounds.count()));
+    for (int round = rounds.first(); round <= rounds.count(); round++) {
+      Duration window = round == 0 ? rounds.warmUp().dividedBy(loads.size()) : rounds.window();
+      pass(round, rounds.name(round), window);
     }
+    progress.clear();
   }
 
-  private void fill(Meter meter, Set<Servers> clusters) throws InterruptedException {
-    Set<Servers> left = new LinkedHashSet<>(clusters);
-    for (Iterator<Target> each = targets.iterator(); each.hasNext(); ) {
-      Target target = each.next();
-      if (left.remove(target.servers())) {
-        progress.begin(
-            String.format(
-                Locale.ROOT, "putting %,d keys by %s", workload.keys().count(), target.name()));
+  private void fill() throws InterruptedException {
+    Set<Servers> filled = new HashSet<>();
+    for (Target target : List.copyOf(targets)) {
+      if (filled.add(target.servers())) {
+        progress.begin("putting %,d keys through %s".formatted(workload.keys(), target.name()));
         try {
-          meter.fill(target, progress::show);
+          Meter.fill(target, workload, progress::show);
         } catch (LostException e) {
-          each.remove();
-          lost(target, "while it was filled", e);
+          remove(target, "while it was filled: " + e.getMessage());
         }
       }
     }
   }
 
-  /**
-   * Runs every load on every target once.
-   *
-   * @param round 0 for the warm-up, which records nothing
-   */
-  private void pass(Meter meter, int round, Duration window) throws InterruptedException {
-    String when = round == 0 ? "warm-up" : "round " + round + " of " + plan.rounds();
-    progress.begin(when);
+  /** Runs every load on every target once. The warm-up records nothing. */
+  private void pass(int round, String name, Duration window) throws InterruptedException {
+    progress.begin(name);
     for (Load load : loads) {
-      for (Iterator<Target> each = targets.iterator(); each.hasNext(); ) {
-        Target target = each.next();
+      for (Target target : List.copyOf(targets)) {
         progress.step(load.label() + " on " + target.name());
         try {
-          Measurement measured = meter.measure(target, load, round, window, progress::show);
+          Map<Figure, Double> figures = measure(target, load, window);
           if (round > 0) {
-            results.add(measured);
+            report.add(new Measurement(target.name(), load, round, figures));
           }
         } catch (LostException e) {
-          each.remove();
-          lost(target, "in " + when + " at " + load.label(), e);
+          remove(target, "in " + name + " at " + load.label() + ": " + e.getMessage());
         }
       }
     }
   }
 
-  private void lost(Target target, String when, LostException e) {
-    String why = when + ": " + e.getMessage();
-    results.markIncomplete(why + "; " + target.name() + " was skipped from then on");
+  /** Runs a load for its ramp-up and the measured window, then stops it and lets it drain. */
+  private Map<Figure, Double> measure(Target target, Load load, Duration window)
+      throws LostException, InterruptedException {
+    Servers servers = target.servers();
+    // The counters are read while the servers are idle, so they cover exactly this load.
+    Servers.Counters before = servers.counters();
+    OutcomeCounts outcomes = new OutcomeCounts();
+    try (Meter meter = Meter.start(target, load, workload, outcomes)) {
+      progress.sleep(rampUp(window));
+      meter.take();
+      progress.sleep(window);
+      Map<Figure, Double> figures = meter.take();
+      figures.put(Figure.RESIDENT, Processes.residentBytes(servers.pids()) / MEBIBYTE);
+      figures.put(Figure.PEAK_RESIDENT, Processes.peakResidentBytes(servers.pids()) / MEBIBYTE);
+      boolean drained = meter.drain();
+      meter.require(figures.get(Figure.RATE) > 0, "did nothing for " + window.toMillis() + " ms");
+      meter.require(drained, "left operations without an answer");
+      Servers.Counters after = servers.counters();
+      figures.put(Figure.FLUSHES, (after.flushes() - before.flushes()) / outcomes.successes());
+      figures.put(Figure.ELECTIONS, after.elections() - before.elections());
+      return figures;
+    }
+  }
+
+  /** The unmeasured time before a window: a quarter of its length, up to a maximum. */
+  private static Duration rampUp(Duration window) {
+    return Collections.min(List.of(window.dividedBy(4), RAMP_UP_MAX));
+  }
+
+  private void remove(Target target, String why) {
+    targets.remove(target);
+    report.markIncomplete(why + "; " + target.name() + " was skipped from then on");
     progress.say(why);
     target.close();
   }

@@ -1,20 +1,28 @@
 package synod.bench.scenario;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import synod.bench.load.Driver;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
+import synod.bench.report.FailoverReport.Trial;
 import synod.bench.target.ServerFault;
+import synod.bench.target.Servers;
+import synod.bench.target.Servers.Member;
 
 /**
  * Repeatedly fails a cluster's leader while clients write at the other nodes, and measures how long
  * no write succeeded.
+ *
+ * @param attempt time after which a client gives up on a write and tries another
  */
-public final class FailoverRun {
+public record FailoverRun(
+    Workload workload, int clients, Duration attempt, int trials, ProgressBar progress) {
   /** Time limit for the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -24,66 +32,61 @@ public final class FailoverRun {
   /** Number of successful writes per client after which the cluster counts as recovered. */
   private static final int RECOVERED = 20;
 
-  private static final long LOOK_MILLIS = 10;
-
-  private final Workload workload;
-  private final int clients;
-  private final Duration attempt;
-  private final ProgressBar progress;
+  private static final Duration POLL = Duration.ofMillis(10);
 
   /**
-   * Result of one failover.
+   * Runs all trials on a healthy cluster, and restores the cluster after each.
    *
-   * @param gapMillis the longest time in which no client succeeded
-   * @param clientGapMillis the longest time in which a single client did not succeed
+   * @param beginning called before each trial with its number, starting at 1
+   * @throws LostException if writes don't succeed before or after a fault
    */
-  record Trial(double gapMillis, double clientGapMillis) {}
-
-  /**
-   * @param attempt time after which a client gives up on a write and tries another
-   */
-  public FailoverRun(Workload workload, int clients, Duration attempt, ProgressBar progress) {
-    this.workload = workload;
-    this.clients = clients;
-    this.attempt = attempt;
-    this.progress = progress;
+  public void run(
+      Servers servers, ServerFault fault, IntConsumer beginning, Consumer<Trial> results)
+      throws LostException, InterruptedException {
+    Map<String, Driver> drivers = new LinkedHashMap<>();
+    try {
+      servers.members().forEach(member -> drivers.put(member.name(), servers.connect(member)));
+      fault.prepare();
+      for (int trial = 1; trial <= trials; trial++) {
+        beginning.accept(trial);
+        Member victim = fault.pick(servers);
+        List<Driver> others =
+            drivers.values().stream().filter(each -> each != drivers.get(victim.name())).toList();
+        results.accept(trial(others, () -> fault.strike(victim)));
+        fault.undo(victim);
+        servers.recover(progress::step);
+      }
+    } finally {
+      drivers.values().forEach(Driver::close);
+    }
   }
 
-  /**
-   * Runs one trial on a healthy cluster, and restores it afterwards.
-   *
-   * @throws LostException if writes don't succeed before or after the fault
-   */
-  public Trial run(ServerFault fault) throws LostException, InterruptedException {
-    List<Driver> left = fault.aim();
-    List<Driver> drivers = new ArrayList<>();
-    IntStream.range(0, clients).forEach(i -> drivers.add(left.get(i % left.size())));
+  private Trial trial(List<Driver> others, Runnable strike)
+      throws LostException, InterruptedException {
+    List<Driver> drivers =
+        IntStream.range(0, clients).mapToObj(i -> others.get(i % others.size())).toList();
     Gaps gaps = new Gaps(clients, System.nanoTime());
     Writers writers = new Writers(drivers, workload, gaps, attempt);
     try {
-      await(gaps, fault.target() + " doesn't accept writes at all nodes");
-      TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
+      await(gaps, "not all nodes accept writes");
       gaps.restart();
-      fault.strike();
-      await(
-          gaps,
-          fault.target()
-              + " accepts no writes at the remaining nodes since the loss of its leader");
-      TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
+      strike.run();
+      await(gaps, "the remaining nodes don't accept writes after the fault");
       return new Trial(gaps.longestNanos() / 1e6, gaps.longestOfClientNanos() / 1e6);
     } finally {
       writers.stop();
     }
   }
 
+  /** Waits until all clients write successfully, and then lets them write undisturbed. */
   private void await(Gaps gaps, String otherwise) throws LostException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (gaps.fewest() < RECOVERED) {
       if (System.nanoTime() - deadline > 0) {
         throw new LostException(otherwise + " (for " + TIMEOUT.toSeconds() + " s)");
       }
-      progress.show();
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      progress.sleep(POLL);
     }
+    progress.sleep(CALM);
   }
 }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Shows a run's progress: on a terminal as a bar below the last line, elsewhere as one line per
@@ -13,6 +15,7 @@ import java.util.Locale;
 public final class ProgressBar {
   private static final int WIDTH = 30;
   private static final int TEXT = 60;
+  private static final long REDRAW_NANOS = 100_000_000;
   private static final Path STDERR = Path.of("/proc/self/fd/2");
 
   private final PrintWriter err;
@@ -75,6 +78,15 @@ public final class ProgressBar {
     show();
   }
 
+  /** Sleeps, and redraws the bar meanwhile. Returns at once if the duration is negative. */
+  void sleep(Duration duration) throws InterruptedException {
+    long end = System.nanoTime() + duration.toNanos();
+    for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {
+      show();
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, REDRAW_NANOS));
+    }
+  }
+
   /** Redraws the bar. */
   void show() {
     if (terminal) {
@@ -93,7 +105,7 @@ public final class ProgressBar {
   }
 
   /** Prints a line above the bar. */
-  void say(String line) {
+  public void say(String line) {
     clear();
     err.println("synod: " + line);
     err.flush();

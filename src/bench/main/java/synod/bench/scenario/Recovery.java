@@ -1,49 +1,49 @@
 package synod.bench.scenario;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import synod.bench.load.Driver;
+import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.report.RecoveryFigure;
 import synod.bench.report.RecoveryReport;
-import synod.bench.target.RunDirectory;
+import synod.bench.scenario.RecoveryLoad.Stretch;
+import synod.bench.target.LocalSynodServers;
+import synod.bench.target.Retry;
+import synod.bench.target.Servers;
+import synod.bench.target.Servers.Member;
 import synod.bench.target.SynodDriver;
-import synod.bench.target.SynodServers;
 import synod.bench.target.Target;
-import synod.bench.target.Web;
+import synod.bench.target.TargetName;
 import synod.cli.io.CommandFailedException;
-import synod.node.config.NodeConfig;
+import synod.cli.io.Http;
 
 /**
  * Measures the cost of a large state: snapshots, the restart of a node, and the recovery of a node
- * that has lost its disk. Not thread-safe.
+ * that has lost its disk.
+ *
+ * @param servers running servers without data
+ * @param small the writes during the measurements, on other keys than those of the state
  */
-public final class Recovery {
+public record Recovery(
+    LocalSynodServers servers,
+    Workload small,
+    Plan plan,
+    RecoveryReport report,
+    ProgressBar progress) {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   /** The maximum request timeout of a node. */
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration SETTLING = Duration.ofSeconds(2);
   private static final int IN_FLIGHT_MAX = 4_096;
   private static final double MEGA = 1e6;
-
-  private final SynodServers servers;
-  private final Workload state;
-  private final Workload small;
-  private final Plan plan;
-  private final RecoveryReport report;
-  private final ProgressBar progress;
-  private final Web web = new Web();
 
   /**
    * Parameters of the measurement.
@@ -56,67 +56,46 @@ public final class Recovery {
   public record Plan(int rounds, Duration window, int rate, int outstanding) {}
 
   /**
-   * @param servers running servers without data
-   * @param state the keys and values to fill them with
-   * @param small the writes during the measurements, on other keys
-   */
-  public Recovery(
-      SynodServers servers,
-      Workload state,
-      Workload small,
-      Plan plan,
-      RecoveryReport report,
-      ProgressBar progress) {
-    this.servers = servers;
-    this.state = state;
-    this.small = small;
-    this.plan = plan;
-    this.report = report;
-    this.progress = progress;
-  }
-
-  /**
+   * Fills the cluster with a state and runs all measurements.
+   *
    * @throws LostException if the cluster becomes unavailable
    */
-  public void run() throws LostException, InterruptedException {
-    fill();
-    checkpoints();
-    restarts();
-    catchUps();
-  }
-
-  private void fill() throws LostException, InterruptedException {
+  public void run(Workload state) throws LostException, InterruptedException {
     progress.begin("filling");
     long start = System.nanoTime();
-    try (Target target = new Target("synod", servers, number -> driver(servers.nodes()));
-        Meter meter = new Meter(state)) {
-      meter.fill(target, progress::show);
+    try (Target target = target(servers.members())) {
+      Meter.fill(target, state, progress::show);
     }
-    report.note(text("filled in %.1f s", secondsSince(start)));
+    report.note("filled in %.1f s".formatted(secondsSince(start)));
+    checkpoints();
+    restarts();
+    for (int round = 1; round <= plan.rounds; round++) {
+      diskLoss(round);
+    }
   }
 
   // Snapshots
 
   private void checkpoints() throws InterruptedException {
     try (RecoveryLoad load =
-        RecoveryLoad.atRate(driver(servers.nodes()), small, IN_FLIGHT_MAX, plan.rate)) {
-      let(SETTLING);
+        new RecoveryLoad(target(servers.members()), Load.puts(IN_FLIGHT_MAX, plan.rate), small)) {
+      progress.sleep(SETTLING);
       load.take();
       for (int round = 1; round <= plan.rounds; round++) {
-        progress.begin(text("round %d of %d: without snapshots", round, plan.rounds));
-        let(plan.window);
-        RecoveryLoad.Stretch quiet = load.take();
+        begin(round, "without snapshots");
+        progress.sleep(plan.window);
+        Stretch quiet = load.take();
         report.add(RecoveryFigure.QUIET_PAUSE, quiet.pauseMillis());
         report.add(RecoveryFigure.QUIET_SLOWEST, quiet.slowestMillis());
-        progress.begin(text("round %d of %d: snapshots of all nodes", round, plan.rounds));
+        begin(round, "snapshots of all nodes");
         long start = System.nanoTime();
         takeSnapshots();
         report.add(RecoveryFigure.CHECKPOINT_SECONDS, secondsSince(start));
-        let(plan.window.minusNanos(System.nanoTime() - start));
-        RecoveryLoad.Stretch busy = load.take();
+        progress.sleep(plan.window.minusNanos(System.nanoTime() - start));
+        Stretch busy = load.take();
         report.add(RecoveryFigure.CHECKPOINT_PAUSE, busy.pauseMillis());
         report.add(RecoveryFigure.CHECKPOINT_SLOWEST, busy.slowestMillis());
-        complainOf(quiet.failures() + busy.failures(), load);
+        noteFailures(quiet.failures() + busy.failures(), load);
       }
     }
   }
@@ -128,7 +107,7 @@ public final class Recovery {
    */
   private long takeSnapshots() {
     List<CompletableFuture<Long>> taking =
-        servers.nodes().stream()
+        servers.members().stream()
             .map(node -> CompletableFuture.supplyAsync(() -> takeSnapshot(node)))
             .toList();
     try {
@@ -138,29 +117,33 @@ public final class Recovery {
     }
   }
 
-  private long takeSnapshot(NodeConfig.Node node) {
+  /** Requests a snapshot, and returns its size as soon as the response's headers arrive. */
+  private static long takeSnapshot(Member node) {
     // Stale, so that only the snapshot is measured, without a linearizable read before it.
-    String path = "/v1/snapshot?consistency=stale&timeout=" + SNAPSHOT_TIMEOUT.toSeconds() + "s";
+    String url = Http.withTimeout(node.url() + "/v1/snapshot?consistency=stale", SNAPSHOT_TIMEOUT);
     try {
-      return web.begin(SynodServers.url(node) + path, SNAPSHOT_TIMEOUT);
+      HttpResponse<InputStream> response =
+          Servers.HTTP.open(Http.request(url).timeout(SNAPSHOT_TIMEOUT));
+      response.body().close();
+      return response.headers().firstValueAsLong("Content-Length").orElse(0);
     } catch (IOException e) {
       throw new CommandFailedException(
           node.name() + " failed to take a snapshot: " + e.getMessage(), e);
     }
   }
 
-  private void complainOf(long failures, RecoveryLoad load) {
+  private void noteFailures(long failures, RecoveryLoad load) {
     if (failures > 0) {
-      report.note(text("%,d puts failed, the last: %s", failures, load.lastFailure()));
+      report.note("%,d puts failed, the last: %s".formatted(failures, load.lastFailure()));
     }
   }
 
   // Restarts
 
-  private void restarts() throws InterruptedException {
+  private void restarts() {
     for (int round = 1; round <= plan.rounds; round++) {
-      NodeConfig.Node node = servers.nodes().get(round % servers.nodes().size());
-      progress.begin(text("round %d of %d: restarts of %s", round, plan.rounds, node.name()));
+      Member node = servers.members().get(round % servers.members().size());
+      begin(round, "restarts of " + node.name());
       servers.stop(node);
       report.add(RecoveryFigure.RESTART_STOPPED, startedToReady(node));
       servers.kill(node);
@@ -169,62 +152,47 @@ public final class Recovery {
   }
 
   /** The time from start to ready, in seconds. */
-  private double startedToReady(NodeConfig.Node node) throws InterruptedException {
+  private double startedToReady(Member node) {
     long start = System.nanoTime();
     servers.start(node);
-    awaitReady(node, start);
+    awaitReady(node);
     return secondsSince(start);
-  }
-
-  private void awaitReady(NodeConfig.Node node, long start) throws InterruptedException {
-    String waiting = node.name() + " isn't ready";
-    while (true) {
-      try {
-        web.get(SynodServers.url(node) + "/health/ready");
-        return;
-      } catch (IOException e) {
-        pause(start, waiting + ": " + e.getMessage());
-      }
-    }
   }
 
   // Catch-up after a disk loss
 
-  private void catchUps() throws InterruptedException {
-    for (int round = 1; round <= plan.rounds; round++) {
-      NodeConfig.Node lost = follower();
-      List<NodeConfig.Node> others = new ArrayList<>(servers.nodes());
-      others.remove(lost);
-      long bytes = takeSnapshots();
-      try (RecoveryLoad load = RecoveryLoad.full(driver(others), small, plan.outstanding)) {
-        String words = text("round %d of %d: ", round, plan.rounds);
-        progress.begin(words + "throughput of the whole cluster");
-        RecoveryLoad.Stretch before = stretch(load);
-        progress.begin(words + lost.name() + " without its disk");
-        RecoveryLoad.Stretch meanwhile = catchUp(lost, bytes, load);
-        progress.begin(words + "throughput of the whole cluster again");
-        RecoveryLoad.Stretch after = stretch(load);
-        double whole = (before.perSecond() + after.perSecond()) / 2;
-        report.add(RecoveryFigure.THROUGHPUT_WHOLE, whole);
-        report.add(RecoveryFigure.THROUGHPUT_MEANWHILE, meanwhile.perSecond());
-        report.add(RecoveryFigure.CATCH_UP_KEPT, 100 * meanwhile.perSecond() / whole);
-        report.note(
-            text(
-                "%s fetched %,.0f MB; longest pause of puts before, meanwhile, after: %.0f, %.0f, %.0f ms",
-                lost.name(),
-                bytes / MEGA,
-                before.pauseMillis(),
-                meanwhile.pauseMillis(),
-                after.pauseMillis()));
-        complainOf(before.failures() + meanwhile.failures() + after.failures(), load);
-      }
+  private void diskLoss(int round) throws InterruptedException {
+    List<Member> followers = servers.without(servers.leader());
+    Member lost = followers.get(followers.size() - 1);
+    long bytes = takeSnapshots();
+    Load puts = Load.puts(plan.outstanding, 0);
+    try (RecoveryLoad load = new RecoveryLoad(target(servers.without(lost)), puts, small)) {
+      begin(round, "throughput of the whole cluster");
+      Stretch before = stretch(load);
+      begin(round, lost.name() + " without its disk");
+      Stretch meanwhile = catchUp(lost, bytes, load);
+      begin(round, "throughput of the whole cluster again");
+      Stretch after = stretch(load);
+      double whole = (before.perSecond() + after.perSecond()) / 2;
+      report.add(RecoveryFigure.THROUGHPUT_WHOLE, whole);
+      report.add(RecoveryFigure.THROUGHPUT_MEANWHILE, meanwhile.perSecond());
+      report.add(RecoveryFigure.CATCH_UP_KEPT, 100 * meanwhile.perSecond() / whole);
+      report.note(
+          "%s fetched %,.0f MB; longest pause of puts before, meanwhile, after: %.0f, %.0f, %.0f ms"
+              .formatted(
+                  lost.name(),
+                  bytes / MEGA,
+                  before.pauseMillis(),
+                  meanwhile.pauseMillis(),
+                  after.pauseMillis()));
+      noteFailures(before.failures() + meanwhile.failures() + after.failures(), load);
     }
   }
 
-  private RecoveryLoad.Stretch stretch(RecoveryLoad load) throws InterruptedException {
-    let(SETTLING);
+  private Stretch stretch(RecoveryLoad load) throws InterruptedException {
+    progress.sleep(SETTLING);
     load.take();
-    let(plan.window);
+    progress.sleep(plan.window);
     return load.take();
   }
 
@@ -232,76 +200,58 @@ public final class Recovery {
    * Wipes and restarts a node, and waits until it is ready. Returns the load's results for the
    * snapshot transfer only.
    */
-  private RecoveryLoad.Stretch catchUp(NodeConfig.Node lost, long bytes, RecoveryLoad load)
-      throws InterruptedException {
+  private Stretch catchUp(Member lost, long bytes, RecoveryLoad load) {
     servers.stop(lost);
-    RunDirectory.deleteTree(servers.dataDirectory(lost));
+    servers.wipe(lost);
     long start = System.nanoTime();
     servers.start(lost);
-    awaitCounted(lost, "synod_snapshots_fetched_total", start);
+    awaitCounted(lost, "synod_snapshots_fetched_total");
     long fetching = System.nanoTime();
     load.take();
-    awaitCounted(lost, "synod_snapshots_installed_total", start);
-    RecoveryLoad.Stretch meanwhile = load.take();
+    awaitCounted(lost, "synod_snapshots_installed_total");
+    Stretch meanwhile = load.take();
     double seconds = secondsSince(fetching);
-    awaitReady(lost, start);
+    awaitReady(lost);
     report.add(RecoveryFigure.WIPED_TO_READY, secondsSince(start));
     report.add(RecoveryFigure.CATCH_UP_SECONDS, seconds);
     report.add(RecoveryFigure.CATCH_UP_RATE, bytes / MEGA / seconds);
     return meanwhile;
   }
 
-  private NodeConfig.Node follower() {
-    NodeConfig.Node leader = servers.awaitLeader();
-    return servers.nodes().stream()
-        .filter(node -> !node.equals(leader))
-        .reduce((first, second) -> second)
-        .orElseThrow();
+  // Helpers
+
+  private void awaitReady(Member node) {
+    await(
+        node.name() + " isn't ready",
+        () -> Servers.HTTP.get(node.url() + "/health/ready").requireOk().isOk());
   }
 
   /** Waits until this counter of a restarted node is above 0. */
-  private void awaitCounted(NodeConfig.Node node, String metric, long start)
-      throws InterruptedException {
-    while (true) {
-      try {
-        if (Web.metric(web.get(SynodServers.url(node) + "/metrics"), metric) > 0) {
-          return;
-        }
-        pause(start, node.name() + " has no " + metric);
-      } catch (IOException e) {
-        pause(start, node.name() + " doesn't answer: " + e.getMessage());
-      }
-    }
+  private void awaitCounted(Member node, String metric) {
+    await(node.name() + " has no " + metric, () -> node.metrics().get(metric) > 0);
   }
 
-  // Helpers
-
-  private Driver driver(List<NodeConfig.Node> nodes) {
-    return new SynodDriver(nodes, IN_FLIGHT_MAX, false);
+  /** Waits until a condition holds. Fails at once if a node has exited. */
+  private void await(String otherwise, Retry.Attempt<Boolean> condition) {
+    Retry.await(
+        TIMEOUT,
+        otherwise,
+        () -> {
+          progress.show();
+          servers.requireRunning();
+          return condition.run();
+        });
   }
 
-  private void pause(long start, String why) throws InterruptedException {
-    if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-      throw new CommandFailedException(why + " (after " + TIMEOUT.toSeconds() + " s)");
-    }
-    Optional<String> problem = servers.problem();
-    if (problem.isPresent()) {
-      throw new CommandFailedException(problem.get());
-    }
-    progress.show();
-    TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+  private Target target(List<Member> nodes) {
+    return new Target(TargetName.SYNOD, servers, number -> new SynodDriver(servers.nodes(nodes)));
   }
 
-  /** Sleeps for the length of a measured interval. */
-  private void let(Duration pass) throws InterruptedException {
-    Meter.sleep(pass, progress::show);
+  private void begin(int round, String what) {
+    progress.begin("round " + round + " of " + plan.rounds + ": " + what);
   }
 
   private static double secondsSince(long nanos) {
     return (System.nanoTime() - nanos) / 1e9;
-  }
-
-  private static String text(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values);
   }
 }

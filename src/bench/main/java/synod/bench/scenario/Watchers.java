@@ -14,10 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
@@ -31,9 +29,9 @@ import synod.bench.load.Schedule;
  * its watches over one stream on its own connection, as etcd's own client library does. Not
  * thread-safe.
  */
-public final class Watchers implements AutoCloseable {
+final class Watchers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final long LOOK_MILLIS = 1;
+  private static final long POLL_MILLIS = 1;
   private static final int KEYS = 100;
   private static final int VALUE_BYTES = 100;
 
@@ -52,7 +50,7 @@ public final class Watchers implements AutoCloseable {
    *
    * @param count a multiple of the number of clients
    */
-  public Watchers(InetSocketAddress server, String prefix, int count, int clients) {
+  Watchers(InetSocketAddress server, String prefix, int count, int clients) {
     this.prefix = prefix;
     this.count = count;
     for (int i = 0; i < clients; i++) {
@@ -108,8 +106,8 @@ public final class Watchers implements AutoCloseable {
    *
    * @throws LostException if a watch is rejected or the wait times out
    */
-  public void awaitBegun() throws LostException, InterruptedException {
-    await(begun, count, "watches have begun");
+  void awaitBegun() throws LostException, InterruptedException {
+    await(begun, count, "watches were created");
   }
 
   /**
@@ -119,7 +117,7 @@ public final class Watchers implements AutoCloseable {
    * @return the time from when each put was due to its event at each watch, in nanoseconds
    * @throws LostException if a put fails, or events are missing
    */
-  public Histogram measure(Driver writer, int rate, Duration window)
+  Histogram measure(Driver writer, int rate, Duration window)
       throws LostException, InterruptedException {
     events.take();
     long expected = events.successes();
@@ -127,20 +125,17 @@ public final class Watchers implements AutoCloseable {
     Schedule schedule = new Schedule(System.nanoTime(), rate);
     long number = Math.max(1, window.toMillis() * rate / 1_000);
     for (int i = 0; i < number; i++) {
-      long due = schedule.at(i);
-      for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
-        LockSupport.parkNanos(wait);
-      }
+      long due = schedule.await(i, () -> false);
       writer.send(put(i % KEYS, due), new Counting(puts));
       expected += count;
     }
     await(puts, number, "puts were answered");
-    await(events, expected, "events have arrived");
+    await(events, expected, "events arrived");
     return events.take();
   }
 
   private KeyAccess put(int key, long due) {
-    byte[] value = Arrays.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(due).array(), VALUE_BYTES);
+    byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(due).array();
     return new KeyAccess(
         OperationKind.PUT, (prefix + key).getBytes(StandardCharsets.US_ASCII), null, value);
   }
@@ -171,7 +166,7 @@ public final class Watchers implements AutoCloseable {
             "only %,d of %,d %s within %d s"
                 .formatted(outcomes.successes(), expected, what, TIMEOUT.toSeconds()));
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 

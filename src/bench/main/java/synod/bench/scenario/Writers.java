@@ -3,13 +3,14 @@ package synod.bench.scenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import synod.bench.load.Driver;
+import synod.bench.load.Generator;
 import synod.bench.load.KeyAccess;
 import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
-import synod.bench.load.Timers;
 import synod.bench.load.Workload;
 
 /**
@@ -17,13 +18,13 @@ import synod.bench.load.Workload;
  * the next write; a late response still counts as a success.
  */
 final class Writers {
-  private static final long LOOK_MILLIS = 20;
-  private static final long RETRY_MILLIS = 10;
+  /** Runs the next check for timeouts after 20 ms, on the JDK's timer thread. */
+  private static final Executor AFTER_POLL_DELAY =
+      CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final List<Writer> writers = new ArrayList<>();
   private final Gaps gaps;
   private final long timeoutNanos;
-  private final ScheduledExecutorService timer = Timers.create("bench-writers");
   private volatile boolean stopped;
 
   /** Starts one writer for each list element; drivers may occur several times. */
@@ -34,21 +35,26 @@ final class Writers {
       writers.add(new Writer(i, drivers.get(i), workload.draw(Mix.of(OperationKind.PUT))));
     }
     writers.forEach(Writer::next);
-    timer.scheduleWithFixedDelay(
-        () -> writers.forEach(Writer::look), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    checkTimeouts();
+  }
+
+  private void checkTimeouts() {
+    if (!stopped) {
+      writers.forEach(Writer::checkTimeout);
+      AFTER_POLL_DELAY.execute(this::checkTimeouts);
+    }
   }
 
   /** Starts no more writes. */
   void stop() {
     stopped = true;
-    timer.shutdownNow();
   }
 
   private final class Writer {
     private final int number;
     private final Driver driver;
     private final Workload.Source source;
-    private Write current;
+    private volatile Write current;
 
     private Writer(int number, Driver driver, Workload.Source source) {
       this.number = number;
@@ -69,16 +75,8 @@ final class Writers {
       driver.send(operation, write);
     }
 
-    private synchronized boolean isCurrent(Write write) {
-      return current == write;
-    }
-
-    private void look() {
-      boolean late;
-      synchronized (this) {
-        late = System.nanoTime() - current.startNanos > timeoutNanos;
-      }
-      if (late) {
+    private void checkTimeout() {
+      if (System.nanoTime() - current.startNanos > timeoutNanos) {
         next();
       }
     }
@@ -89,15 +87,15 @@ final class Writers {
       @Override
       public void succeeded() {
         gaps.succeeded(number, System.nanoTime());
-        if (isCurrent(this)) {
+        if (current == this) {
           next();
         }
       }
 
       @Override
       public void failed(String why) {
-        if (!stopped && isCurrent(this)) {
-          timer.schedule(Writer.this::next, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        if (current == this) {
+          Generator.AFTER_RETRY_DELAY.execute(Writer.this::next);
         }
       }
     }

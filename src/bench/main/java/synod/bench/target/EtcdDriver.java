@@ -1,7 +1,8 @@
 package synod.bench.target;
 
+import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -37,15 +38,9 @@ public final class EtcdDriver implements Driver {
 
   @Override
   public void send(KeyAccess operation, Reply reply) {
-    ByteString key = UnsafeByteOperations.unsafeWrap(operation.key());
+    ByteString key = unsafeWrap(operation.key());
     switch (operation.kind()) {
-      case PUT ->
-          stub.put(
-              PutRequest.newBuilder()
-                  .setKey(key)
-                  .setValue(UnsafeByteOperations.unsafeWrap(operation.value()))
-                  .build(),
-              observer(reply));
+      case PUT -> stub.put(put(operation.key(), operation.value()), observer(reply));
       case GET ->
           stub.range(
               RangeRequest.newBuilder().setKey(key).setSerializable(stale).build(),
@@ -57,7 +52,7 @@ public final class EtcdDriver implements Driver {
   }
 
   private static TxnRequest transaction(KeyAccess operation) {
-    ByteString key = UnsafeByteOperations.unsafeWrap(operation.key());
+    ByteString key = unsafeWrap(operation.key());
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()
@@ -65,18 +60,14 @@ public final class EtcdDriver implements Driver {
                 .setTarget(Compare.CompareTarget.VERSION)
                 .setResult(Compare.CompareResult.GREATER)
                 .setVersion(0))
-        .addSuccess(put(operation.key(), operation.value()))
-        .addSuccess(put(operation.other(), operation.value()))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.key(), operation.value())))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.other(), operation.value())))
         .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
         .build();
   }
 
-  private static RequestOp.Builder put(byte[] key, byte[] value) {
-    return RequestOp.newBuilder()
-        .setRequestPut(
-            PutRequest.newBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(key))
-                .setValue(UnsafeByteOperations.unsafeWrap(value)));
+  private static PutRequest put(byte[] key, byte[] value) {
+    return PutRequest.newBuilder().setKey(unsafeWrap(key)).setValue(unsafeWrap(value)).build();
   }
 
   private static <T> StreamObserver<T> observer(Reply reply) {

@@ -45,7 +45,7 @@ final class HttpConnection {
   private int status;
   private boolean reusable;
 
-  /** End of the response's head; 0 until it has been received. */
+  /** End of the response's headers; 0 until they have been received. */
   private int headEnd;
 
   private int answerEnd;
@@ -146,7 +146,7 @@ final class HttpConnection {
       throw new IOException("the node closed the connection");
     }
     if (reply == null) {
-      throw new IOException("an unexpected answer");
+      throw new IOException("an unexpected response");
     }
     if (headEnd == 0) {
       readHead();
@@ -156,29 +156,29 @@ final class HttpConnection {
 
   private void readHead() throws IOException {
     byte[] bytes = received.array();
-    int end = indexOf(END, bytes, 0, received.position());
+    int end = indexOf(END, bytes, received.position());
     if (end < 0) {
       if (!received.hasRemaining()) {
-        throw new IOException("an answer with a head of more than " + HEAD_BYTES + " bytes");
+        throw new IOException("response headers longer than " + HEAD_BYTES + " bytes");
       }
       return;
     }
     headEnd = end + END.length;
     status = number(bytes, "HTTP/1.1 ".length());
-    int length = indexOf(LENGTH, bytes, 0, end);
+    int length = indexOf(LENGTH, bytes, end);
     if (length < 0 && status != 204 && status != 304) {
-      throw new IOException("an answer without Content-Length");
+      throw new IOException("a response without Content-Length");
     }
     answerEnd = headEnd + (length < 0 ? 0 : number(bytes, length + LENGTH.length));
-    reusable = indexOf(CLOSE, bytes, 0, end) < 0;
+    reusable = indexOf(CLOSE, bytes, end) < 0;
     if (answerEnd > received.capacity()) {
       received = ByteBuffer.wrap(Arrays.copyOf(bytes, answerEnd)).position(received.position());
     }
   }
 
   /** Index of a lower-case text, ignoring the case of the bytes; -1 if it isn't there. */
-  private static int indexOf(byte[] text, byte[] bytes, int from, int to) {
-    for (int i = from; i <= to - text.length; i++) {
+  private static int indexOf(byte[] text, byte[] bytes, int to) {
+    for (int i = 0; i <= to - text.length; i++) {
       int same = 0;
       while (same < text.length && lower(bytes[i + same]) == text[same]) {
         same++;

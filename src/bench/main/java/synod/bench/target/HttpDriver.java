@@ -50,7 +50,7 @@ public final class HttpDriver implements Driver {
     thread.start();
   }
 
-  /** Opens as many connections as the load can use, so that an earlier load has no effect. */
+  /** Closes the connections that the next load can't use, so that an earlier load has no effect. */
   @Override
   public void prepare(int outstanding) {
     enqueue(

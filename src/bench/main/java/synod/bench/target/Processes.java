@@ -1,69 +1,84 @@
 package synod.bench.target;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import synod.cli.io.CommandFailedException;
 
 /**
- * Reads the resource use of processes from Linux's {@code /proc}. Results are empty on other
- * systems, and when a process has exited.
+ * Reads the resource use of processes. Results are NaN if there are no processes, if they have
+ * exited, or if the system doesn't report the value; memory sizes need Linux's {@code /proc}.
  */
 public final class Processes {
-  /** The unit of times in {@code /proc}: a hundredth of a second on every architecture. */
-  private static final long TICK_NANOS = 10_000_000;
-
-  private static final int USER_TICKS = 11;
-  private static final int SYSTEM_TICKS = 12;
+  /** The last line of a histogram of live objects, with their number and bytes. */
+  private static final Pattern TOTAL = Pattern.compile("^Total +\\d+ +(\\d+)", Pattern.MULTILINE);
 
   private Processes() {}
 
-  /** Total processor time of these processes, in nanoseconds. */
-  public static OptionalLong cpuNanos(List<Long> pids) {
-    long sum = 0;
-    for (long pid : pids) {
-      try {
-        String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-        // The command name may contain spaces; the fields start after it.
-        String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ");
-        sum +=
-            (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
-                * TICK_NANOS;
-      } catch (IOException e) {
-        return OptionalLong.empty();
-      }
-    }
-    return pids.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sum);
+  /** Total CPU time of these processes, in nanoseconds; NaN if any of them has exited. */
+  public static double cpuNanos(List<Long> pids) {
+    return pids.stream()
+        .map(pid -> ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration()))
+        .mapToDouble(time -> time.map(Duration::toNanos).map(Long::doubleValue).orElse(Double.NaN))
+        .reduce(Double::sum)
+        .orElse(Double.NaN);
   }
 
   /** Current resident memory of the largest of these processes, in bytes. */
-  public static OptionalLong residentBytes(List<Long> pids) {
-    return largest(pids, "VmRSS:");
+  public static double residentBytes(List<Long> pids) {
+    return largest(pids, "VmRSS");
   }
 
   /** Peak resident memory of the largest of these processes, in bytes. */
-  public static OptionalLong peakResidentBytes(List<Long> pids) {
-    return largest(pids, "VmHWM:");
+  public static double peakResidentBytes(List<Long> pids) {
+    return largest(pids, "VmHWM");
   }
 
-  private static OptionalLong largest(List<Long> pids, String field) {
+  private static double largest(List<Long> pids, String name) {
     return pids.stream()
-        .map(pid -> kilobytes(Path.of("/proc", Long.toString(pid), "status"), field))
-        .flatMapToLong(OptionalLong::stream)
-        .map(kilobytes -> kilobytes << 10)
-        .max();
+        .flatMap(pid -> bytes(pid + "/status", name).stream())
+        .mapToDouble(Long::doubleValue)
+        .max()
+        .orElse(Double.NaN);
   }
 
-  /** The number after a field's name at the start of a line. */
-  static OptionalLong kilobytes(Path file, String field) {
+  /** Reads a field that is given in kilobytes, and converts it to bytes. */
+  static Optional<Long> bytes(String file, String name) {
+    return field(file, name).map(value -> Long.parseLong(value.replaceAll("\\D", "")) << 10);
+  }
+
+  /** Reads the value of the first line {@code name: value} of a file in {@code /proc}. */
+  static Optional<String> field(String file, String name) {
     try {
-      return Files.readAllLines(file).stream()
-          .filter(line -> line.startsWith(field))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+      return Files.readAllLines(Path.of("/proc", file)).stream()
+          .filter(line -> line.startsWith(name))
+          .map(line -> line.substring(line.indexOf(':') + 1).strip())
           .findFirst();
     } catch (IOException e) {
-      return OptionalLong.empty();
+      return Optional.empty();
+    }
+  }
+
+  /** Requests a class histogram from a JVM, which collects garbage before it counts. */
+  static long liveJavaHeapBytes(long pid) {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    List<String> command = List.of(jcmd.toString(), Long.toString(pid), "GC.class_histogram");
+    try {
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      String counted = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      Matcher total = TOTAL.matcher(counted);
+      if (!total.find()) {
+        throw new CommandFailedException(String.join(" ", command) + " failed: " + counted.strip());
+      }
+      return Long.parseLong(total.group(1));
+    } catch (IOException e) {
+      throw new CommandFailedException("a JDK is needed: " + e.getMessage(), e);
     }
   }
 }

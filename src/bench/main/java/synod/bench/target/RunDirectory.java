@@ -5,13 +5,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.storage.file.DurableFiles;
 
 /**
  * A directory for the servers of one run. Guarantees cleanup: however the run ends (normally, by a
@@ -19,13 +18,14 @@ import synod.cli.io.CommandFailedException;
  */
 public final class RunDirectory {
   private static final int INTERRUPTED = 130;
-  private static final long GOING_SECONDS = 10;
+  private static final long STOP_TIMEOUT_SECONDS = 10;
 
   private final Path directory;
   private final PrintWriter err;
   private final List<Servers> held = new ArrayList<>();
-  private final CountDownLatch gone = new CountDownLatch(1);
+  private final CountDownLatch workEnded = new CountDownLatch(1);
   private volatile boolean interrupted;
+  private int clusters;
 
   private RunDirectory(Path directory, PrintWriter err) {
     this.directory = directory;
@@ -46,7 +46,7 @@ public final class RunDirectory {
               : Files.createTempDirectory(parent, "synod-bench-");
       return new RunDirectory(directory.toAbsolutePath(), err);
     } catch (IOException e) {
-      throw new CommandFailedException("no directory can be made for the servers: " + e, e);
+      throw new CommandFailedException("can't create a directory for the servers: " + e, e);
     }
   }
 
@@ -54,10 +54,28 @@ public final class RunDirectory {
     return directory;
   }
 
+  /** Returns a new path for the files of a cluster. */
+  public Path next() {
+    return directory.resolve("cluster" + ++clusters);
+  }
+
   /** Registers servers to be closed at the end. */
   public synchronized <T extends Servers> T hold(T servers) {
     held.add(servers);
     return servers;
+  }
+
+  /**
+   * Prepares and registers a Synod cluster with the default settings; starts nothing.
+   *
+   * @param clusterFile a running cluster to use for this build instead of a new one; may be null
+   * @param build the synod.jar of another build; null for this build
+   */
+  public SynodServers synod(Path clusterFile, int nodes, Path build) {
+    return hold(
+        clusterFile != null && build == null
+            ? SynodServers.running(clusterFile)
+            : LocalSynodServers.create(next(), nodes, "", build));
   }
 
   /**
@@ -79,7 +97,7 @@ public final class RunDirectory {
       }
       throw e;
     } finally {
-      gone.countDown();
+      workEnded.countDown();
       if (unhook(hook)) {
         end();
       }
@@ -90,7 +108,7 @@ public final class RunDirectory {
     interrupted = true;
     worker.interrupt();
     try {
-      gone.await(GOING_SECONDS, TimeUnit.SECONDS);
+      workEnded.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       onInterrupt.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -108,33 +126,24 @@ public final class RunDirectory {
   }
 
   private synchronized void end() {
-    for (Servers servers : held) {
-      try {
-        servers.close();
-      } catch (CommandFailedException e) {
-        complain(e.getMessage());
-      }
-    }
-    try {
-      deleteTree(directory);
-    } catch (CommandFailedException e) {
-      complain(e.getMessage());
-    }
+    held.forEach(servers -> reportFailure(servers::close));
+    reportFailure(() -> deleteTree(directory));
   }
 
-  /** Deletes a directory recursively. */
-  public static void deleteTree(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+  static void deleteTree(Path directory) {
+    try {
+      DurableFiles.deleteTree(directory);
     } catch (IOException e) {
       throw new CommandFailedException("could not completely delete " + directory + ": " + e, e);
     }
   }
 
-  private void complain(String what) {
-    err.println("synod: " + what);
-    err.flush();
+  private void reportFailure(Runnable cleanup) {
+    try {
+      cleanup.run();
+    } catch (CommandFailedException e) {
+      err.println("synod: " + e.getMessage());
+      err.flush();
+    }
   }
 }

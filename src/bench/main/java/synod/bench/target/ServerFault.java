@@ -1,38 +1,37 @@
 package synod.bench.target;
 
-import java.util.List;
-import java.util.function.Consumer;
-import synod.bench.load.Driver;
+import java.io.IOException;
+import java.util.Map;
+import synod.bench.target.Servers.Member;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
 
-/** A fault that removes a cluster's leader. Not thread-safe. */
-public interface ServerFault extends AutoCloseable {
-  /** The name of the store. */
-  String target();
+/**
+ * A fault that affects one member of a running cluster, by default the leader. All methods throw a
+ * {@link CommandFailedException} with the reason if they fail.
+ */
+public interface ServerFault {
+  /** Stops the leader's proposer through the chaos API; the rest of its node keeps running. */
+  ServerFault CHAOS =
+      victim -> {
+        Map<String, String> kill = Map.of("role", "proposer", "downtime", "4s");
+        try {
+          Servers.HTTP.ask(Http.request("POST", victim.url() + "/v1/chaos/kill", kill)).requireOk();
+        } catch (IOException e) {
+          throw new CommandFailedException("the chaos request failed: " + e.getMessage(), e);
+        }
+      };
 
-  /** The kind of fault, in one word. */
-  String how();
+  /** Called once before the first trial. */
+  default void prepare() {}
 
-  /** The store's version; may be empty. */
-  String version();
+  /** Selects the member that the next fault affects. */
+  default Member pick(Servers servers) {
+    return servers.leader();
+  }
 
-  /**
-   * Starts the cluster and connects to it.
-   *
-   * @param progress receives progress messages
-   * @throws synod.cli.io.CommandFailedException with the reason for a failure
-   */
-  void prepare(Consumer<String> progress);
+  void strike(Member victim);
 
-  /** Selects the current leader as the target, and returns clients of the other nodes. */
-  List<Driver> aim();
-
-  /** Fails the selected leader. */
-  void strike();
-
-  /** Repairs the fault, and waits until the cluster is healthy. */
-  void repair(Consumer<String> progress);
-
-  /** Closes the clients and stops the servers. */
-  @Override
-  void close();
+  /** Reverts the fault. The caller restarts killed processes afterwards. */
+  default void undo(Member victim) {}
 }

@@ -1,67 +1,104 @@
 package synod.bench.target;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import synod.bench.load.Driver;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
 
 /**
  * A cluster to be measured. Closing it stops only the processes that it started; any thread may
- * close it at any time.
+ * close it at any time. Methods that fail throw a {@link CommandFailedException} with the reason.
  */
 public interface Servers extends AutoCloseable {
+  /** The client for requests that are not part of the load. */
+  Http HTTP = new Http(Duration.ofSeconds(3));
+
   /**
-   * Totals over all servers; empty if a server doesn't report a value.
+   * Totals over all servers; NaN if a server doesn't report a value.
    *
    * @param flushes number of log syncs to disk
    * @param elections number of leader elections
    */
-  record Counters(OptionalLong flushes, OptionalLong elections) {
-    static final Counters UNKNOWN = new Counters(OptionalLong.empty(), OptionalLong.empty());
+  record Counters(double flushes, double elections) {
+    static final Counters UNKNOWN = new Counters(Double.NaN, Double.NaN);
   }
 
   /**
-   * A server for etcd clients.
+   * One server of the cluster.
    *
-   * @param address its gRPC address
+   * @param url the base URL of its HTTP API
+   * @param grpc its address for etcd clients
+   * @param pid its process id; empty if it isn't running or this program didn't start it
    */
-  record Member(InetSocketAddress address, OptionalLong pid) {}
+  record Member(String name, String url, InetSocketAddress grpc, OptionalLong pid) {
+    /**
+     * @throws IOException if the server doesn't answer, or answers with an error
+     */
+    public JsonNode get(String path) throws IOException {
+      return HTTP.get(url + path).requireOk().json();
+    }
+
+    public ServerMetrics metrics() throws IOException {
+      return new ServerMetrics(HTTP.get(url + "/metrics").requireOk().text());
+    }
+  }
 
   /**
-   * Starts the cluster, unless it is running already, and waits until all nodes are available.
+   * Starts all members that aren't running, and waits until all members are available.
    *
    * @param progress receives progress messages, one line each
-   * @throws synod.cli.io.CommandFailedException with the reason for a failure
    */
   void start(Consumer<String> progress);
 
-  /**
-   * The leader's endpoint for etcd clients.
-   *
-   * @throws synod.cli.io.CommandFailedException if there is no leader
-   */
-  Member leading();
+  /** Like {@link #start}, but waits until the cluster has fully recovered from a fault. */
+  default void recover(Consumer<String> progress) {
+    start(progress);
+  }
 
-  /**
-   * Collects a server's garbage.
-   *
-   * @return the bytes of heap that are then in use
-   * @throws synod.cli.io.CommandFailedException if that fails
-   */
-  long liveHeapBytes(Member server);
+  List<Member> members();
 
-  /** The name and version of the store. */
+  Member leader();
+
+  /** Connects the store's own client to only this member. */
+  Driver connect(Member member);
+
+  /** Collects a member's garbage, and returns the bytes of heap that are then in use. */
+  long liveHeapBytes(Member member);
+
+  /** The name and version of the store; the version may be missing before {@link #start}. */
   String version();
-
-  /** Process ids of the running servers; empty if this program didn't start them. */
-  List<Long> pids();
 
   /** The counters since the servers' start. */
   Counters counters();
 
-  /** Describes an obvious problem, such as an exited process; empty if there is none. */
-  Optional<String> problem();
+  /** Process ids of the running members; empty if this program didn't start them. */
+  default List<Long> pids() {
+    return members().stream().flatMap(member -> member.pid().stream().boxed()).toList();
+  }
+
+  /** Names the members whose process has exited; empty if there are none. */
+  default Optional<String> problem() {
+    List<String> gone =
+        members().stream().filter(member -> member.pid().isEmpty()).map(Member::name).toList();
+    return gone.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the process of " + String.join(", ", gone) + " has ended");
+  }
+
+  /** Fails if there is a {@link #problem}. */
+  default void requireRunning() {
+    Optional<String> problem = problem();
+    if (problem.isPresent()) {
+      throw new CommandFailedException(problem.get());
+    }
+  }
 
   @Override
   void close();

@@ -12,24 +12,24 @@ import synod.client.config.ClientSettings;
 import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.node.config.NodeConfig;
-import synod.paxos.Role;
 
 /** Driver that uses the Java client like any application. */
 public final class SynodDriver implements Driver {
   private final SynodClient client;
   private final ReadOptions reads;
 
+  /** Connects a client with linearizable reads and up to 4,096 operations in flight. */
+  public SynodDriver(List<NodeConfig.Node> nodes) {
+    this(nodes, 4_096, false);
+  }
+
   /**
-   * @param nodes the nodes to use
+   * @param nodes the gateways to use
    * @param outstandingMax the maximum number of operations in flight
    */
   public SynodDriver(List<NodeConfig.Node> nodes, int outstandingMax, boolean stale) {
     ClientSettings.Builder settings = ClientSettings.builder();
-    for (NodeConfig.Node node : nodes) {
-      if (node.roles().contains(Role.GATEWAY)) {
-        settings.node(node.name(), node.host(), node.httpPort());
-      }
-    }
+    nodes.forEach(node -> settings.node(node.name(), node.host(), node.httpPort()));
     if (outstandingMax > settings.build().outstandingMax()) {
       settings.outstandingMax(outstandingMax);
     }

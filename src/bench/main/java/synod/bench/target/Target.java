@@ -31,13 +31,16 @@ public final class Target implements AutoCloseable {
   }
 
   /**
-   * Returns the first {@code count} clients, creating missing ones. Each has its own connections.
+   * Returns the first {@code count} clients, creating missing clients. Each has its own connections
+   * and is prepared for its share of the operations in flight.
    */
-  public List<Driver> clients(int count) {
+  public List<Driver> clients(int count, int outstanding) {
     while (clients.size() < count) {
       clients.add(connecting.apply(clients.size()));
     }
-    return List.copyOf(clients.subList(0, count));
+    List<Driver> first = List.copyOf(clients.subList(0, count));
+    first.forEach(client -> client.prepare((outstanding + count - 1) / count));
+    return first;
   }
 
   /** Closes the clients, not the servers. */

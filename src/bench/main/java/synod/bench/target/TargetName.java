@@ -29,8 +29,8 @@ public record TargetName(String client, Path build) {
         throw new IllegalArgumentException(
             "unknown target \""
                 + name
-                + "\": there are synod, http, grpc, etcd, and other builds as FILE.jar,"
-                + " http:FILE.jar and grpc:FILE.jar");
+                + "\": expected synod, http, grpc, etcd, or another build as FILE.jar,"
+                + " http:FILE.jar or grpc:FILE.jar");
       }
       return new TargetName(name, null);
     }
@@ -38,11 +38,10 @@ public record TargetName(String client, Path build) {
     Path build =
         Path.of(client.equals(SYNOD) ? name : name.substring(client.length() + 1)).toAbsolutePath();
     if (!Files.isReadable(build)) {
-      throw new IllegalArgumentException("the target " + name + " is no file");
+      throw new IllegalArgumentException("the target " + name + " is not a readable file");
     }
-    if (client.equals(GRPC) && !SynodServers.hasEtcdPort(build)) {
-      throw new IllegalArgumentException(
-          "the target " + name + " is a build without an interface for clients of etcd");
+    if (client.equals(GRPC) && !LocalSynodServers.hasEtcdPort(build)) {
+      throw new IllegalArgumentException("the target " + name + " is a build without etcd's API");
     }
     return new TargetName(client, build);
   }
@@ -50,24 +49,5 @@ public record TargetName(String client, Path build) {
   /** Whether the client uses etcd's gRPC API. */
   public boolean usesGrpc() {
     return client.equals(GRPC) || client.equals(ETCD);
-  }
-
-  /**
-   * Prepares this target's cluster without starting it.
-   *
-   * @param directory the directory to create
-   * @param etcd the etcd program; null for the installed one
-   */
-  public Servers servers(Path directory, int nodes, Path etcd) {
-    return client.equals(ETCD)
-        ? EtcdServers.create(directory, nodes, etcd)
-        : synod(directory, nodes);
-  }
-
-  /** Like {@link #servers}, for a Synod target. */
-  public SynodServers synod(Path directory, int nodes) {
-    return build == null
-        ? SynodServers.create(directory, nodes)
-        : SynodServers.createOf(build, directory, nodes);
   }
 }

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,19 +13,12 @@ import org.junit.jupiter.api.Timeout;
 class GeneratorTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final Workload workload =
-      new Workload(new KeyGenerator(100, 16), 10, Distribution.uniform(100), 1);
+  private final Workload workload = Workload.uniform(100, 16, 10);
   private final HeldDriver driver = new HeldDriver();
   private final OutcomeCounts outcomes = new OutcomeCounts();
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-
-  @AfterEach
-  void end() {
-    timer.shutdownNow();
-  }
 
   private ClosedLoop closed(Workload.Source... sources) {
-    return new ClosedLoop(List.of(driver), sources, outcomes, timer);
+    return new ClosedLoop(List.of(driver), List.of(sources), outcomes);
   }
 
   private Workload.Source puts() {

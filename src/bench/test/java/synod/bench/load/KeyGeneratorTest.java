@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KeyGeneratorTest {
   @ParameterizedTest
   @CsvSource({"16, 1", "256, 2", "4096, 3", "20000, 7", "20000, 16", "2000, 40"})
-  void keysAreDifferentAndOfTheLengthAskedFor(int count, int bytes) {
+  void keysAreDistinctAndHaveTheRequestedLength(int count, int bytes) {
     KeyGenerator keys = new KeyGenerator(count, bytes);
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < count; i++) {
@@ -26,7 +26,7 @@ class KeyGeneratorTest {
   }
 
   @Test
-  void moreKeysThanThereCanBeAreRefused() {
+  void tooManyKeysForTheLengthAreRejected() {
     assertThatThrownBy(() -> new KeyGenerator(17, 1))
         .hasMessageContaining("only 16 keys of 1 bytes");
   }

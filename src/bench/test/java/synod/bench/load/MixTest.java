@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MixTest {
   @Test
-  void kindsComeInTheirRatio() {
+  void operationsArePickedInProportionToTheirWeights() {
     Mix mix = Mix.parse("get:3,put:1,delete:0");
     SplittableRandom random = new SplittableRandom(1);
     int gets = 0;

@@ -14,7 +14,7 @@ class ZipfTest {
 
   @ParameterizedTest
   @CsvSource({"10, 0.99", "10, 1.0", "1000, 0.99", "1000, 0.5", "3, 2.5", "1, 1.0"})
-  void eachNumberIsDrawnAsOftenAsItsRankDemands(int elements, double exponent) {
+  void frequenciesFollowTheZipfDistribution(int elements, double exponent) {
     Zipf zipf = new Zipf(elements, exponent);
     SplittableRandom random = new SplittableRandom(7);
     int[] counts = new int[elements];

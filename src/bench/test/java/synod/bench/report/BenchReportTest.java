@@ -5,29 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 import synod.bench.load.Size;
-import synod.bench.target.Machine;
 
 class BenchReportTest {
-  private static final Load PUT_1 = Load.closed("put", Mix.of(OperationKind.PUT), 1);
-  private static final Load PUT_64 = Load.closed("put", Mix.of(OperationKind.PUT), 64);
-  private static final Load PACED = Load.open("a<b", Mix.of(OperationKind.GET), 100, 2_000);
+  private static final Load PUT_1 = Load.puts(1, 0);
+  private static final Load PUT_64 = Load.puts(64, 0);
+  private static final Load PACED = Load.of("a<b", Mix.of(OperationKind.GET), 100, 2_000);
 
   @TempDir private Path directory;
-  private final Results results = new Results();
+  private final List<Measurement> results = new ArrayList<>();
 
   private void add(String target, Load load, int round, double rate, double p50) {
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
@@ -52,19 +48,14 @@ class BenchReportTest {
   }
 
   private BenchReport report(String base) {
-    Machine machine =
-        new Machine("a processor", 2, OptionalLong.of(8L << 30), "Linux 6", "JVM 17", "ext4", 112);
-    return new BenchReport(
-        results,
-        new BenchReport.Setting(
-            machine, List.of("synod 1", "etcd 3"), "description", Map.of("keys", 5)),
-        base);
+    BenchReport report = new BenchReport(Reports.SETTING, base);
+    report.addVersion("synod 1");
+    results.forEach(report::add);
+    return report;
   }
 
   private List<String> printed(String base) {
-    StringWriter out = new StringWriter();
-    report(base).print(new PrintWriter(out));
-    return out.toString().lines().toList();
+    return Reports.printed(report(base));
   }
 
   @Test
@@ -107,19 +98,21 @@ class BenchReportTest {
   void ratiosAreTakenRoundByRound() {
     threeRounds();
 
-    Results.Spread ratio = results.ratio("synod", "etcd", PUT_64, Figure.RATE);
+    BenchReport report = report("etcd");
+    Spread ratio = report.ratio(report.series("synod", PUT_64), Figure.RATE);
 
-    assertThat(ratio).isEqualTo(new Results.Spread(5, 2, 6));
-    assertThat(results.ratio("synod", "etcd", PUT_64, Figure.P50).median()).isEqualTo(0.5);
-    assertThat(results.ratio("synod", "etcd", PUT_1, Figure.RATE).median()).isNaN();
+    assertThat(ratio).isEqualTo(new Spread(5, 2, 6));
+    assertThat(report.ratio(report.series("synod", PUT_64), Figure.P50).median()).isEqualTo(0.5);
+    assertThat(report.ratio(report.series("synod", PUT_1), Figure.RATE).median()).isNaN();
     assertThat(printed("etcd"))
         .anyMatch(line -> line.matches("put 64 +synod +5\\.00x \\(2\\.00 to 6\\.00\\) .*"));
   }
 
   @Test
   void theMedianOfAnEvenCountIsTheMeanOfTheMiddleValues() {
-    assertThat(Results.Spread.of(4, 1, Double.NaN, 2, 10).median()).isCloseTo(3, within(1e-9));
-    assertThat(Results.Spread.of().median()).isNaN();
+    assertThat(Spread.of(List.of(4.0, 1.0, Double.NaN, 2.0, 10.0), Double::doubleValue).median())
+        .isCloseTo(3, within(1e-9));
+    assertThat(Spread.of(List.of(), Double::doubleValue).median()).isNaN();
   }
 
   @Test
@@ -127,9 +120,8 @@ class BenchReportTest {
     threeRounds();
     add("synod", PACED, 1, 2_000, 80);
     add("synod", PUT_64.by(16), 1, 2_000, 80);
-    report("etcd").writeJson(directory.resolve("r.json"));
 
-    JsonNode json = new ObjectMapper().readTree(directory.resolve("r.json").toFile());
+    JsonNode json = Reports.json(report("etcd"), directory);
     assertThat(json.path("machine").path("syncMicros").asDouble()).isEqualTo(112);
     assertThat(json.path("partial").asBoolean()).isFalse();
     assertThat(json.path("rounds")).hasSize(9);
@@ -146,20 +138,22 @@ class BenchReportTest {
   }
 
   @Test
-  void aPartialRunSaysSo() {
+  void aPartialRunSaysSo() throws Exception {
     threeRounds();
-    results.markIncomplete("in round 2: etcd did nothing");
+    BenchReport report = report("etcd");
+    report.markIncomplete("in round 2: etcd did nothing");
 
-    assertThat(printed("etcd")).contains("PARTIAL: in round 2: etcd did nothing");
-    assertThat(report(null).toMap()).containsEntry("partial", true);
+    assertThat(Reports.printed(report)).contains("PARTIAL: in round 2: etcd did nothing");
+    assertThat(Reports.json(report, directory).path("partial").asBoolean()).isTrue();
   }
 
   @Test
   void aRunWithoutAnyResultIsReportedToo() throws Exception {
-    results.markIncomplete("interrupted");
+    BenchReport report = report("etcd");
+    report.markIncomplete("interrupted");
 
-    assertThat(printed("etcd")).contains("PARTIAL: interrupted");
-    assertThat(Drawing.of(report(null), directory).svg()).contains("<svg");
+    assertThat(Reports.printed(report)).contains("PARTIAL: interrupted");
+    assertThat(Drawing.of(report, directory).svg()).contains("<svg");
   }
 
   @Test
@@ -171,8 +165,7 @@ class BenchReportTest {
     }
 
     assertThat(printed(null)).anyMatch(line -> line.startsWith("put 64, 5 nodes  synod"));
-    report(null).writeJson(directory.resolve("r.json"));
-    JsonNode json = new ObjectMapper().readTree(directory.resolve("r.json").toFile());
+    JsonNode json = Reports.json(report(null), directory);
     assertThat(json.path("medians").findValuesAsText("nodes")).containsExactly("3", "3", "5", "5");
     Drawing drawing = Drawing.of(report(null), directory);
     assertThat(drawing.texts()).contains("3", "5", "nodes", "synod put 1", "synod put 64");
@@ -180,7 +173,7 @@ class BenchReportTest {
   }
 
   @Test
-  void onlyOneSizeMayVaryAndNoneTwice() {
+  void onlyOneQuantityMayVaryAndNoValueMayRepeat() {
     assertThat(Size.of(List.of(3), List.of(10), List.of(100)))
         .containsExactly(new Size(3, 10, 100, null));
     assertThatThrownBy(() -> Size.of(List.of(3, 5), List.of(1, 2), List.of(100)))

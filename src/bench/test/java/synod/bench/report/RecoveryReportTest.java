@@ -2,27 +2,13 @@ package synod.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import synod.bench.target.Machine;
 
 class RecoveryReportTest {
-  @TempDir private static Path directory;
-  private RecoveryReport report;
-
-  @BeforeEach
-  void create() {
-    report = new RecoveryReport(Machine.look(directory), "3 nodes");
-  }
+  private final RecoveryReport report = new RecoveryReport(Reports.SETTING);
 
   private String printed() {
-    StringWriter out = new StringWriter();
-    report.print(new PrintWriter(out));
-    return out.toString();
+    return String.join("\n", Reports.printed(report));
   }
 
   @Test

@@ -4,29 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.bench.target.Machine;
 
-public class SoakReportTest {
+class SoakReportTest {
   @TempDir private Path directory;
-  private final SoakReport report = report();
-
-  public static SoakReport report() {
-    return new SoakReport(
-        new BenchReport.Setting(
-            new Machine("a processor", 2, OptionalLong.empty(), "Linux 6", "JVM 17", "ext4", 112),
-            List.of("synod 1"),
-            "description",
-            Map.of("keys", 5)));
-  }
+  private final SoakReport report = new SoakReport(Reports.SETTING);
 
   /** Ten samples, one each minute; the log grows by 10 % of its first size a minute. */
   private void tenMinutes() {
@@ -41,13 +27,11 @@ public class SoakReportTest {
                   "n2",
                   minute == 5 ? Map.of() : Map.of(Figure.DISK, 60.0, Figure.SNAPSHOTS, 7.0))));
     }
-    report.elections(OptionalLong.of(1), OptionalLong.of(3));
+    report.elections(2);
   }
 
   private List<String> printed() {
-    StringWriter out = new StringWriter();
-    report.print(new PrintWriter(out));
-    return out.toString().lines().toList();
+    return Reports.printed(report);
   }
 
   @Test
@@ -74,19 +58,19 @@ public class SoakReportTest {
   @Test
   void theJsonHasEverySample() throws Exception {
     tenMinutes();
-    report.writeJson(directory.resolve("r.json"));
 
-    JsonNode json = new ObjectMapper().readTree(directory.resolve("r.json").toFile());
+    JsonNode json = Reports.json(report, directory);
     assertThat(json.path("partial").asBoolean()).isTrue();
     assertThat(json.path("elections").asInt()).isEqualTo(2);
     assertThat(json.path("samples")).hasSize(10);
+    assertThat(json.at("/samples/9/perSecond").asInt()).isEqualTo(1_000);
     assertThat(json.at("/samples/9/nodes/n1/logSlots").asInt()).isEqualTo(190);
     assertThat(json.path("figures").findValuesAsText("figure"))
         .containsExactly("perSecond", "diskMiB", "diskMiB", "logSlots");
   }
 
   @Test
-  void thePlotHasAPanelForEachFigureThatIsKnownAndGapsWhereItIsNot() throws Exception {
+  void thePlotHasAPanelForEachKnownFigureAndGapsForMissingSamples() throws Exception {
     tenMinutes();
 
     Drawing drawing = Drawing.of(report, directory);
@@ -103,7 +87,7 @@ public class SoakReportTest {
     report.markIncomplete("interrupted");
 
     assertThat(printed()).contains("PARTIAL: interrupted");
-    assertThat(report.toMap()).containsEntry("partial", true);
+    assertThat(Reports.json(report, directory).path("partial").asBoolean()).isTrue();
     assertThat(Drawing.of(report, directory).texts()).isEmpty();
   }
 }

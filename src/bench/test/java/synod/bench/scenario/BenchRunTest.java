@@ -12,27 +12,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.bench.load.Distribution;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
+import synod.bench.report.BenchReport;
 import synod.bench.report.Figure;
 import synod.bench.report.Measurement;
-import synod.bench.report.Results;
+import synod.bench.report.Reports;
 import synod.bench.target.NoServers;
 import synod.bench.target.Target;
 
 @Timeout(120)
 class BenchRunTest {
-  private static final Load PUT = Load.closed("put", Mix.of(OperationKind.PUT), 2);
-  private static final Load GET = Load.closed("get", Mix.of(OperationKind.GET), 3);
+  private static final Load PUT = Load.puts(2, 0);
+  private static final Load GET = Load.of("get", Mix.of(OperationKind.GET), 3, 0);
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
-  private final Results results = new Results();
+  private final BenchReport results = new BenchReport(Reports.SETTING, null);
   private final StringWriter err = new StringWriter();
   private final AtomicInteger gets = new AtomicInteger();
   private volatile boolean lost;
@@ -65,22 +64,25 @@ class BenchRunTest {
   }
 
   @Test
-  void aTargetThatStopsServingIsLeftOutAndWhatWasMeasuredIsKept() throws Exception {
+  void anUnavailableTargetIsSkippedAndItsEarlierResultsAreKept() throws Exception {
     Target steady = new Target("steady", NoServers.of("a"), number -> new Dying(false));
     Target dying = new Target("dying", NoServers.of("b"), number -> new Dying(true));
     new BenchRun(
             List.of(dying, steady),
             List.of(PUT, GET),
-            new BenchRun.Plan(3, Duration.ofMillis(100), Duration.ofMillis(200)),
-            new Workload(new KeyGenerator(10, 16), 10, Distribution.uniform(10), 1),
+            Workload.uniform(10, 16, 10),
             results,
             new ProgressBar(new PrintWriter(err), false))
-        .play();
+        .play(new Rounds(3, Duration.ofMillis(100), Duration.ofMillis(200)));
 
     // The warm-up has the first window with gets, so the third window belongs to round 2.
-    assertThat(results.rounds("dying", PUT)).extracting(Measurement::round).containsExactly(1, 2);
-    assertThat(results.rounds("dying", GET)).extracting(Measurement::round).containsExactly(1);
-    assertThat(results.rounds("steady", GET))
+    assertThat(results.series("dying", PUT).rounds())
+        .extracting(Measurement::round)
+        .containsExactly(1, 2);
+    assertThat(results.series("dying", GET).rounds())
+        .extracting(Measurement::round)
+        .containsExactly(1);
+    assertThat(results.series("steady", GET).rounds())
         .extracting(Measurement::round)
         .containsExactly(1, 2, 3);
     assertThat(results.shortfalls())
@@ -90,7 +92,7 @@ class BenchRunTest {
     assertThat(results.measurements().subList(0, 4))
         .extracting(Measurement::target)
         .containsExactly("dying", "steady", "dying", "steady");
-    assertThat(results.spread("steady", PUT, Figure.RATE).least()).isPositive();
-    assertThat(results.spread("steady", PUT, Figure.SERVER_CPU).median()).isNaN();
+    assertThat(results.series("steady", PUT).spread(Figure.RATE).least()).isPositive();
+    assertThat(results.series("steady", PUT).spread(Figure.SERVER_CPU).median()).isNaN();
   }
 }

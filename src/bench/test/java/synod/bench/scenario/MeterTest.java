@@ -2,20 +2,14 @@ package synod.bench.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.bench.load.Distribution;
-import synod.bench.load.Generator;
 import synod.bench.load.HeldDriver;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
-import synod.bench.load.Mix;
-import synod.bench.load.OperationKind;
 import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.target.NoServers;
@@ -31,12 +25,11 @@ class MeterTest {
   void fillingKeepsAtMostFourMebibytesInFlight(int valueBytes, int inFlight) throws Exception {
     HeldDriver driver = new HeldDriver();
     List<Integer> seen = new ArrayList<>();
-    Workload workload =
-        new Workload(new KeyGenerator(KEYS, 16), valueBytes, Distribution.uniform(KEYS), 1);
-    try (Meter meter = new Meter(workload);
-        Target target = new Target("held", NoServers.of("a"), number -> driver)) {
-      meter.fill(
+    Workload workload = Workload.uniform(KEYS, 16, valueBytes);
+    try (Target target = new Target("held", NoServers.of("a"), number -> driver)) {
+      Meter.fill(
           target,
+          workload,
           () -> {
             seen.add(driver.inFlight());
             while (driver.inFlight() > 0) {
@@ -52,14 +45,11 @@ class MeterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void clientsShareTheOperationsInFlightEvenly(boolean open) throws Exception {
-    Mix puts = Mix.of(OperationKind.PUT);
-    Load load = (open ? Load.open("put", puts, 7, 1_000) : Load.closed("put", puts, 7)).by(3);
-    Workload workload = new Workload(new KeyGenerator(KEYS, 16), 10, Distribution.uniform(KEYS), 1);
+    Load load = Load.puts(7, open ? 1_000 : 0).by(3);
+    Workload workload = Workload.uniform(KEYS, 16, 10);
     List<HeldDriver> clients = List.of(new HeldDriver(), new HeldDriver(), new HeldDriver());
-    try (Meter meter = new Meter(workload);
-        Target target = new Target("held", NoServers.of("a"), clients::get)) {
-      Generator generator = meter.generator(target, load, new OutcomeCounts());
-      generator.start();
+    try (Target target = new Target("held", NoServers.of("a"), clients::get)) {
+      Meter meter = Meter.start(target, load, workload, new OutcomeCounts());
       awaitInFlight(clients, 3, 2, 2);
 
       // Each client begins its next operation when one has ended.
@@ -67,13 +57,13 @@ class MeterTest {
       clients.get(1).succeedOne();
       awaitInFlight(clients, 3, 2, 2);
 
-      generator.stop();
+      meter.close();
       for (HeldDriver client : clients) {
         while (client.inFlight() > 0) {
           client.succeedOne();
         }
       }
-      assertThat(generator.awaitIdle(Duration.ofSeconds(30))).isTrue();
+      assertThat(meter.drain()).isTrue();
     }
   }
 

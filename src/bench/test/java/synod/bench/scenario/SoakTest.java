@@ -15,18 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.bench.load.Distribution;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
-import synod.bench.load.Mix;
-import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
+import synod.bench.report.Reports;
 import synod.bench.report.SoakReport;
-import synod.bench.report.SoakReportTest;
 import synod.bench.report.SoakSample;
 import synod.bench.target.NoServers;
 import synod.bench.target.Target;
@@ -37,7 +33,7 @@ class SoakTest {
   private static final int DIES_AT = 3;
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
-  private final SoakReport report = SoakReportTest.report();
+  private final SoakReport report = new SoakReport(Reports.SETTING);
   private final AtomicInteger asked = new AtomicInteger();
 
   /** Reports an exited process from the third reading of the gauges on. */
@@ -79,16 +75,17 @@ class SoakTest {
     new Soak(
             new Target("synod", store, number -> store),
             () -> Map.of("n1", Map.of(Figure.DISK, (double) asked.incrementAndGet())),
-            Load.closed("put", Mix.of(OperationKind.PUT), 2),
-            new Soak.Plan(
-                dies ? Duration.ofHours(1) : Duration.ofMillis(500), Duration.ofMillis(100)),
             report,
             new ProgressBar(new PrintWriter(new StringWriter()), false))
-        .run(new Workload(new KeyGenerator(10, 16), 10, Distribution.uniform(10), 1));
+        .run(
+            Load.puts(2, 0),
+            Workload.uniform(10, 16, 10),
+            dies ? Duration.ofHours(1) : Duration.ofMillis(500),
+            Duration.ofMillis(100));
   }
 
   @Test
-  void allFiguresAreReadAgainAndAgain() throws Exception {
+  void allFiguresAreSampledRepeatedly() throws Exception {
     run(false);
 
     List<SoakSample> samples = report.samples();
@@ -102,7 +99,7 @@ class SoakTest {
   }
 
   @Test
-  void whenAProcessEndsTheRunEndsAndWhatWasReadIsKept() {
+  void anExitedProcessEndsTheRunAndEarlierSamplesAreKept() {
     assertThatThrownBy(() -> run(true))
         .isInstanceOf(LostException.class)
         .hasMessageContaining("the process of n2 has ended");

@@ -6,15 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.bench.load.Distribution;
 import synod.bench.load.HeldDriver;
-import synod.bench.load.KeyGenerator;
 import synod.bench.load.Workload;
 
 @Timeout(60)
 class WritersTest {
-  private final Workload workload =
-      new Workload(new KeyGenerator(100, 16), 10, Distribution.uniform(100), 1);
+  private final Workload workload = Workload.uniform(100, 16, 10);
   private final HeldDriver driver = new HeldDriver();
   private final Gaps gaps = new Gaps(1, System.nanoTime());
 

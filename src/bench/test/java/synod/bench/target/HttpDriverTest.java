@@ -105,7 +105,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void aTransactionPutsBothKeysAndIsRefusedByNodesThatHaveNone() throws Exception {
+  void aTransactionPutsBothKeysAndFailsOnNodesWithoutTransactions() throws Exception {
     KeyAccess transaction =
         new KeyAccess(OperationKind.TXN, KEY, "k2".getBytes(), new byte[] {1, 2, 3});
     driver.send(transaction, reply);
@@ -133,7 +133,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void aNodeThatGoesAwayFailsTheRequestsAndNotTheDriver() throws Exception {
+  void requestsToAStoppedNodeFailAndTheDriverKeepsRunning() throws Exception {
     assertThat(send(OperationKind.GET, null)).isEqualTo("ok");
     server.stop(0);
 

@@ -1,8 +1,8 @@
 package synod.bench.target;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
+import synod.bench.load.Driver;
 
 /** A stub of {@link Servers} without any processes. */
 public interface NoServers extends Servers {
@@ -14,7 +14,7 @@ public interface NoServers extends Servers {
   default void start(Consumer<String> progress) {}
 
   @Override
-  default Member leading() {
+  default Member leader() {
     throw new UnsupportedOperationException();
   }
 
@@ -24,18 +24,18 @@ public interface NoServers extends Servers {
   }
 
   @Override
-  default List<Long> pids() {
+  default List<Member> members() {
     return List.of();
+  }
+
+  @Override
+  default Driver connect(Member member) {
+    throw new UnsupportedOperationException();
   }
 
   @Override
   default Counters counters() {
     return Counters.UNKNOWN;
-  }
-
-  @Override
-  default Optional<String> problem() {
-    return Optional.empty();
   }
 
   @Override

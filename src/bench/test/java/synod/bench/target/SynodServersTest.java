@@ -38,7 +38,7 @@ class SynodServersTest {
   }
 
   @Test
-  void aMomentWithoutALeaderIsWaitedFor() throws IOException {
+  void startWaitsForALeader() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("cluster.conf"),

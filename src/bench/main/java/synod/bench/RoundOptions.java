@@ -1,0 +1,65 @@
+package synod.bench;
+
+import static synod.bench.Checks.atLeast;
+import static synod.bench.Checks.require;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import java.math.BigDecimal;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+import synod.bench.scenario.Rounds;
+
+/** Options for the number and length of rounds. The fields appear in the JSON results. */
+@JsonAutoDetect(fieldVisibility = Visibility.ANY)
+final class RoundOptions {
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "Number of rounds (${DEFAULT-VALUE}).")
+  private int rounds;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      defaultValue = "5",
+      description = "Duration of each measurement, without any ramp-up (${DEFAULT-VALUE}).")
+  private double seconds;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      defaultValue = "20",
+      description = "Warm-up time of each target before the first round (${DEFAULT-VALUE}).")
+  private double warmUpSeconds;
+
+  void check() {
+    atLeast("--rounds", rounds, 1);
+    require(seconds >= 0.1 && seconds <= 86_400, "--seconds: from 0.1 to 86400, not " + seconds);
+    require(
+        warmUpSeconds >= 0 && warmUpSeconds <= 86_400,
+        "--warm-up: from 0 to 86400, not " + warmUpSeconds);
+  }
+
+  Rounds rounds() {
+    return new Rounds(rounds, duration(seconds), duration(warmUpSeconds));
+  }
+
+  private static Duration duration(double seconds) {
+    return Duration.ofNanos((long) (seconds * 1e9));
+  }
+
+  String description() {
+    return rounds
+        + " rounds of "
+        + plain(seconds)
+        + " s after "
+        + plain(warmUpSeconds)
+        + " s of warm-up";
+  }
+
+  private static String plain(double value) {
+    return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+  }
+}

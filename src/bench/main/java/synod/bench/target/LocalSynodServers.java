@@ -1,0 +1,122 @@
+package synod.bench.target;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.zip.ZipFile;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.Ports;
+
+/** A Synod cluster whose processes this program starts and stops. */
+public class LocalSynodServers extends SynodServers {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+  private final LocalCluster cluster;
+  private final Path build;
+  private boolean closed;
+
+  LocalSynodServers(LocalCluster cluster, Path build) {
+    super(cluster.nodes().stream().map(LocalNode::config).toList());
+    this.cluster = cluster;
+    this.build = build;
+  }
+
+  /**
+   * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
+   *
+   * @param directory the directory to create
+   * @param settings differences from the defaults, in the format of {@code application.conf}
+   * @param build the synod.jar of another build; null for this build
+   * @throws CommandFailedException if that file is not a Synod build
+   */
+  public static LocalSynodServers create(Path directory, int nodes, String settings, Path build) {
+    NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
+    List<Ports> ports = Ports.free(nodes);
+    if (build != null && !hasEtcdPort(build)) {
+      ports = ports.stream().map(free -> new Ports(free.akka(), free.http())).toList();
+    }
+    return new LocalSynodServers(LocalCluster.create(directory, ports, settings, launcher), build);
+  }
+
+  /** Whether a build serves etcd's API. Older builds don't know the setting for its port. */
+  static boolean hasEtcdPort(Path build) {
+    try (ZipFile jar = new ZipFile(build.toFile())) {
+      return jar.getEntry("synod/etcd/EtcdServer.class") != null;
+    } catch (IOException e) {
+      throw new CommandFailedException(build + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void start(Consumer<String> progress) {
+    members().forEach(this::start);
+    cluster.awaitServing(cluster.nodes(), START_TIMEOUT, progress);
+  }
+
+  /** Starts a node unless it is running; doesn't wait until it is available. */
+  public synchronized void start(Member member) {
+    // After close, nothing would stop the new process.
+    if (closed) {
+      throw new CommandFailedException("stopped");
+    }
+    cluster.node(member.name()).start();
+  }
+
+  /** Also waits until every node is ready and all its roles are up. */
+  @Override
+  public void recover(Consumer<String> progress) {
+    start(progress);
+    for (Member member : members()) {
+      Retry.await(START_TIMEOUT, "not all roles are up again", () -> isHealthy(member));
+    }
+  }
+
+  private static boolean isHealthy(Member member) throws IOException {
+    JsonNode status = member.get("/v1/status");
+    return status.path("ready").asBoolean()
+        && status.path("roles").findValuesAsText("state").stream().allMatch("up"::equals);
+  }
+
+  /** Kills a node (SIGKILL) and waits until it has exited. */
+  public void kill(Member member) {
+    cluster.node(member.name()).kill();
+  }
+
+  /** Stops a node (SIGTERM) and waits until it has exited. */
+  public void stop(Member member) {
+    if (!cluster.node(member.name()).stop(STOP_TIMEOUT)) {
+      throw new CommandFailedException(
+          member.name() + " didn't exit within " + STOP_TIMEOUT.toSeconds() + " s");
+    }
+  }
+
+  /** Deletes the data directory of a stopped node. */
+  public void wipe(Member member) {
+    RunDirectory.deleteTree(cluster.node(member.name()).dataDirectory());
+  }
+
+  @Override
+  OptionalLong pid(String name) {
+    return cluster.node(name).pid();
+  }
+
+  @Override
+  public String version() {
+    return build == null ? super.version() : "synod in " + build;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    // The measurements are complete, so a clean shutdown isn't needed.
+    cluster.nodes().forEach(LocalNode::kill);
+  }
+}
