@@ -31,9 +31,10 @@ import synod.storage.snapshot.SnapshotFile;
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
+    scope = ScopeType.INHERIT,
     synopsisSubcommandLabel = "COMMAND",
     description = "Run a cluster of real processes on this machine.")
-final class ClusterCommand implements Runnable {
+final class ClusterCommand {
   private static final int MAX_NODES = 15;
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
@@ -54,14 +55,8 @@ final class ClusterCommand implements Runnable {
     this.launcher = launcher;
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "Missing command");
-  }
-
   @Command(
       name = "start",
-      mixinStandardHelpOptions = true,
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes.",
         "The first start in a directory creates the cluster; later ones keep its data."
@@ -84,7 +79,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "restore",
-      mixinStandardHelpOptions = true,
       description = {
         "Restore a backup into a cluster without data, before its first start.",
         "Creates the cluster, as start does, if the directory has none."
@@ -123,7 +117,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "stop",
-      mixinStandardHelpOptions = true,
       description = "Stop all nodes and wait until they have exited. Their data is kept.")
   void stop() {
     LocalCluster cluster = open();
@@ -148,19 +141,13 @@ final class ClusterCommand implements Runnable {
     }
   }
 
-  @Command(
-      name = "status",
-      mixinStandardHelpOptions = true,
-      description = "Show each node's process and status.")
+  @Command(name = "status", description = "Show each node's process and status.")
   void status(@Option(names = "--json", description = "Print one JSON object.") boolean json) {
     ClusterStatus status = ClusterStatus.of(open());
     out().println(json ? status.json() : status.table());
   }
 
-  @Command(
-      name = "kill",
-      mixinStandardHelpOptions = true,
-      description = "Kill nodes (SIGKILL), without a clean shutdown.")
+  @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")
   void kill(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     each(
         names,
@@ -173,7 +160,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "pause",
-      mixinStandardHelpOptions = true,
       description = "Freeze nodes (SIGSTOP), like a long pause of their machine.")
   void pause(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     each(
@@ -185,10 +171,7 @@ final class ClusterCommand implements Runnable {
         });
   }
 
-  @Command(
-      name = "resume",
-      mixinStandardHelpOptions = true,
-      description = "Resume paused nodes (SIGCONT).")
+  @Command(name = "resume", description = "Resume paused nodes (SIGCONT).")
   void resume(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     each(
         names,
@@ -201,7 +184,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "restart",
-      mixinStandardHelpOptions = true,
       description = "Restart nodes one at a time, waiting for each to be ready again.")
   void restart(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     LocalCluster cluster = open();
@@ -219,7 +201,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "rolling-restart",
-      mixinStandardHelpOptions = true,
       description = {
         "Restart all nodes one at a time, without downtime.",
         "Applies changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
@@ -234,17 +215,13 @@ final class ClusterCommand implements Runnable {
                     .run()));
   }
 
-  @Command(
-      name = "add",
-      mixinStandardHelpOptions = true,
-      description = "Add a voting node to the running cluster.")
+  @Command(name = "add", description = "Add a voting node to the running cluster.")
   void add() {
     changeMembers(members -> say("%s votes", members.add()));
   }
 
   @Command(
       name = "replace",
-      mixinStandardHelpOptions = true,
       description = "Replace a node, which may be dead, with a new node, without downtime.")
   void replace(@Parameters(paramLabel = "NODE") String old) {
     changeMembers(members -> say("%s has taken the place of %s", members.replace(old), old));
@@ -252,7 +229,6 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "remove",
-      mixinStandardHelpOptions = true,
       description = "Remove nodes from the running cluster and stop them. Their data is kept.")
   void remove(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     changeMembers(
@@ -266,15 +242,10 @@ final class ClusterCommand implements Runnable {
     open().exclusively(() -> change.accept(new LocalMembers(directory, launcher, this::say)));
   }
 
-  /** An action on each node named on the command line. */
-  private interface Action {
-    void on(LocalNode node);
-  }
-
-  private void each(List<String> names, Action action) {
+  private void each(List<String> names, Consumer<LocalNode> action) {
     LocalCluster cluster = open();
     List<LocalNode> nodes = names.stream().map(cluster::node).toList();
-    cluster.exclusively(() -> nodes.forEach(action::on));
+    cluster.exclusively(() -> nodes.forEach(action));
   }
 
   private static void require(LocalNode node, boolean condition) {

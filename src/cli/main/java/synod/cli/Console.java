@@ -19,6 +19,7 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.Streams;
+import synod.cli.remote.ClusterAccess;
 
 /**
  * The interactive console: line editing, history, completion, and colours if the terminal supports
@@ -51,7 +52,7 @@ final class Console {
   }
 
   /** Reads and runs commands until the user exits. */
-  int run(ConsoleAccess access) {
+  int run(ClusterAccess access) {
     LineRunner runner = new LineRunner(access, streams(), this::complain, this::history);
     LineReader lines =
         LineReaderBuilder.builder()

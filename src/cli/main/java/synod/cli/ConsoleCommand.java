@@ -25,7 +25,9 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
-import synod.cli.remote.HttpAccess;
+import synod.cli.remote.ClusterAccess;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 
@@ -36,8 +38,7 @@ import synod.client.exception.RefusedException;
     description = {
       "Read commands until Ctrl-D: put, get, delete, list, cas, txn, lock, lease, watch, status, move-leader,"
           + " chaos, kill, help.",
-      "Keys go through the Java client, or over HTTP if --http is given. With piped input, each line is a"
-          + " command, and long runs of puts are batched into one revision."
+      "With piped input, each line is a command, and long runs of puts are batched into one revision."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
@@ -48,7 +49,7 @@ import synod.client.exception.RefusedException;
 public final class ConsoleCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Mixin private HttpAccess http;
+  @Mixin private ClusterAccess access;
 
   @Option(
       names = "--history",
@@ -78,6 +79,8 @@ public final class ConsoleCommand implements Callable<Integer> {
       throw new CommandFailedException(e.getMessage(), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } finally {
+      access.close();
     }
   }
 
@@ -86,9 +89,8 @@ public final class ConsoleCommand implements Callable<Integer> {
     TerminalBuilder builder = TerminalBuilder.builder().name("synod").graphemeCluster(false);
     try (Terminal terminal = builder.dumb(true).build()) {
       Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);
-      try (ConsoleAccess access = new ConsoleAccess(http, to -> console.notice(text(to)))) {
-        return console.run(access);
-      }
+      connect(console::notice);
+      return console.run(access);
     }
   }
 
@@ -103,21 +105,9 @@ public final class ConsoleCommand implements Callable<Integer> {
     Streams printed = new Streams(null, streams.out(), Streams.Format.LINES);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
-    try (ConsoleAccess access =
-        new ConsoleAccess(http, to -> complain.accept("synod: " + text(to)))) {
-      LineRunner runner = new LineRunner(access, printed, complain, List::of);
-      Optional<PipedPuts> puts =
-          access.client().map(client -> new PipedPuts(client, printed, complain, runner::run));
-      return runPiped(lines, runner, puts, complain);
-    }
-  }
-
-  /**
-   * @param puts batches consecutive puts; empty to run each line separately
-   */
-  private static int runPiped(
-      BufferedReader lines, LineRunner runner, Optional<PipedPuts> puts, Consumer<String> complain)
-      throws IOException {
+    SynodClient client = connect(notice -> complain.accept("synod: " + notice));
+    LineRunner runner = new LineRunner(access, printed, complain, List::of);
+    PipedPuts puts = new PipedPuts(client, printed, complain, runner::run);
     List<Integer> exitCodes = new ArrayList<>();
     String begun = "";
     for (String line = lines.readLine();
@@ -125,26 +115,41 @@ public final class ConsoleCommand implements Callable<Integer> {
         line = lines.readLine()) {
       Optional<List<String>> words = Words.of(begun + line);
       begun = words.isPresent() ? "" : begun + line + "\n";
-      boolean isPut = puts.isPresent() && words.filter(PipedPuts::isPlain).isPresent();
-      if (puts.isPresent() && !(isPut && puts.get().hasRoomFor(words.get()))) {
-        exitCodes.add(puts.get().run());
+      boolean isPut = words.filter(PipedPuts::isPlain).isPresent();
+      if (!(isPut && puts.hasRoomFor(words.get()))) {
+        exitCodes.add(puts.run());
       }
       if (isPut) {
-        puts.get().add(words.get());
+        puts.add(words.get());
       } else {
         words.map(runner::run).ifPresent(exitCodes::add);
       }
       // The writer of the pipe may wait for the result before it sends the next line.
       if (isPut && !lines.ready()) {
-        exitCodes.add(puts.get().run());
+        exitCodes.add(puts.run());
       }
     }
-    puts.map(PipedPuts::run).ifPresent(exitCodes::add);
+    exitCodes.add(puts.run());
     if (!begun.isEmpty()) {
       complain.accept("synod: the input ends within quotes");
       exitCodes.add(ExitCode.USAGE);
     }
     return exitCodes.stream().filter(code -> code != ExitCode.OK).findFirst().orElse(ExitCode.OK);
+  }
+
+  /**
+   * Starts the client actor that the commands share.
+   *
+   * @param notices called from another thread when the client fails over to another node
+   */
+  private SynodClient connect(Consumer<String> notices) {
+    // Log in now, so that a wrong password fails before any command.
+    access.nodes();
+    ClientSettings settings =
+        access.settings().failoverListener(to -> notices.accept(text(to))).build();
+    SynodClient client = new SynodClient(new ActorWorker(settings));
+    access.use(client);
+    return client;
   }
 
   private static String text(Failover failover) {

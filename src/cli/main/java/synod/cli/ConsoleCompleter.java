@@ -12,14 +12,15 @@ import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import synod.cli.remote.Address;
+import synod.cli.remote.ClusterAccess;
 import synod.paxos.Role;
 
 /** Completes commands, their options, known keys and the arguments of chaos commands. */
 final class ConsoleCompleter implements Completer {
   private final Map<String, Supplier<CommandLine>> commands;
-  private final ConsoleAccess access;
+  private final ClusterAccess access;
 
-  ConsoleCompleter(Map<String, Supplier<CommandLine>> commands, ConsoleAccess access) {
+  ConsoleCompleter(Map<String, Supplier<CommandLine>> commands, ClusterAccess access) {
     this.commands = commands;
     this.access = access;
   }
@@ -42,7 +43,7 @@ final class ConsoleCompleter implements Completer {
     int position = before.size();
     return switch (before.get(0)) {
       case "get", "put", "delete", "cas", "list" ->
-          position == 1 ? access.knownKeys().stream() : Stream.of();
+          position == 1 ? access.knownKeys().all().stream() : Stream.of();
       case "lease" ->
           position == 1 ? Stream.of("grant", "list", "show", "renew", "revoke") : Stream.of();
       case "chaos" -> chaos(before.subList(1, position));

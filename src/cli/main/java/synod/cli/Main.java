@@ -10,9 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
@@ -38,10 +36,8 @@ import synod.cli.remote.StoreCommand;
     versionProvider = Version.class,
     description = "A strongly consistent key-value store replicated by Multi-Paxos.",
     synopsisSubcommandLabel = "COMMAND")
-public final class Main implements Runnable {
+public final class Main {
   private static final String LOG = "logback.configurationFile";
-
-  @Spec private CommandSpec spec;
 
   private Main() {}
 
@@ -158,11 +154,5 @@ public final class Main implements Runnable {
     return command.getCommand() instanceof StoreCommand
         || command.getCommand() instanceof ConsoleCommand
         || command.getSubcommands().values().stream().anyMatch(Main::isClient);
-  }
-
-  /** Reports a missing subcommand as a usage error. */
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "Missing command");
   }
 }

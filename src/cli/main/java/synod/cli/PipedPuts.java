@@ -9,11 +9,16 @@ import java.util.function.ToIntFunction;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
+import synod.cli.io.Text;
+import synod.cli.io.Waiting;
 import synod.cli.kv.WriteCommand;
-import synod.cli.remote.ClientStore;
+import synod.client.Range;
+import synod.client.SynodClient;
+import synod.client.Txn;
 import synod.client.TxnResult;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.model.KeyRange;
 import synod.model.KvLimits;
 
 /**
@@ -29,7 +34,7 @@ final class PipedPuts {
 
   private static final int MAX_CHARACTERS = KvLimits.MAX_TRANSACTION_BYTES / 8;
 
-  private final ClientStore store;
+  private final SynodClient client;
   private final Streams streams;
   private final Consumer<String> complain;
   private final ToIntFunction<List<String>> runner;
@@ -41,11 +46,11 @@ final class PipedPuts {
    * @param runner runs one line and returns its exit code
    */
   PipedPuts(
-      ClientStore store,
+      SynodClient client,
       Streams streams,
       Consumer<String> complain,
       ToIntFunction<List<String>> runner) {
-    this.store = store;
+    this.client = client;
     this.streams = streams;
     this.complain = complain;
     this.runner = runner;
@@ -88,8 +93,13 @@ final class PipedPuts {
     if (puts.size() < MIN) {
       return oneByOne(puts);
     }
+    Txn all = client.transaction();
+    for (List<String> put : puts) {
+      KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
+      all.put(put.get(1), put.get(2)).get(Range.of(key).keysOnly());
+    }
     try {
-      TxnResult done = store.putAll(puts);
+      TxnResult done = Waiting.result(all.commit());
       for (int i = 0; i < puts.size(); i++) {
         long version = done.steps().get(2 * i + 1).entry().orElseThrow().version();
         streams.line(WriteCommand.text(done.revision(), version, done.slot()));

@@ -1,13 +1,14 @@
 package synod.cli;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import synod.cli.admin.BackupCommand;
 import synod.cli.admin.ChaosCommand;
 import synod.cli.admin.CompactCommand;
@@ -15,7 +16,6 @@ import synod.cli.admin.ExportCommand;
 import synod.cli.admin.ImportCommand;
 import synod.cli.admin.ImportEtcdCommand;
 import synod.cli.admin.LogLevelCommand;
-import synod.cli.admin.MemberCommand;
 import synod.cli.admin.MoveLeaderCommand;
 import synod.cli.admin.SessionsCommand;
 import synod.cli.admin.StatusCommand;
@@ -30,56 +30,36 @@ import synod.cli.kv.LockCommand;
 import synod.cli.kv.PutCommand;
 import synod.cli.kv.TxnCommand;
 import synod.cli.kv.WatchCommand;
+import synod.cli.member.MemberCommand;
 import synod.cli.remote.ClusterAccess;
-import synod.cli.remote.HttpAccess;
 import synod.cli.remote.StoreCommand;
 
 /** Registers the commands that use a running cluster. */
-public final class StoreCommands {
-  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> COMMANDS =
+final class StoreCommands {
+  /** Each class is a {@link StoreCommand}, or a group whose subcommands are. */
+  private static final List<Class<?>> COMMANDS =
       List.of(
-          PutCommand::new,
-          GetCommand::new,
-          DeleteCommand::new,
-          ListCommand::new,
-          CasCommand::new,
-          TxnCommand::new,
-          LockCommand::new,
-          ElectCommand::new,
-          WatchCommand::new,
-          CompactCommand::new,
-          SessionsCommand::new,
-          LogLevelCommand::new,
-          MoveLeaderCommand::new,
-          BackupCommand::new,
-          ExportCommand::new,
-          ImportCommand::new,
-          ImportEtcdCommand::new,
-          StatusCommand::new);
-
-  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> CHAOS =
-      List.of(
-          ChaosCommand.On::new,
-          ChaosCommand.Off::new,
-          ChaosCommand.Status::new,
-          ChaosCommand.Kill::new);
-
-  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> LEASE =
-      List.of(
-          LeaseCommand.Grant::new,
-          LeaseCommand.Listing::new,
-          LeaseCommand.Show::new,
-          LeaseCommand.Renew::new,
-          LeaseCommand.Revoke::new);
-
-  private static final List<BiFunction<ClusterAccess, Streams, StoreCommand>> MEMBER =
-      List.of(
-          MemberCommand.ListMembers::new,
-          MemberCommand.Add::new,
-          MemberCommand.Promote::new,
-          MemberCommand.Replace::new,
-          MemberCommand.Remove::new,
-          MemberCommand.Update::new);
+          PutCommand.class,
+          GetCommand.class,
+          DeleteCommand.class,
+          ListCommand.class,
+          CasCommand.class,
+          TxnCommand.class,
+          LockCommand.class,
+          ElectCommand.class,
+          WatchCommand.class,
+          CompactCommand.class,
+          SessionsCommand.class,
+          LogLevelCommand.class,
+          MoveLeaderCommand.class,
+          BackupCommand.class,
+          ExportCommand.class,
+          ImportCommand.class,
+          ImportEtcdCommand.class,
+          StatusCommand.class,
+          LeaseCommand.class,
+          ChaosCommand.class,
+          MemberCommand.class);
 
   private StoreCommands() {}
 
@@ -88,37 +68,16 @@ public final class StoreCommands {
    *
    * @param wanted selects commands by class
    */
-  public static void addOneShot(CommandLine parent, Streams streams, Predicate<Class<?>> wanted) {
-    for (BiFunction<ClusterAccess, Streams, StoreCommand> command : COMMANDS) {
-      HttpAccess access = new HttpAccess();
-      StoreCommand made = command.apply(access, streams);
-      if (wanted.test(made.getClass())) {
-        parent.addSubcommand(oneShot(made, access));
+  static void addOneShot(CommandLine parent, Streams streams, Predicate<Class<?>> wanted) {
+    for (Class<?> type : COMMANDS.stream().filter(wanted).toList()) {
+      CommandLine top = new CommandLine(type);
+      for (CommandLine line : leaves(top)) {
+        ClusterAccess access = new ClusterAccess();
+        line.addMixin(StoreCommand.NODE_OPTIONS, access);
+        line.<StoreCommand>getCommand().bind(access, streams);
       }
+      parent.addSubcommand(top);
     }
-    addOneShot(parent, new LeaseCommand(), LEASE, streams, wanted);
-    addOneShot(parent, new ChaosCommand(), CHAOS, streams, wanted);
-    addOneShot(parent, new MemberCommand(), MEMBER, streams, wanted);
-  }
-
-  private static void addOneShot(
-      CommandLine parent,
-      Runnable group,
-      List<BiFunction<ClusterAccess, Streams, StoreCommand>> commands,
-      Streams streams,
-      Predicate<Class<?>> wanted) {
-    if (wanted.test(group.getClass())) {
-      CommandLine line = new CommandLine(group);
-      for (BiFunction<ClusterAccess, Streams, StoreCommand> command : commands) {
-        HttpAccess access = new HttpAccess();
-        line.addSubcommand(oneShot(command.apply(access, streams), access));
-      }
-      parent.addSubcommand(line);
-    }
-  }
-
-  private static CommandLine oneShot(StoreCommand command, HttpAccess access) {
-    return new CommandLine(command).addMixin("nodes", access);
   }
 
   /**
@@ -127,31 +86,23 @@ public final class StoreCommands {
    * @return factories by command name; every use needs a new instance
    */
   static Map<String, Supplier<CommandLine>> forConsole(ClusterAccess access, Streams streams) {
-    List<Supplier<CommandLine>> all = new ArrayList<>();
-    COMMANDS.forEach(command -> all.add(() -> new CommandLine(command.apply(access, streams))));
-    all.add(
-        () -> {
-          CommandLine lease = new CommandLine(new LeaseCommand());
-          LEASE.forEach(command -> lease.addSubcommand(command.apply(access, streams)));
-          return lease;
-        });
-    all.add(
-        () -> {
-          CommandLine chaos = new CommandLine(new ChaosCommand());
-          CHAOS.forEach(command -> chaos.addSubcommand(command.apply(access, streams)));
-          return chaos;
-        });
-    all.add(
-        () -> {
-          CommandLine member = new CommandLine(new MemberCommand());
-          MEMBER.forEach(command -> member.addSubcommand(command.apply(access, streams)));
-          return member;
-        });
-    all.add(() -> new CommandLine(new ChaosCommand.Kill(access, streams)));
+    List<Class<?>> types = new ArrayList<>(COMMANDS);
+    types.add(ChaosCommand.Kill.class);
     Map<String, Supplier<CommandLine>> byName = new LinkedHashMap<>();
-    for (Supplier<CommandLine> command : all) {
-      byName.put(command.get().getCommandName(), command);
+    for (Class<?> type : types) {
+      byName.put(
+          type.getAnnotation(Command.class).name(),
+          () -> {
+            CommandLine top = new CommandLine(type);
+            leaves(top).forEach(line -> line.<StoreCommand>getCommand().bind(access, streams));
+            return top;
+          });
     }
     return byName;
+  }
+
+  /** The subcommands of a group, or else the command itself. */
+  private static Collection<CommandLine> leaves(CommandLine top) {
+    return top.getSubcommands().isEmpty() ? List.of(top) : top.getSubcommands().values();
   }
 }

@@ -193,7 +193,7 @@ class ClusterCommandTest {
     assertThat(run("kill")).isEqualTo(2);
     assertThat(err.toString()).contains("NODE");
     assertThat(run()).isEqualTo(2);
-    assertThat(err.toString()).contains("Missing command");
+    assertThat(err.toString()).contains("Missing required subcommand");
   }
 
   private Path cluster() {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.cli.kv.FakeNode.answered;
+import static synod.cli.kv.FakeNode.written;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,10 +16,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -36,16 +36,18 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
-import synod.cli.kv.FakeNode.Received;
-import synod.cli.kv.FakeNode.Reply;
-import synod.cli.remote.HttpAccess;
+import synod.cli.remote.ClusterAccess;
 import synod.client.RemoteGateway;
-import synod.client.WriteOptions;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** The console, from a pipe and at a terminal, against fake nodes. */
 @Timeout(60)
 class ConsoleTest {
-  private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"version\":2}");
+  private static final Outcome APPLIED = written(new Result.Applied(7, 2, null));
 
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -65,8 +67,8 @@ class ConsoleTest {
     return resource;
   }
 
-  private FakeNode node(Function<Received, Reply> answer) {
-    return open(new FakeNode(answer));
+  private FakeNode node(Function<Operation, Outcome> answer) {
+    return open(FakeNode.gateway(answer));
   }
 
   /** Feeds the lines to a console whose input is not a terminal. */
@@ -138,7 +140,7 @@ class ConsoleTest {
   void exitEndsThePipe() {
     FakeNode node = node(request -> APPLIED);
     assertThat(pipe("put a 1\nexit\nput a 2\n", "--http", node.address())).isZero();
-    assertThat(node.received).hasSize(1);
+    assertThat(node.commands()).hasSize(1);
   }
 
   @Test
@@ -167,7 +169,7 @@ class ConsoleTest {
     FakeNode node = node(request -> APPLIED);
     Path file = Files.writeString(directory.resolve("arguments"), "x y z");
     assertThat(pipe("put a @" + file + "\n", "--http", node.address())).isZero();
-    assertThat(node.received.get(0).text()).isEqualTo("@" + file);
+    assertThat(node.values()).containsExactly("@" + file);
   }
 
   @Test
@@ -218,8 +220,8 @@ class ConsoleTest {
 
   // At a terminal
 
-  private HttpAccess http(FakeNode node) {
-    HttpAccess http = new HttpAccess();
+  private ClusterAccess http(FakeNode node) {
+    ClusterAccess http = new ClusterAccess();
     new CommandLine(http).parseArgs("--http", node.address());
     return http;
   }
@@ -230,10 +232,10 @@ class ConsoleTest {
     Path history = directory.resolve("history");
     byte[] typed = "put a \"b\nc\"\nput\nhistory\n".getBytes(UTF_8);
     try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
-        ConsoleAccess access = new ConsoleAccess(http(node), failover -> {})) {
+        ClusterAccess access = http(node)) {
       assertThat(new Console(terminal, true, history).run(access)).isZero();
     }
-    assertThat(node.received.get(0).text()).isEqualTo("b\nc");
+    assertThat(node.values()).containsExactly("b\nc");
     assertThat(printed())
         .contains("revision 7, version 2, slot 17", "KEY", "   1  put a \"b", "   3  history")
         .doesNotContain("\u001b");
@@ -248,15 +250,17 @@ class ConsoleTest {
     FakeNode node =
         node(
             request -> {
-              if (request.method().equals("PUT")) {
+              if (request instanceof Operation.Write) {
                 asked.countDown();
                 awaitUninterruptibly(released);
+                return APPLIED;
               }
-              return new Reply(200, Map.of("ETag", "\"1\""), bytes("still here"));
+              return answered(
+                  new Query.KeyAnswer(new KeyValue(bytes("a"), bytes("still here"), 1, 1, 1), 1));
             });
     byte[] typed = "put a 1 --timeout 50s\nget a\n".getBytes(UTF_8);
     try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);
-        ConsoleAccess access = new ConsoleAccess(http(node), failover -> {})) {
+        ClusterAccess access = http(node)) {
       Console console = new Console(terminal, true, directory.resolve("history"));
       CompletableFuture<Integer> exitCode =
           CompletableFuture.supplyAsync(() -> console.run(access));
@@ -272,11 +276,12 @@ class ConsoleTest {
   @Test
   void commandsOptionsKeysAndNodesAreCompleted() {
     FakeNode node = node(request -> APPLIED);
-    try (ConsoleAccess access = new ConsoleAccess(http(node), failover -> {})) {
-      access.store().put(bytes("seen"), bytes("v"), options());
+    try (ClusterAccess access = http(node)) {
+
       LineRunner runner =
           new LineRunner(
               access, new Streams(null, out, Streams.Format.LINES), line -> {}, List::of);
+      runner.run(List.of("put", "seen", "v"));
       ConsoleCompleter completer = new ConsoleCompleter(runner.commands(), access);
       assertThat(completed(completer, "")).contains("put", "kill", "help", "exit");
       assertThat(completed(completer, "get ")).containsExactly("seen");
@@ -296,10 +301,6 @@ class ConsoleTest {
     completer.complete(
         null, new DefaultParser().parse(line, line.length(), ParseContext.COMPLETE), candidates);
     return candidates.stream().map(Candidate::value).toList();
-  }
-
-  private static WriteOptions options() {
-    return WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(5));
   }
 
   private static byte[] bytes(String text) {

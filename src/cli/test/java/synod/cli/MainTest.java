@@ -47,6 +47,6 @@ class MainTest {
   @Test
   void aMissingCommandIsAUsageError() {
     assertThat(synod.execute()).isEqualTo(2);
-    assertThat(err.toString()).contains("Missing command").contains("Usage: synod");
+    assertThat(err.toString()).contains("Missing required subcommand").contains("Usage: synod");
   }
 }

@@ -16,11 +16,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.remote.Address;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
@@ -31,14 +28,12 @@ import synod.storage.snapshot.SnapshotFile;
 /** {@code backup}: writes a point-in-time copy of the whole store to a file. */
 @Command(
     name = "backup",
-    sortOptions = false,
     description = {
       "Write a backup of the whole store to a file, while it keeps serving.",
       "Contains keys, their history and sessions; synod restore creates a new cluster from it.",
       "--timeout limits how long each node that is tried may take to start sending."
     },
     defaultValueProvider = BackupCommand.DefaultTimeout.class,
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the backup is complete and durable",
       "1:no backup was made",
@@ -65,10 +60,6 @@ public final class BackupCommand extends StoreCommand {
       names = "--stale",
       description = "Copy one node's replica without contacting other nodes; may be outdated.")
   private boolean stale;
-
-  public BackupCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
 
   @Override
   public int run() {
@@ -128,27 +119,21 @@ public final class BackupCommand extends StoreCommand {
   }
 
   private void report(SnapshotFile backup, Address node, double seconds) {
-    if (wantsJson()) {
-      streams()
-          .line(
-              JsonOutput.object()
-                  .put("file", file.toString())
-                  .put("bytes", backup.snapshot().bytes())
-                  .put("slot", backup.snapshot().slot())
-                  .put("revision", backup.revision())
-                  .put("sha256", backup.snapshot().name())
-                  .put("node", node.name())
-                  .toString());
-    } else {
-      streams()
-          .line(
-              String.format(
-                  Locale.ROOT,
-                  "%s, %.1f MB from %s in %.1f s",
-                  backup,
-                  backup.snapshot().bytes() / 1e6,
-                  node.name(),
-                  seconds));
-    }
+    long bytes = backup.snapshot().bytes();
+    print(
+        JsonOutput.object()
+            .put("file", file.toString())
+            .put("bytes", bytes)
+            .put("slot", backup.snapshot().slot())
+            .put("revision", backup.revision())
+            .put("sha256", backup.snapshot().name())
+            .put("node", node.name()),
+        String.format(
+            Locale.ROOT,
+            "%s, %.1f MB from %s in %.1f s",
+            backup,
+            bytes / 1e6,
+            node.name(),
+            seconds));
   }
 }

@@ -1,30 +1,32 @@
 package synod.cli.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import synod.cli.io.HttpAnswer;
-import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
-import synod.cli.kv.HeldLease;
-import synod.cli.kv.LeaseCommand;
-import synod.cli.remote.HttpNodes;
-import synod.cli.remote.HttpStore;
+import synod.cli.io.Waiting;
+import synod.cli.remote.KeptLeases;
 import synod.client.ReadOptions;
+import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
-import synod.model.Command;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query.PageAnswer;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Relation;
+import synod.model.Transaction.Step;
+import synod.model.Transaction.Target;
 import synod.model.request.Outcome.Reason;
 
 /**
@@ -36,25 +38,28 @@ final class EtcdImport {
   /** Maximum bytes of keys and values per transaction, safely below the store's limit. */
   private static final int BATCH_BYTES = 256 << 10;
 
-  private static final int CONFLICT = 409;
+  private static final byte[] NONE = {};
 
   private final EtcdSource source;
-  private final HttpNodes nodes;
+  private final SynodClient client;
+  private final KeptLeases kept;
+  private final BiConsumer<Long, Duration> grant;
   private final byte[] prefix;
   private final boolean mirror;
-  private final Duration timeout;
+
   private final LongConsumer progress;
 
-  /** The leases seen so far, by id; empty for leases that had already expired in etcd. */
-  private final Map<Long, Optional<HeldLease>> leases = new HashMap<>();
+  /** For each lease seen so far, whether it was still alive in etcd. */
+  private final Map<Long, Boolean> leases = new HashMap<>();
 
-  private ObjectNode batch;
+  private final List<Comparison> conditions = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
   private int batchBytes;
 
-  private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
+  private Iterator<KeyValue> page = Collections.emptyIterator();
 
-  /** The query parameters for the next page; null after the last page. */
-  private String nextPage;
+  /** The key after which the next page starts; null after the last page. */
+  private byte[] after = NONE;
 
   private long written;
   private long deleted;
@@ -64,24 +69,26 @@ final class EtcdImport {
   private final Skipped tooLarge = new Skipped();
 
   /**
+   * @param grant grants a lease with this id and TTL, unless it exists
    * @param mirror whether to overwrite keys that differ and delete keys that etcd does not have
    * @param progress called periodically with the number of keys processed
    */
   EtcdImport(
       EtcdSource source,
-      HttpNodes nodes,
+      SynodClient client,
+      KeptLeases kept,
+      BiConsumer<Long, Duration> grant,
       byte[] prefix,
       boolean mirror,
-      Duration timeout,
       LongConsumer progress) {
     this.source = source;
-    this.nodes = nodes;
+    this.client = client;
+    this.kept = kept;
+    this.grant = grant;
     this.prefix = prefix;
     this.mirror = mirror;
-    this.timeout = timeout;
+
     this.progress = progress;
-    nextPage = "";
-    startBatch();
   }
 
   /** Counts skipped keys and remembers the first few. */
@@ -155,9 +162,9 @@ final class EtcdImport {
       ours = order >= 0 ? nextOurs() : ours;
     }
     write();
-    List<HeldLease> held = leases.values().stream().flatMap(Optional::stream).toList();
+    List<Long> held = leases.keySet().stream().filter(leases::get).toList();
     // Renew at the end, so that the leases' owners have a full TTL to switch to this store.
-    held.forEach(HeldLease::renew);
+    held.forEach(kept::keep);
     return new Report(
         source.revision(), written, deleted, same, held.size(), ended, differing, tooLarge);
   }
@@ -171,17 +178,12 @@ final class EtcdImport {
    * because the import never writes beyond the last key that it has read.
    */
   private KeyValue nextOurs() {
-    while (!page.hasNext() && nextPage != null) {
+    while (!page.hasNext() && after != null) {
       PageAnswer answer =
-          new HttpStore(nodes)
-              .list(
-                  "limit=1000&prefix=" + Text.percentEncoded(prefix) + nextPage,
-                  ReadOptions.LINEARIZABLE.withTimeout(timeout));
+          Waiting.result(
+              client.list(prefix, after, KvLimits.MAX_LIST_LIMIT, ReadOptions.LINEARIZABLE));
       List<KeyValue> entries = answer.entries();
-      nextPage =
-          answer.more()
-              ? "&after=" + Text.percentEncoded(entries.get(entries.size() - 1).key())
-              : null;
+      after = answer.more() ? entries.get(entries.size() - 1).key() : null;
       page = entries.iterator();
     }
     return page.hasNext() ? page.next() : null;
@@ -191,8 +193,7 @@ final class EtcdImport {
    * @param seen the key's mod revision in this store; 0 if it doesn't exist
    */
   private void put(KeyValue entry, long seen) {
-    Command put = new Command.Put(entry.key(), entry.value(), Command.Condition.NONE, false);
-    if (KvLimits.check(put).isPresent()) {
+    if (new KeyLine(entry.key(), entry.value()).exceededLimit().isPresent()) {
       tooLarge.add(entry.key());
       return;
     }
@@ -200,70 +201,66 @@ final class EtcdImport {
       ended++;
       return;
     }
-    ObjectNode step = add(entry.key(), seen, entry.value().length);
-    step.put("op", "put").put("value64", entry.value());
-    if (entry.lease() != 0) {
-      step.put("lease", Long.toHexString(entry.lease()));
-    }
+    add(
+        entry.key(),
+        seen,
+        entry.value().length,
+        new Transaction.Put(entry.key(), entry.value(), entry.lease(), false));
     written++;
   }
 
   private void delete(KeyValue entry) {
     if (mirror) {
-      add(entry.key(), entry.modRevision(), 0).put("op", "delete");
+      add(
+          entry.key(),
+          entry.modRevision(),
+          0,
+          new Transaction.Delete(KeyRange.of(entry.key()), false));
       deleted++;
     }
   }
 
-  /** Adds a step to the next transaction. */
-  private ObjectNode add(byte[] key, long seen, int valueBytes) {
+  /**
+   * Adds a step to the next transaction, on condition that its key still has the mod revision seen.
+   */
+  private void add(byte[] key, long seen, int valueBytes, Step step) {
     int bytes = 2 * key.length + valueBytes;
-    if (batch.path("then").size() == KvLimits.MAX_TRANSACTION_STEPS
-        || batchBytes + bytes > BATCH_BYTES) {
+    if (steps.size() == KvLimits.MAX_TRANSACTION_STEPS || batchBytes + bytes > BATCH_BYTES) {
       write();
     }
     batchBytes += bytes;
-    ((ArrayNode) batch.path("if")).addObject().put("key64", key).put("modRevision", seen);
-    return ((ArrayNode) batch.path("then")).addObject().put("key64", key);
-  }
-
-  private void startBatch() {
-    batch = JsonOutput.object();
-    batch.putArray("if");
-    batch.putArray("then");
-    batchBytes = 0;
+    conditions.add(
+        new Comparison(KeyRange.of(key), Target.MOD_REVISION, Relation.EQUAL, seen, NONE));
+    steps.add(step);
   }
 
   private void write() {
-    if (batch.path("then").isEmpty()) {
+    if (steps.isEmpty()) {
       return;
     }
-    HttpAnswer answer = nodes.sendAny(true, "POST", "/v1/txn", batch, timeout).expectWritten();
-    if (!answer.json().path("succeeded").asBoolean()) {
+    Transaction batch = new Transaction(List.copyOf(conditions), List.copyOf(steps), List.of());
+    if (!Waiting.result(client.transact(batch, null)).succeeded()) {
       throw new RefusedException(
           Reason.INVALID, "another client is writing the same keys; the keys copied so far remain");
     }
-    startBatch();
-    leases.values().stream().flatMap(Optional::stream).forEach(HeldLease::renewIfDue);
+    conditions.clear();
+    steps.clear();
+    batchBytes = 0;
     progress.accept(written + deleted + same);
   }
 
-  /** Grants the lease in this store under the same id. Returns false if it has expired in etcd. */
   private boolean hasLease(long id) {
-    return leases
-        .computeIfAbsent(id, known -> source.ttl(id).map(ttl -> grant(Long.toHexString(id), ttl)))
-        .isPresent();
+    return leases.computeIfAbsent(id, this::copyLease);
   }
 
-  private HeldLease grant(String id, Duration ttl) {
-    String target = "%s?ttl=%ds&id=%s".formatted(LeaseCommand.LEASES, ttl.toSeconds(), id);
-    HttpAnswer answer = nodes.sendAny("POST", target, timeout);
-    HeldLease lease = new HeldLease(nodes, id, ttl);
-    if (answer.status() == CONFLICT) {
-      lease.renew();
-    } else {
-      answer.expectOk();
+  /** Grants the lease in this store under the same id. Returns false if it has expired in etcd. */
+  private boolean copyLease(long id) {
+    Optional<Duration> ttl = source.ttl(id);
+    if (ttl.isEmpty()) {
+      return false;
     }
-    return lease;
+    grant.accept(id, ttl.get());
+    kept.keep(id);
+    return true;
   }
 }

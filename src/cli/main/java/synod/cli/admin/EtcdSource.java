@@ -105,21 +105,12 @@ final class EtcdSource {
 
   private static KeyValue keyValue(JsonNode key) {
     return new KeyValue(
-        bytes(key.path("key")),
-        bytes(key.path("value")),
+        JsonOutput.bytes(key.path("key")),
+        JsonOutput.bytes(key.path("value")),
         key.path("create_revision").asLong(),
         key.path("mod_revision").asLong(),
         key.path("version").asLong(),
         key.path("lease").asLong());
-  }
-
-  /** Decodes a bytes field. etcd omits empty fields. */
-  private static byte[] bytes(JsonNode field) {
-    try {
-      return field.isMissingNode() ? new byte[0] : field.binaryValue();
-    } catch (IOException e) {
-      throw new CommandFailedException("etcd sent invalid Base64", e);
-    }
   }
 
   /** Returns the TTL that a lease was granted with, or empty if the lease has expired. */

@@ -10,14 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
-import synod.cli.remote.HttpStore;
+import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
-import synod.client.ReadOptions;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query.PageAnswer;
@@ -26,12 +22,10 @@ import synod.storage.file.DurableFiles;
 /** {@code export}: writes keys to a temporary file and renames it when it is complete. */
 @Command(
     name = "export",
-    sortOptions = false,
     description = {
       "Write keys and values to a file for import, as of one revision.",
       "Each key is a line of JSON. Keys with a lease, such as locks, are skipped because they would never expire after an import."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:the file is complete", "1:no file was written", "2:wrong usage"})
 public final class ExportCommand extends StoreCommand {
   @Parameters(paramLabel = "FILE", description = "The file to create.")
@@ -50,10 +44,6 @@ public final class ExportCommand extends StoreCommand {
   private long exported;
   private long leased;
 
-  public ExportCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -64,8 +54,7 @@ public final class ExportCommand extends StoreCommand {
       return fail(ExitCode.SOFTWARE, file + ": its directory is missing or can't be written to");
     }
     try {
-      report(writeFile());
-      return ExitCode.OK;
+      return report(writeFile());
     } catch (IOException e) {
       return fail(ExitCode.SOFTWARE, file + " can't be written: " + e.getMessage());
     }
@@ -97,11 +86,8 @@ public final class ExportCommand extends StoreCommand {
   }
 
   private PageAnswer writePage(Writer out, String position) throws IOException {
-    String range =
-        "limit=" + KvLimits.MAX_LIST_LIMIT + "&prefix=" + Text.percentEncoded(Text.utf8(prefix));
-    PageAnswer page =
-        new HttpStore(access().nodes())
-            .list(range + position, ReadOptions.LINEARIZABLE.withTimeout(timeout()));
+    String range = "limit=" + KvLimits.MAX_LIST_LIMIT + "&prefix=" + Text.percentEncoded(prefix);
+    PageAnswer page = KeyPages.read(access().nodes(), range + position, timeout());
     for (KeyValue entry : page.entries()) {
       if (entry.lease() == 0) {
         out.write(new KeyLine(entry.key(), entry.value()).text() + "\n");
@@ -113,20 +99,13 @@ public final class ExportCommand extends StoreCommand {
     return page;
   }
 
-  private void report(long revision) {
-    String leftOut = leased == 0 ? "" : "; left out " + Text.count(leased, "key") + " of leases";
-    streams()
-        .line(
-            wantsJson()
-                ? JsonOutput.object()
-                    .put("revision", revision)
-                    .put("exported", exported)
-                    .put("leased", leased)
-                    .toString()
-                : "exported "
-                    + Text.count(exported, "key")
-                    + " as of revision "
-                    + revision
-                    + leftOut);
+  private int report(long revision) {
+    String leftOut = leased == 0 ? "" : "; skipped " + Text.count(leased, "leased key");
+    return print(
+        JsonOutput.object()
+            .put("revision", revision)
+            .put("exported", exported)
+            .put("leased", leased),
+        "exported " + Text.count(exported, "key") + " as of revision " + revision + leftOut);
   }
 }

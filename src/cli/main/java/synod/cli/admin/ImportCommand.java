@@ -17,9 +17,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.Pending;
 import synod.client.SynodClient;
@@ -32,13 +30,11 @@ import synod.model.Query.KeyAnswer;
 /** {@code import}: puts the keys of an exported file, in batches. */
 @Command(
     name = "import",
-    sortOptions = false,
     description = {
       "Put the keys of a file made by export.",
       "Each line is like {\"key\":\"a\",\"value\":\"b\"}, or has key64 or value64 in Base64. The whole file is checked"
           + " first. Keys appear one by one, and the command can be repeated."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the store has all keys of the file",
       "1:failed; imported keys stay",
@@ -62,10 +58,6 @@ public final class ImportCommand extends StoreCommand {
   private long differing;
   private byte[] lastDiffering;
 
-  public ImportCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
     if (!Files.isRegularFile(file)) {
@@ -79,22 +71,16 @@ public final class ImportCommand extends StoreCommand {
       read(line -> add(line, client));
       flush(client);
     }
-    streams()
-        .line(
-            wantsJson()
-                ? JsonOutput.object()
-                    .put("imported", imported)
-                    .put("same", same)
-                    .put("differing", differing)
-                    .toString()
-                : "imported "
-                    + Text.count(imported, "key")
-                    + (same == 0 ? "" : "; found " + same + " already here"));
+    print(
+        JsonOutput.object().put("imported", imported).put("same", same).put("differing", differing),
+        "imported "
+            + Text.count(imported, "key")
+            + (same == 0 ? "" : "; found " + same + " already here"));
     return differing == 0
         ? ExitCode.OK
         : fail(
             ExitCodes.CONDITION_FAILED,
-            "kept the store's value of %s, such as %s; --overwrite takes the file's"
+            "kept the existing value of %s, such as %s; use --overwrite to replace them"
                 .formatted(Text.count(differing, "key"), Text.printable(lastDiffering)));
   }
 

@@ -12,25 +12,25 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.ClusterAccess;
+import synod.cli.kv.LeaseCommand;
+import synod.cli.remote.KeptLeases;
 import synod.cli.remote.StoreCommand;
+import synod.client.SynodClient;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
 
 /** {@code import-etcd}: copies the keys and leases of an etcd cluster. */
 @Command(
     name = "import-etcd",
-    sortOptions = false,
     description = {
       "Copy all keys with their leases from a running etcd, as of one revision.",
       "It can be repeated: only what is missing is written. Keys that differ here stay as they are, unless"
           + " --mirror is given."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:this store has all keys of etcd",
       "1:failed, or some keys are too large; what was copied stays",
@@ -40,6 +40,7 @@ import synod.node.security.Tls;
     })
 public final class ImportEtcdCommand extends StoreCommand {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+  private static final int ALREADY_EXISTS = 409;
 
   @Parameters(
       paramLabel = "ENDPOINT",
@@ -88,10 +89,6 @@ public final class ImportEtcdCommand extends StoreCommand {
   /** When to report progress next. */
   private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
 
-  public ImportEtcdCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public String whenCancelled() {
     return ": what was copied stays, and repeating the command resumes the import";
@@ -106,12 +103,25 @@ public final class ImportEtcdCommand extends StoreCommand {
     if (user != null) {
       source.logIn(user, password());
     }
-    EtcdImport.Report report =
-        new EtcdImport(
-                source, access().nodes(), Text.utf8(prefix), mirror, timeout(), this::progress)
-            .run();
-    streams().line(wantsJson() ? json(report).toString() : text(report));
+    EtcdImport.Report report;
+    try (SynodClient client = access().connect(timeout());
+        KeptLeases kept = new KeptLeases(client)) {
+      report =
+          new EtcdImport(
+                  source, client, kept, this::grant, Text.utf8(prefix), mirror, this::progress)
+              .run();
+    }
+    print(json(report), text(report));
     return complain(report);
+  }
+
+  /** Uses HTTP, because the Java client cannot choose the id of a lease. */
+  private void grant(long id, Duration ttl) {
+    String target = "%s?ttl=%ds&id=%x".formatted(LeaseCommand.LEASES, ttl.toSeconds(), id);
+    HttpAnswer answer = access().nodes().sendAny("POST", target, timeout());
+    if (answer.status() != ALREADY_EXISTS) {
+      answer.expectOk();
+    }
   }
 
   private URI address() {
@@ -122,13 +132,9 @@ public final class ImportEtcdCommand extends StoreCommand {
         return address;
       }
     } catch (IllegalArgumentException e) {
-      throw notAnAddress();
+      // The message below is more helpful than the parser's.
     }
-    throw notAnAddress();
-  }
-
-  private UsageException notAnAddress() {
-    return new UsageException("ENDPOINT is HOST:PORT or a URL with a port, not " + endpoint);
+    throw new UsageException("ENDPOINT is HOST:PORT or a URL with a port, not " + endpoint);
   }
 
   private Optional<SSLContext> tls() {
@@ -161,14 +167,16 @@ public final class ImportEtcdCommand extends StoreCommand {
   }
 
   private String text(EtcdImport.Report report) {
-    return "copied %s with %s, as of revision %d; %d were here already%s%s"
+    return "copied %s with %s, as of revision %d; %d already existed%s%s"
         .formatted(
             Text.count(report.written(), "key"),
             Text.count(report.leases(), "lease"),
             report.revision(),
             report.same(),
             mirror ? "; deleted " + report.deleted() : "",
-            report.ended() == 0 ? "" : "; the leases of " + report.ended() + " have ended");
+            report.ended() == 0
+                ? ""
+                : "; skipped " + Text.count(report.ended(), "key") + " whose lease has expired");
   }
 
   private static ObjectNode json(EtcdImport.Report report) {
@@ -189,9 +197,9 @@ public final class ImportEtcdCommand extends StoreCommand {
       exitCode =
           fail(
               ExitCodes.CONDITION_FAILED,
-              "left as they are, since they differ here: "
+              "these keys differ and were not changed: "
                   + report.differing()
-                  + "; --mirror takes those of etcd");
+                  + "; use --mirror to overwrite them");
     }
     if (report.tooLarge().count() > 0) {
       exitCode =

@@ -21,18 +21,22 @@ record KeyLine(byte[] key, byte[] value) {
   static KeyLine parse(String line) {
     JsonNode json;
     try {
-      json = JsonOutput.parseWhole(line);
+      json = JsonOutput.parse(line);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "not one JSON object like {\"key\":\"a\",\"value\":\"b\"}", e);
     }
     KeyLine read = new KeyLine(get(json, "key"), get(json, "value"));
-    Optional<String> fault =
-        KvLimits.check(new Command.Put(read.key, read.value, Command.Condition.NONE, false));
+    Optional<String> fault = read.exceededLimit();
     if (fault.isPresent()) {
       throw new IllegalArgumentException(fault.get());
     }
     return read;
+  }
+
+  /** Describes the store's limit that the key or value exceeds; empty if both fit. */
+  Optional<String> exceededLimit() {
+    return KvLimits.check(new Command.Put(key, value, Command.Condition.NONE, false));
   }
 
   private static byte[] get(JsonNode json, String field) {

@@ -2,23 +2,17 @@ package synod.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code move-leader}: transfers leadership to another node. */
 @Command(
     name = "move-leader",
-    sortOptions = false,
     description = {
       "Move leadership to another node, for example before maintenance.",
       "The current leader keeps serving until the other has taken over: clients notice nothing."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:the node leads", "1:the node isn't known to lead", "2:wrong usage"})
 public final class MoveLeaderCommand extends StoreCommand {
   @Parameters(
@@ -26,27 +20,15 @@ public final class MoveLeaderCommand extends StoreCommand {
       description = "The new leader's name; the node must run a proposer.")
   private String node;
 
-  public MoveLeaderCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
-    JsonNode answer =
-        access()
-            .nodes()
-            .sendAny("POST", "/v1/leader?node=" + Text.percentEncoded(Text.utf8(node)), timeout())
-            .expectOk()
-            .json();
-    streams()
-        .line(
-            wantsJson()
-                ? answer.toString()
-                : "%s leads %s, round %s"
-                    .formatted(
-                        answer.path("leader").asText(),
-                        answer.path("moved").asBoolean() ? "now" : "already",
-                        answer.path("round").asText()));
-    return ExitCode.OK;
+    JsonNode answer = ask("POST", "/v1/leader?node=" + Text.percentEncoded(node));
+    return print(
+        answer,
+        "%s leads %s, round %s"
+            .formatted(
+                answer.path("leader").asText(),
+                answer.path("moved").asBoolean() ? "now" : "already",
+                answer.path("round").asText()));
   }
 }

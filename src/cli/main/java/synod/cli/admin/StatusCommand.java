@@ -7,14 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Table;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
@@ -22,22 +18,16 @@ import synod.cli.remote.StoreCommand;
 /** {@code status}: shows the status of each node. */
 @Command(
     name = "status",
-    sortOptions = false,
     description = "Show each node's health, the leader, and each replica's progress.",
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:at least one node serves", "1:no node serves", "2:wrong usage"})
 public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of("NODE", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
 
-  public StatusCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
     List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
-    streams().line(wantsJson() ? json(answers).toString() : table(answers));
+    print(json(answers), table(answers));
     if (!wantsJson()) {
       tolerance(answers).ifPresent(streams()::line);
     }
@@ -74,7 +64,10 @@ public final class StatusCommand extends StoreCommand {
   private static boolean votes(NodeAnswer answer) {
     // A newly joined node runs its acceptor before it becomes a voter.
     return answer.isOk()
-        && StreamSupport.stream(answer.json().at("/config/acceptors").spliterator(), false)
+        && answer
+            .json()
+            .at("/config/acceptors")
+            .valueStream()
             .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
         && !answer.json().at("/cluster/membership").asText().equals("forgotten");
@@ -128,9 +121,7 @@ public final class StatusCommand extends StoreCommand {
   }
 
   private static String names(JsonNode list) {
-    List<String> names = new ArrayList<>();
-    list.forEach(name -> names.add(name.asText()));
-    return String.join(", ", names);
+    return String.join(", ", JsonOutput.texts(list));
   }
 
   private static String ballot(JsonNode ballot) {

@@ -11,7 +11,6 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -110,12 +109,6 @@ public final class Http {
 
   private static HttpAnswer answer(HttpResponse<?> response, byte[] body) {
     return new HttpAnswer(response.uri(), response.statusCode(), response.headers(), body);
-  }
-
-  /** Sends a request; the result completes with the answer, or with an {@link IOException}. */
-  public <T> CompletableFuture<HttpResponse<T>> sendAsync(
-      HttpRequest.Builder request, BodyHandler<T> body) {
-    return client.sendAsync(authorized(request), body);
   }
 
   private HttpRequest authorized(HttpRequest.Builder request) {

@@ -1,15 +1,14 @@
 package synod.cli.io;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.List;
+import synod.model.KeyChange;
 import synod.model.KeyValue;
 
 /** JSON output of the commands, with the field names of the HTTP interface. */
@@ -19,42 +18,17 @@ public final class JsonOutput {
     static final ObjectMapper INSTANCE = new ObjectMapper();
   }
 
-  private static final JsonFactory PARSERS = new JsonFactory();
-
   private JsonOutput() {}
 
-  /**
-   * Parses JSON. A flat object of integers, which is the response to most writes, is parsed without
-   * loading the mapper.
-   *
-   * @throws JsonProcessingException if the input isn't JSON
-   */
-  public static JsonNode parse(byte[] json) throws IOException {
-    try (JsonParser parser = PARSERS.createParser(json)) {
-      if (parser.nextToken() == JsonToken.START_OBJECT) {
-        ObjectNode numbers = object();
-        while (parser.nextValue() == JsonToken.VALUE_NUMBER_INT) {
-          numbers.put(parser.currentName(), parser.getLongValue());
-        }
-        if (parser.currentToken() == JsonToken.END_OBJECT) {
-          return numbers;
-        }
-      }
-    }
-    return Mapper.INSTANCE.readTree(json);
-  }
-
-  /**
-   * @throws JsonProcessingException if it isn't JSON
-   */
-  public static JsonNode parse(String json) throws JsonProcessingException {
+  static JsonNode parse(byte[] json) throws IOException {
     return Mapper.INSTANCE.readTree(json);
   }
 
   /**
    * @throws JsonProcessingException if it isn't JSON, or anything follows the first value
    */
-  public static JsonNode parseWhole(String json) throws JsonProcessingException {
+  public static JsonNode parse(String json) throws JsonProcessingException {
+
     return Mapper.INSTANCE.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
   }
 
@@ -80,12 +54,35 @@ public final class JsonOutput {
     return entry.lease() == 0 ? json : json.put("lease", Long.toHexString(entry.lease()));
   }
 
-  /** Adds the value as text to a change received from a node, if the value is valid UTF-8. */
-  public static ObjectNode change(ObjectNode change) throws IOException {
-    if (change.has("value64")) {
-      text(change, "value", change.path("value64").binaryValue());
+  /** Renders a change, with key and value in Base64 and also as text if they are valid UTF-8. */
+  public static ObjectNode of(KeyChange change) {
+    ObjectNode json =
+        object()
+            .put("type", change.isDelete() ? "delete" : "put")
+            .put("revision", change.revision());
+    text(json, "key", change.key());
+    json.put("key64", change.key());
+    if (!change.isDelete()) {
+      json.put("value64", change.value())
+          .put("createRevision", change.createRevision())
+          .put("version", change.version());
+      text(json, "value", change.value());
     }
-    return change;
+    return json;
+  }
+
+  /** Decodes a Base64 field. A missing field is empty. */
+  public static byte[] bytes(JsonNode field) {
+    try {
+      return field.isTextual() ? field.binaryValue() : new byte[0];
+    } catch (IOException e) {
+      throw new CommandFailedException("the server sent invalid Base64", e);
+    }
+  }
+
+  /** The elements of an array, as text. */
+  public static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
   }
 
   private static void text(ObjectNode json, String field, byte[] bytes) {

@@ -59,6 +59,16 @@ public final class Text {
     }
   }
 
+  /** Percent-encodes text for the path or query of a URL. */
+  public static String percentEncoded(String text) {
+    return percentEncoded(utf8(text));
+  }
+
+  /** Formats milliseconds as whole seconds, as in {@code 30 s}. */
+  public static String seconds(long millis) {
+    return millis / 1000 + " s";
+  }
+
   /** Percent-encodes bytes for the path or query of a URL. */
   public static String percentEncoded(byte[] bytes) {
     StringBuilder encoded = new StringBuilder(bytes.length + 16);

@@ -1,14 +1,29 @@
 package synod.cli.io;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 
-/** Pauses between two polls. */
+/**
+ * Blocking calls that the user can cancel. If the thread is interrupted, they throw a {@link
+ * CancelledException} and keep its interrupt status.
+ */
 public final class Waiting {
   private Waiting() {}
 
-  /**
-   * @throws CancelledException if the thread is interrupted; its interrupt status stays set
-   */
+  /** Waits for a result. An unchecked failure is rethrown as it is. */
+  public static <T> T result(CompletionStage<T> pending) {
+    try {
+      return pending.toCompletableFuture().get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancelledException(e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
+    }
+  }
+
   public static void pause(Duration duration) {
     try {
       Thread.sleep(duration.toMillis());

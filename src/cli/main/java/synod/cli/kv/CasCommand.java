@@ -1,19 +1,13 @@
 package synod.cli.kv;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
 
 /** {@code cas}: sets a key unless it has changed since it was read. */
 @Command(
     name = "cas",
-    sortOptions = false,
     description = "Compare and set: set a key only if it hasn't changed since it was read.",
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:stored",
       "1:definitely not stored",
@@ -34,19 +28,8 @@ public final class CasCommand extends WriteCommand {
   @Parameters(index = "2", paramLabel = "VALUE")
   private String value;
 
-  @Option(names = "--prev", description = "Print the previous value too.")
-  private boolean previous;
-
-  public CasCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
-    return report(
-        access()
-            .store()
-            .put(Text.utf8(key), Text.utf8(value), options(ifRevision(revision), previous)),
-        previous);
+    return put(key, Text.utf8(value), ifRevision(revision), 0);
   }
 }

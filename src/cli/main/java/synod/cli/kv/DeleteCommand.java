@@ -2,23 +2,19 @@ package synod.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.ClusterAccess;
+import synod.cli.io.Waiting;
+import synod.client.WriteResult;
 import synod.model.Command.Condition;
 
 /** {@code delete}: deletes a key. */
 @Command(
     name = "delete",
     aliases = "del",
-    sortOptions = false,
     description = "Delete a key, or with --prefix all keys that begin with it.",
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:deleted",
       "1:definitely not deleted",
@@ -37,17 +33,10 @@ public final class DeleteCommand extends WriteCommand {
       description = "Only if the key is at this revision.")
   private Long revision;
 
-  @Option(names = "--prev", description = "Print the previous value too.")
-  private boolean previous;
-
   @Option(
       names = "--prefix",
       description = "Atomically delete all keys that begin with KEY; '' matches every key.")
   private boolean all;
-
-  public DeleteCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
 
   @Override
   public int run() {
@@ -55,24 +44,18 @@ public final class DeleteCommand extends WriteCommand {
       return deleteAll();
     }
     Condition condition = revision == null ? Condition.NONE : new Condition.ModRevision(revision);
-    return report(access().store().delete(Text.utf8(key), options(condition, previous)), previous);
+    WriteResult result = Waiting.result(client().delete(Text.utf8(key), options(condition, 0)));
+    access().knownKeys().forget(key);
+    return report(result);
   }
 
   private int deleteAll() {
-    if (revision != null || previous) {
+    if (revision != null || wantsPrevious()) {
       throw new UsageException("--prefix goes with neither --if-revision nor --prev");
     }
-    String target = "/v1/kv?prefix=" + Text.percentEncoded(Text.utf8(key));
-    JsonNode answer =
-        access().nodes().sendAny(true, "DELETE", target, null, timeout()).expectWritten().json();
-    streams()
-        .line(
-            wantsJson()
-                ? answer.toString()
-                : "deleted %s, revision %s"
-                    .formatted(
-                        Text.count(answer.path("deleted").asLong(), "key"),
-                        answer.path("revision").asText()));
-    return ExitCode.OK;
+    String target = "/v1/kv?prefix=" + Text.percentEncoded(key);
+    JsonNode answer = access().nodes().write("DELETE", target, null, timeout());
+    String keys = Text.count(answer.path("deleted").asLong(), "key");
+    return print(answer, "deleted " + keys + ", revision " + answer.path("revision").asText());
   }
 }

@@ -7,22 +7,18 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
-import synod.cli.remote.ClusterAccess;
-import synod.client.SynodClient;
+import synod.cli.io.Waiting;
 import synod.client.recipe.LeaderElection;
 import synod.model.KeyValue;
 
 /** {@code elect}: campaigns for leadership, or prints the current leader. */
 @Command(
     name = "elect",
-    sortOptions = false,
     description = {
       "Wait until elected, and lead until Ctrl-C or as long as a command runs: elect primary $(hostname)"
           + " -- ./serve.sh",
       "Without a VALUE, print the current leader's value. Compatible with etcdctl elect."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the leader's value was printed",
       "1:not elected, or leadership was lost",
@@ -49,21 +45,14 @@ public final class ElectCommand extends OwnerCommand {
       description = "The command with its arguments, after --.")
   private List<String> command = List.of();
 
-  public ElectCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
     if (value != null) {
       return own((client, ttl) -> new LeaderElection(client, name, ttl).campaign(value), command);
     }
-    Optional<KeyValue> leader;
-    try (SynodClient client = access().connect(timeout())) {
-      leader = new LeaderElection(client, name).leader().await();
-    }
+    Optional<KeyValue> leader = Waiting.result(new LeaderElection(client(), name).leader());
     if (leader.isEmpty()) {
-      return fail(ExitCodes.NOT_FOUND, "nobody leads " + name);
+      return fail(ExitCodes.NOT_FOUND, "the election " + name + " has no leader");
     }
     if (wantsJson()) {
       streams().line(JsonOutput.of(leader.get()).toString());

@@ -8,15 +8,12 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.ClusterAccess;
-import synod.cli.remote.HttpStore;
+import synod.cli.io.Waiting;
+import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
-import synod.client.ReadOptions;
 import synod.model.KeyValue;
 import synod.model.Query.PageAnswer;
 
@@ -24,12 +21,10 @@ import synod.model.Query.PageAnswer;
 @Command(
     name = "list",
     aliases = "ls",
-    sortOptions = false,
     description = {
       "Print the keys that begin with a prefix, or the keys of a range, in order, with their values.",
       "Bytes that aren't printable text are escaped as \\n, \\t, \\\\ or \\xNN."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:printed, even if no key matched", "1:could not be read", "2:wrong usage"})
 public final class ListCommand extends StoreCommand {
   @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", defaultValue = "")
@@ -72,24 +67,21 @@ public final class ListCommand extends StoreCommand {
 
   @Mixin private ReadOption read;
 
-  public ListCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public int run() {
-    ReadOptions options = read.with(timeout());
+
     if (count) {
-      long number = new HttpStore(access().nodes()).count(range(), options);
-      streams()
-          .line(wantsJson() ? JsonOutput.object().put("count", number).toString() : "" + number);
-      return ExitCode.OK;
+      long number =
+          ask("GET", "/v1/kv?count=true&" + range() + read.parameters()).path("count").asLong();
+      return print(JsonOutput.object().put("count", number), Long.toString(number));
     }
     boolean isPlain = from == null && to == null && revision == null && !keysOnly;
     PageAnswer page =
         isPlain
-            ? access().store().list(Text.utf8(prefix), Text.utf8(after), limit, options)
-            : new HttpStore(access().nodes()).list(range() + page(), options);
+            ? Waiting.result(
+                client().list(Text.utf8(prefix), Text.utf8(after), limit, read.with(timeout())))
+            : KeyPages.read(access().nodes(), range() + page() + read.parameters(), timeout());
+    page.entries().forEach(entry -> access().knownKeys().remember(entry.key()));
     if (wantsJson()) {
       streams().line(json(page).toString());
       return ExitCode.OK;
@@ -122,7 +114,7 @@ public final class ListCommand extends StoreCommand {
   }
 
   private static String encoded(String text) {
-    return text == null ? "" : Text.percentEncoded(Text.utf8(text));
+    return text == null ? "" : Text.percentEncoded(text);
   }
 
   private ObjectNode json(PageAnswer page) {

@@ -3,22 +3,17 @@ package synod.cli.kv;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
-import synod.cli.remote.ClusterAccess;
 import synod.client.recipe.Lock;
 
 /** {@code lock}: runs a command while holding a lock. */
 @Command(
     name = "lock",
-    sortOptions = false,
     description = {
       "Wait for a lock, and run a command while holding it: lock backup -- ./backup.sh",
       "Without a command, hold it until Ctrl-C. Compatible with etcdctl lock.",
       "The command is terminated if the lock is lost. SYNOD_LOCK_REVISION is a fencing token that"
           + " increases with each holder: pass it to other systems so that they can reject late writes."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "1:no lock, or it was lost",
       "2:wrong usage",
@@ -35,10 +30,6 @@ public final class LockCommand extends OwnerCommand {
       paramLabel = "COMMAND",
       description = "The command with its arguments, after --.")
   private List<String> command = List.of();
-
-  public LockCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
 
   @Override
   public int run() {

@@ -11,10 +11,8 @@ import picocli.CommandLine.Option;
 import synod.cli.io.CancelledException;
 import synod.cli.io.Durations;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 import synod.client.Pending;
 import synod.client.SynodClient;
@@ -40,10 +38,6 @@ abstract class OwnerCommand extends StoreCommand {
   /** Requests a lock or leadership. */
   interface Competition {
     Pending<Ownership> enter(SynodClient client, Duration ttl);
-  }
-
-  OwnerCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
   }
 
   /**
@@ -95,11 +89,9 @@ abstract class OwnerCommand extends StoreCommand {
           return GuardedProcess.run(command, streams().in() != null, owned);
         }
         String key = Text.printable(owned.key());
-        streams()
-            .line(
-                wantsJson()
-                    ? JsonOutput.object().put("key", key).put("revision", owned.token()).toString()
-                    : key + ", revision " + owned.token());
+        print(
+            JsonOutput.object().put("key", key).put("revision", owned.token()),
+            key + ", revision " + owned.token());
         return ownUntilCancelled(owned);
       } finally {
         release(owned);

@@ -4,24 +4,17 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.ClusterAccess;
-import synod.cli.remote.HttpStore;
-import synod.client.WriteOptions;
 import synod.model.Command.Condition;
 
 /** {@code put}: sets a key. */
 @Command(
     name = "put",
-    sortOptions = false,
     description = {
       "Set a key. Write -- before a value that begins with -, as in put k -- -1.",
       "Without VALUE and --file, the value comes from a pipe: date | scripts/client put now"
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:stored",
       "1:definitely not stored",
@@ -54,13 +47,6 @@ public final class PutCommand extends WriteCommand {
       description = "Delete the key when this lease ends: see lease grant.")
   private String lease;
 
-  @Option(names = "--prev", description = "Print the previous value too.")
-  private boolean previous;
-
-  public PutCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   private static final class When {
     @Option(
         names = "--if-revision",
@@ -88,12 +74,7 @@ public final class PutCommand extends WriteCommand {
         value != null
             ? Text.utf8(value)
             : file != null ? ValueFile.read(file, streams().in()) : piped();
-    WriteOptions options = options(when.condition(), previous);
-    return report(
-        lease == null
-            ? access().store().put(Text.utf8(key), bytes, options)
-            : new HttpStore(access().nodes()).put(Text.utf8(key), bytes, lease, options),
-        previous);
+    return put(key, bytes, when.condition(), lease == null ? 0 : LeaseCommand.id(lease));
   }
 
   /**

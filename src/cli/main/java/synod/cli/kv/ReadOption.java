@@ -18,6 +18,11 @@ final class ReadOption {
       description = "Like --stale, but wait until the replica has reached this revision.")
   private long minRevision;
 
+  /** These options as query parameters of the HTTP API, each with its ampersand. */
+  String parameters() {
+    return stale || minRevision > 0 ? "&consistency=stale&min-revision=" + minRevision : "";
+  }
+
   ReadOptions with(Duration timeout) {
     ReadOptions options =
         stale || minRevision > 0 ? ReadOptions.staleFrom(minRevision) : ReadOptions.LINEARIZABLE;

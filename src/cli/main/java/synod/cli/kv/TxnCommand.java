@@ -2,22 +2,18 @@ package synod.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
-import synod.cli.io.Streams;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
 import synod.cli.remote.StoreCommand;
 
 /** {@code txn}: runs a conditional transaction. */
 @Command(
     name = "txn",
-    sortOptions = false,
     description = {
       "Change several keys in one revision, or none of them.",
       "For example: txn if value stock = 4 absent order/7 then put stock 3 put order/7 ann else get stock",
@@ -25,7 +21,6 @@ import synod.cli.remote.StoreCommand;
           + " '>' and what it is compared with.",
       "STEP: put KEY VALUE, get KEY, delete KEY, list PREFIX, delete-all PREFIX."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:the then steps were applied",
       "1:definitely not applied",
@@ -41,10 +36,6 @@ public final class TxnCommand extends StoreCommand {
           "[if CONDITION...] then STEP... [else STEP...]. Write -- before them if one begins with -.")
   private List<String> words;
 
-  public TxnCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
-
   @Override
   public String whenCancelled() {
     return ": the transaction may or may not be applied";
@@ -53,37 +44,25 @@ public final class TxnCommand extends StoreCommand {
   @Override
   public int run() {
     ObjectNode transaction = TxnWords.transaction(words);
-    JsonNode done =
-        access()
-            .nodes()
-            .sendAny(true, "POST", "/v1/txn", transaction, timeout())
-            .expectWritten()
-            .json();
+    JsonNode done = access().nodes().write("POST", "/v1/txn", transaction, timeout());
     boolean succeeded = done.path("succeeded").asBoolean();
     if (wantsJson()) {
       streams().line(done.toString());
     } else {
       streams()
           .line((succeeded ? "then" : "else") + ", revision " + done.path("revision").asText());
-      done.path("results").forEach(this::print);
+      done.path("results").forEach(this::printStep);
     }
     return succeeded ? ExitCode.OK : ExitCodes.CONDITION_FAILED;
   }
 
-  private void print(JsonNode result) {
+  private void printStep(JsonNode result) {
     if (result.has("deleted")) {
       streams().line("deleted " + result.path("deleted").asText());
     }
-    try {
-      for (JsonNode entry : result.path("entries")) {
-        streams()
-            .line(
-                Text.printable(entry.path("key64").binaryValue())
-                    + "\t"
-                    + Text.printable(entry.path("value64").binaryValue()));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("a node sent invalid Base64", e);
+    for (JsonNode entry : result.path("entries")) {
+      String key = Text.printable(JsonOutput.bytes(entry.path("key64")));
+      streams().line(key + "\t" + Text.printable(JsonOutput.bytes(entry.path("value64"))));
     }
     if (result.path("more").asBoolean()) {
       say("more keys follow than one answer can hold");

@@ -1,29 +1,28 @@
 package synod.cli.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.ExitCodes;
+import synod.cli.io.CancelledException;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.cli.remote.Address;
-import synod.cli.remote.ClusterAccess;
+import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
+import synod.client.Range;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
+import synod.client.Watch;
+import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.model.KeyChange;
 import synod.model.request.Outcome.Reason;
 
 /**
@@ -32,23 +31,19 @@ import synod.model.request.Outcome.Reason;
  */
 @Command(
     name = "watch",
-    sortOptions = false,
     description = {
       "Print the changes of keys that begin with a prefix as they happen, until Ctrl-C.",
       "One line per change: revision, put or delete, key and value, separated by tabs. With --json each"
           + " is one JSON object."
     },
-    exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
       "0:--count changes were printed, or Ctrl-C in the console",
       "1:no node could be watched, or the changes asked for are compacted",
       "2:wrong usage"
     })
 public final class WatchCommand extends StoreCommand {
-  /** Timeout for a silent node. Nodes send a heartbeat every 10 s. */
-  private static final Duration SILENCE = Duration.ofSeconds(25);
-
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  /** How often to check that a node is still reachable. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", defaultValue = "")
   private String prefix;
@@ -66,152 +61,82 @@ public final class WatchCommand extends StoreCommand {
       description = "Exit after this many changes.")
   private long count;
 
-  /** The next revision to print; 0 while unknown. */
-  private long next;
-
+  /** Used only by the watch's listener. */
   private long printed;
-  private String trouble = "";
 
-  /** When the command gives up if it still cannot connect to any node. */
-  private long deadline;
-
-  public WatchCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
-  }
+  /** Completes when {@code --count} is reached, and fails if the watch fails. */
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   @Override
   public int run() {
     if (from != null && from < 1) {
       throw new UsageException("--from takes a revision, which is at least 1, not " + from);
     }
-    next = from == null ? 0 : from;
-    deadline = System.nanoTime() + timeout().toNanos();
-    try {
-      while (true) {
-        for (Address node : access().nodes().gatewaysInTurn()) {
-          if (watch(node)) {
-            return ExitCode.OK;
-          }
-        }
-        if (System.nanoTime() - deadline > 0) {
-          throw new RefusedException(Reason.UNAVAILABLE, "no node can be watched: " + trouble);
-        }
-        TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-      }
-    } catch (InterruptedException e) {
+    ClientSettings settings =
+        access()
+            .settings(timeout())
+            .failoverListener(
+                to -> say(to.from() + ": " + to.reason() + "; continuing on " + to.to()))
+            .build();
+    try (SynodClient client = SynodClient.connect(settings);
+        Watch watch = client.watch(prefix, from == null ? 0 : from, this::changed)) {
+      watch.ended().exceptionally(this::failed);
+      do {
+        requireReachable(client);
+      } while (!isDoneWithin(CHECK_INTERVAL));
+    } catch (CancelledException e) {
       // Ctrl-C in the console is the normal way to stop.
-      return ExitCode.OK;
+      Thread.interrupted();
     }
+    return ExitCode.OK;
   }
 
   /**
-   * Prints a node's stream of changes until it ends. Returns true once {@code --count} is reached.
+   * The client's watch retries forever, so this read fails if no node answers within the timeout.
    */
-  private boolean watch(Address node) throws InterruptedException {
-    EventLines lines = new EventLines();
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-            node.uri(
-                "/v1/watch?prefix="
-                    + Text.percentEncoded(Text.utf8(prefix))
-                    + (next > 0 ? "&from=" + next : "")));
-    CompletableFuture<HttpResponse<String>> response =
-        access().nodes().stream(node, request, lines);
-    response.whenComplete(
-        (answer, failure) -> {
-          // A successful response may complete while lines are buffered. The subscriber is notified
-          // of their end separately.
-          if (failure != null || answer.statusCode() != 200) {
-            lines.end();
-          }
-        });
+  private void requireReachable(SynodClient client) {
     try {
-      String event = "";
-      for (Optional<String> line = lines.next(SILENCE);
-          line.isPresent();
-          line = lines.next(SILENCE)) {
-        if (!trouble.isEmpty()) {
-          say(trouble + "; continues at " + node.name());
-          trouble = "";
-        }
-        deadline = System.nanoTime() + timeout().toNanos();
-        String text = line.get();
-        if (text.startsWith("event: ")) {
-          event = text.substring("event: ".length());
-        } else if (text.startsWith("data: ")
-            && take(event, (ObjectNode) JsonOutput.parse(text.substring("data: ".length())))) {
-          return true;
+      Waiting.result(client.range(Range.prefix(prefix).keysOnly().limit(1), ReadOptions.STALE));
+    } catch (RefusedException e) {
+      if (!done.isDone()) {
+        throw new RefusedException(e.reason(), "no node can be watched: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private Void failed(Throwable failure) {
+    done.completeExceptionally(failure);
+    return null;
+  }
+
+  private boolean isDoneWithin(Duration limit) {
+    try {
+      done.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      throw new CancelledException(e);
+    } catch (ExecutionException e) {
+      throw new RefusedException(Reason.INVALID, e.getCause().getMessage(), e);
+    }
+  }
+
+  private void changed(List<KeyChange> changes, long revision) {
+    for (KeyChange change : changes) {
+      if (!done.isDone()) {
+        streams().line(wantsJson() ? JsonOutput.of(change).toString() : line(change));
+        if (++printed == count) {
+          done.complete(null);
         }
       }
-      trouble =
-          node.name()
-              + ": "
-              + (lines.isOver()
-                  ? whyEnded(response)
-                  : "nothing received for " + SILENCE.toSeconds() + " s");
-      return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException("node " + node.name() + " sent invalid JSON", e);
-    } finally {
-      lines.cancel();
-      response.cancel(true);
     }
   }
 
-  /**
-   * @param response already complete, or about to complete
-   */
-  private String whyEnded(CompletableFuture<HttpResponse<String>> response) {
-    HttpResponse<String> answer;
-    try {
-      answer = response.join();
-    } catch (CompletionException e) {
-      return "can't be reached, or the connection broke";
-    }
-    if (answer.statusCode() == 200) {
-      return "ended the stream";
-    }
-    String problem = problem(answer);
-    if (answer.statusCode() < 500) {
-      throw new RefusedException(Reason.INVALID, problem);
-    }
-    return problem;
-  }
-
-  private String problem(HttpResponse<String> answer) {
-    try {
-      JsonNode detail = JsonOutput.parse(answer.body()).path("detail");
-      return detail.asText("answered " + answer.statusCode());
-    } catch (IOException e) {
-      return "answered " + answer.statusCode();
-    }
-  }
-
-  /** Handles one event. Returns true once {@code --count} is reached. */
-  private boolean take(String event, ObjectNode data) throws IOException {
-    long revision = data.path("revision").asLong();
-    if (event.equals("compacted")) {
-      throw new RefusedException(
-          Reason.INVALID,
-          "changes up to revision "
-              + data.path("compacted").asText()
-              + " were compacted; the last one seen is "
-              + (next - 1));
-    }
-    next = revision + 1;
-    if (event.equals("progress")) {
-      return false;
-    }
-    streams().line(wantsJson() ? JsonOutput.change(data).toString() : line(event, data));
-    printed++;
-    return printed == count;
-  }
-
-  private static String line(String event, JsonNode data) throws IOException {
-    String key = Text.printable(data.path("key64").binaryValue());
-    String head = data.path("revision").asText() + "\t" + event + "\t" + key;
-    return event.equals("put")
-        ? head + "\t" + Text.printable(data.path("value64").binaryValue())
-        : head;
+  private static String line(KeyChange change) {
+    String key = Text.printable(change.key());
+    return change.isDelete()
+        ? change.revision() + "\tdelete\t" + key
+        : change.revision() + "\tput\t" + key + "\t" + Text.printable(change.value());
   }
 }

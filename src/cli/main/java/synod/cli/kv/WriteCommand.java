@@ -3,11 +3,11 @@ package synod.cli.kv;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
-import synod.cli.io.Streams;
 import synod.cli.io.Text;
-import synod.cli.remote.ClusterAccess;
+import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
@@ -16,12 +16,28 @@ import synod.model.KeyValue;
 
 /** Base of the commands that change a key: prints the outcome of the write. */
 public abstract class WriteCommand extends StoreCommand {
-  WriteCommand(ClusterAccess access, Streams streams) {
-    super(access, streams);
+
+  @Option(names = "--prev", description = "Print the previous value too.")
+  private boolean previous;
+
+  final boolean wantsPrevious() {
+    return previous;
   }
 
-  final WriteOptions options(Condition condition, boolean previous) {
-    return new WriteOptions(condition, previous, 0, timeout());
+  final WriteOptions options(Condition condition, long lease) {
+    return new WriteOptions(condition, previous, lease, timeout());
+  }
+
+  /**
+   * Sets a key, prints the outcome and returns the exit code.
+   *
+   * @param lease 0 for none
+   */
+  final int put(String key, byte[] value, Condition condition, long lease) {
+    WriteResult result =
+        Waiting.result(client().put(Text.utf8(key), value, options(condition, lease)));
+    access().knownKeys().remember(Text.utf8(key));
+    return report(result);
   }
 
   @Override
@@ -34,10 +50,8 @@ public abstract class WriteCommand extends StoreCommand {
     return revision == 0 ? Condition.ABSENT : new Condition.ModRevision(revision);
   }
 
-  /**
-   * @return the exit code
-   */
-  final int report(WriteResult result, boolean previous) {
+  /** Prints the outcome of a write and returns the exit code. */
+  final int report(WriteResult result) {
     if (result instanceof WriteResult.ConditionFailed failed) {
       return fail(
           ExitCodes.CONDITION_FAILED,
@@ -49,7 +63,7 @@ public abstract class WriteCommand extends StoreCommand {
       return fail(ExitCodes.NOT_FOUND, "nothing changed: the key does not exist");
     }
     if (wantsJson()) {
-      streams().line(json(applied, previous).toString());
+      streams().line(json(applied).toString());
       return ExitCode.OK;
     }
     streams().line(text(applied.revision(), applied.version(), applied.slot()));
@@ -66,7 +80,7 @@ public abstract class WriteCommand extends StoreCommand {
     return "revision " + revision + (version == 0 ? "" : ", version " + version) + ", slot " + slot;
   }
 
-  private static ObjectNode json(WriteResult.Applied applied, boolean previous) {
+  private ObjectNode json(WriteResult.Applied applied) {
     ObjectNode json = JsonOutput.object().put("revision", applied.revision());
     if (applied.version() > 0) {
       json.put("version", applied.version());

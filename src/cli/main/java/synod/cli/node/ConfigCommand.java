@@ -12,7 +12,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.Table;
 import synod.node.config.ConfigReader;
@@ -26,13 +25,7 @@ import synod.node.config.EffectiveSetting;
     description = "Check a configuration without starting anything.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = ConfigCommand.Check.class)
-public final class ConfigCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "Missing command");
-  }
+public final class ConfigCommand {
 
   /** Prints a node's effective configuration, or the reasons why it wouldn't start. */
   @Command(

@@ -1,17 +1,15 @@
 package synod.cli.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import synod.cli.admin.MemberCommand;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
+import synod.cli.member.MemberList;
 import synod.cli.remote.Address;
-import synod.cli.remote.HttpAccess;
 import synod.cli.remote.HttpNodes;
 import synod.client.exception.RefusedException;
 import synod.node.config.ConfigReader;
@@ -51,26 +49,28 @@ public final class Joining {
     } catch (UsageException e) {
       throw new ConfigurationException(List.of(e.getMessage()));
     } catch (IOException | RefusedException e) {
-      // The error may suggest --ca, an option that only client commands have.
-      String problem = e.getMessage().replace("--ca", "synod.security.tls, as by --config");
-      throw new CommandFailedException(name + " can't join: " + problem, e);
+      boolean mayNeedTls =
+          e.getMessage().contains("connection broke")
+              && ConfigReader.localAccess(settings).ca().isEmpty();
+      String hint = mayNeedTls ? "; a node with TLS needs synod.security.tls, as by --config" : "";
+      throw new CommandFailedException(name + " can't join: " + e.getMessage() + hint, e);
     }
   }
 
   private static String ask(String name, String member, LocalAccess access) throws IOException {
-    Address address = HttpAccess.address("--join", member, access.ca().isPresent());
+    Address address = Address.parse("--join", member, access.ca().isPresent());
     HttpNodes nodes =
         new HttpNodes(List.of(address), access.token().map(token -> () -> token), access.trust());
-    ObjectNode members = MemberCommand.members(nodes, TIMEOUT);
-    if (MemberCommand.find(members, name).isEmpty()) {
+    MemberList members = MemberList.read(nodes, TIMEOUT);
+    if (members.find(name).isEmpty()) {
       throw new CommandFailedException(
           "%1$s is not a member yet; add it first: synod member add %1$s --host HOST --http %2$s"
               .formatted(name, member));
-    } else if (members.path("epoch").asLong() == 0) {
+    } else if (members.epoch() == 0) {
       throw new CommandFailedException(
           name
               + " is one of the nodes that formed this cluster: start it with their --cluster file");
     }
-    return MemberCommand.clusterConf(members, name);
+    return members.clusterConf(name);
   }
 }

@@ -1,7 +1,13 @@
 package synod.cli.remote;
 
-import java.net.URI;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.List;
 import synod.cli.io.HttpNode;
+import synod.cli.io.UsageException;
+import synod.client.config.ClientSettings;
 import synod.node.config.Hosts;
 
 /**
@@ -12,15 +18,53 @@ import synod.node.config.Hosts;
  */
 public record Address(String name, String host, int port, boolean tls, boolean servesClients)
     implements HttpNode {
+  private static final int PROBE_MILLIS = 100;
+
   /**
-   * @param target path and query, percent-encoded
+   * Parses the {@code HOST:PORT} value of an option.
+   *
+   * @throws UsageException if it has another form
    */
-  public URI uri(String target) {
-    return URI.create((tls ? "https://" : "http://") + Hosts.withPort(host, port) + target);
+  public static Address parse(String option, String hostAndPort, boolean tls) {
+    try {
+      ClientSettings.Node node = ClientSettings.Node.at(hostAndPort, hostAndPort);
+      return new Address(hostAndPort, node.host(), node.port(), tls, true);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(
+          option + " takes HOST:PORT, as in 127.0.0.1:8081, not " + hostAndPort);
+    }
+  }
+
+  /**
+   * Finds a node by name.
+   *
+   * @throws UsageException if there is none; the message lists the names
+   */
+  public static Address named(String name, List<Address> nodes) {
+    for (Address node : nodes) {
+      if (node.name().equals(name)) {
+        return node;
+      }
+    }
+    throw new UsageException("no node is named " + name + ": the nodes are " + names(nodes));
+  }
+
+  static String names(List<Address> nodes) {
+    return String.join(", ", nodes.stream().map(Address::name).toList());
+  }
+
+  /** Whether a connection fails at once. A node that is only slow does not count. */
+  boolean refusesConnections() {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host, port), PROBE_MILLIS);
+      return false;
+    } catch (IOException e) {
+      return !(e instanceof SocketTimeoutException);
+    }
   }
 
   @Override
   public String url() {
-    return uri("").toString();
+    return (tls ? "https://" : "http://") + Hosts.withPort(host, port);
   }
 }

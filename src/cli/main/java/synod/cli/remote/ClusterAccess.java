@@ -1,23 +1,287 @@
 package synod.cli.remote;
 
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine.Option;
+import synod.cli.io.Http;
+import synod.cli.io.HttpNode;
+import synod.cli.io.UsageException;
+import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
+import synod.model.request.Outcome.Reason;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.security.SecretFile;
+import synod.node.security.Tls;
+import synod.paxos.Role;
 
-/** A command's access to the cluster. */
-public interface ClusterAccess {
-  /** Reads and writes keys. */
-  Store store();
+/**
+ * The options that select a cluster's nodes, and the connections to those nodes, which are opened
+ * on first use. The methods throw a {@link UsageException} if an option is invalid. Not
+ * thread-safe.
+ */
+public final class ClusterAccess implements AutoCloseable {
+  @Option(
+      names = "--node",
+      order = 50,
+      paramLabel = "NAME",
+      description = "Use only this node (otherwise any node, with failover to the others).")
+  private String only;
 
-  /** Talks to individual nodes, for status and administration. */
-  HttpNodes nodes();
+  @Option(
+      names = "--cluster",
+      order = 51,
+      paramLabel = "FILE",
+      description =
+          "The cluster file. Defaults to the file that cluster start created in this directory, or else the"
+              + " built-in cluster.conf.")
+  private Path clusterFile;
+
+  @Option(
+      names = "--http",
+      order = 52,
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description = "The nodes' HTTP addresses instead of a file, separated by commas.")
+  private List<String> given = List.of();
+
+  @Option(
+      names = "--token-file",
+      order = 53,
+      paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_TOKEN_FILE}",
+      description =
+          "File that contains only the access token for the nodes' HTTP API (or set"
+              + " SYNOD_TOKEN_FILE).")
+  private Path tokenFile;
+
+  @Option(
+      names = "--user",
+      order = 54,
+      paramLabel = "NAME",
+      defaultValue = "${env:SYNOD_USER}",
+      description =
+          "Log in as this user of the store, instead of a token (or set SYNOD_USER). Asks for the"
+              + " password.")
+  private String user;
+
+  @Option(
+      names = "--password-file",
+      order = 55,
+      paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_PASSWORD_FILE}",
+      description =
+          "File with the user's password, instead of asking (or set SYNOD_PASSWORD_FILE).")
+  private Path passwordFile;
+
+  @Option(
+      names = "--ca",
+      order = 56,
+      paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_CA}",
+      description = "Use TLS, and verify the nodes with this CA certificate (or set SYNOD_CA).")
+  private Path ca;
+
+  private final KnownKeys knownKeys = new KnownKeys();
+  private HttpNodes nodes;
+  private SynodClient client;
+
+  /** Supplies the bearer token. Set by {@link #nodes()}. */
+  private Optional<Supplier<String>> token;
+
+  /** Read lazily, because it may require a prompt. */
+  private String password;
+
+  /** The nodes' HTTP API, for status and administration. */
+  public HttpNodes nodes() {
+    if (nodes == null) {
+      List<Address> addresses = addresses();
+      token = tokenSupplier(addresses);
+      nodes = new HttpNodes(addresses, token, trust());
+    }
+    return nodes;
+  }
+
+  private List<Address> addresses() {
+    return chosen(given.isEmpty() ? configured() : given.stream().map(this::address).toList());
+  }
 
   /** Whether the command targets all members, because no nodes were selected by name or address. */
-  boolean isWholeCluster();
+  boolean isWholeCluster() {
+    return only == null && given.isEmpty();
+  }
 
   /**
-   * Creates a client for long-running work such as locks. The caller must close it.
+   * Returns the shared client for single reads and writes, which {@link #close} closes.
    *
-   * @param timeout the request timeout
+   * @param timeout the request timeout, if this call creates the client
+   * @throws RefusedException if no node is running; a new client would retry until its timeout
    */
-  SynodClient connect(Duration timeout);
+  public SynodClient client(Duration timeout) {
+    if (client == null) {
+      List<Address> addresses = addresses();
+      if (addresses.stream().allMatch(Address::refusesConnections)) {
+        List<String> urls = addresses.stream().map(Address::url).toList();
+        throw new RefusedException(
+            Reason.UNAVAILABLE, "no node can be reached at " + String.join(", ", urls));
+      }
+      client = connect(timeout);
+    }
+    return client;
+  }
+
+  /** Sets the client that {@link #client} returns. */
+  public void use(SynodClient shared) {
+    client = shared;
+  }
+
+  /** Creates a client for long-running work such as locks. The caller must close it. */
+  public SynodClient connect(Duration timeout) {
+    return SynodClient.connect(settings(timeout).build());
+  }
+
+  /** Returns a failure's message, with a hint if the node may have expected TLS. */
+  String explain(RuntimeException failure) {
+    String message = failure.getMessage();
+    boolean isBroken =
+        message.contains("closed the connection") || message.contains("connection broke");
+    return isBroken && ca == null ? message + "; a node with TLS needs --ca" : message;
+  }
+
+  public KnownKeys knownKeys() {
+    return knownKeys;
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+      client = null;
+    }
+  }
+
+  /** The nodes, in the order in which they were given. */
+  public List<? extends HttpNode> endpoints() {
+    return nodes().addresses();
+  }
+
+  /** Returns an HTTP client with these nodes' token and TLS settings, for custom requests. */
+  public Http http(Duration connectTimeout) {
+    nodes();
+    return new Http(connectTimeout, token, trust());
+  }
+
+  /** The settings of a client for these nodes, with a request timeout. */
+  public ClientSettings.Builder settings(Duration timeout) {
+    // A JVM that has just started may itself be slow, which should not trigger a failover.
+    return settings()
+        .requestTimeout(timeout)
+        .attemptTimeout(Duration.ofMillis(1 + timeout.toMillis() / 4));
+  }
+
+  /** The settings of a client for these nodes. */
+  public ClientSettings.Builder settings() {
+    ClientSettings.Builder settings = ClientSettings.builder();
+    List<Address> gateways = addresses().stream().filter(Address::servesClients).toList();
+    if (gateways.isEmpty()) {
+      throw new UsageException("none of the nodes serves clients: they have no gateway");
+    }
+    gateways.forEach(node -> settings.node(node.name(), node.host(), node.port()));
+    trust().ifPresent(settings::tls);
+    if (user == null) {
+      token().ifPresent(settings::token);
+    } else {
+      settings.user(user, password());
+    }
+    return settings;
+  }
+
+  /**
+   * Returns the token supplier. Logs in eagerly, so that a wrong password fails before any command.
+   */
+  private Optional<Supplier<String>> tokenSupplier(List<Address> addresses) {
+    if (user == null) {
+      return token().map(token -> () -> token);
+    }
+    UserToken ofUser =
+        new UserToken(new HttpNodes(addresses, Optional.empty(), trust()), user, password());
+    ofUser.get();
+    return Optional.of(ofUser);
+  }
+
+  private String password() {
+    if (password == null && passwordFile != null) {
+      try {
+        password = SecretFile.read(passwordFile).replaceFirst("\\R$", "");
+      } catch (IOException e) {
+        throw new UsageException("--password-file: " + e.getMessage());
+      }
+    } else if (password == null) {
+      java.io.Console terminal = System.console();
+      if (terminal == null) {
+        throw new UsageException("--user needs --password-file when there is no terminal");
+      }
+      char[] typed = terminal.readPassword("Password of %s: ", user);
+      password = typed == null ? "" : new String(typed);
+    }
+    return password;
+  }
+
+  /** Reads the token file; empty if none was given. */
+  private Optional<String> token() {
+    if (tokenFile == null) {
+      return Optional.empty();
+    }
+    try {
+      String token = SecretFile.read(tokenFile).strip();
+      if (!token.matches("[!-~]+")) {
+        throw new UsageException(
+            "--token-file: " + tokenFile + ": must hold one token and nothing else");
+      }
+      return Optional.of(token);
+    } catch (IOException e) {
+      throw new UsageException("--token-file: " + e.getMessage());
+    }
+  }
+
+  /** The TLS context; empty for plain HTTP. */
+  Optional<SSLContext> trust() {
+    try {
+      return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca));
+    } catch (IOException e) {
+      throw new UsageException("--ca: " + e.getMessage());
+    }
+  }
+
+  /**
+   * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
+   */
+  private List<Address> configured() {
+    Path file = clusterFile == null ? LocalCluster.clusterFileHere().orElse(null) : clusterFile;
+    Config config = new ConfigFiles(null, file, Map.of()).loadCluster();
+    return ConfigReader.nodes(config).stream().map(this::address).toList();
+  }
+
+  private List<Address> chosen(List<Address> all) {
+    return only == null ? all : List.of(Address.named(only, all));
+  }
+
+  private Address address(NodeConfig.Node node) {
+    return new Address(
+        node.name(), node.host(), node.httpPort(), ca != null, node.roles().contains(Role.GATEWAY));
+  }
+
+  private Address address(String hostAndPort) {
+    return Address.parse("--http", hostAndPort, ca != null);
+  }
 }

@@ -1,24 +1,21 @@
 package synod.cli.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -27,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Waiting;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -83,28 +81,15 @@ public final class HttpNodes {
         .body();
   }
 
-  /**
-   * Opens a stream of lines at one node.
-   *
-   * @param lines receives the lines if the status is 200, and is notified of their end
-   * @return completes at the end of the response, with an empty body if it was streamed
-   */
-  public CompletableFuture<HttpResponse<String>> stream(
-      Address node, HttpRequest.Builder request, Flow.Subscriber<String> lines) {
-    return http.sendAsync(
-        request,
-        response ->
-            response.statusCode() == 200
-                ? BodySubscribers.fromLineSubscriber(lines, ended -> "", UTF_8, null)
-                : BodySubscribers.ofString(UTF_8));
-  }
-
   /** The nodes that serve clients, starting at a random one. */
   public List<Address> gatewaysInTurn() {
     if (gateways.isEmpty()) {
-      throw new RefusedException(Reason.UNAVAILABLE, names(addresses) + " doesn't serve clients");
+      throw new RefusedException(
+          Reason.UNAVAILABLE, Address.names(addresses) + " doesn't serve clients");
     }
-    return inTurn();
+    List<Address> order = new ArrayList<>(gateways);
+    Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
+    return order;
   }
 
   /**
@@ -147,9 +132,11 @@ public final class HttpNodes {
           unreachable++;
           troubles.put(node, "is not trusted at " + node.url() + ": " + e.getMessage());
         } catch (IOException e) {
-          troubles.put(node, trouble(node, e));
+          troubles.put(
+              node, e instanceof HttpTimeoutException ? "no answer" : "the connection broke");
           if (isWrite) {
-            throw unknown(troubles);
+            throw new UnknownOutcomeException(
+                "the write may or may not be applied (" + text(troubles) + ")");
           }
         }
       }
@@ -171,13 +158,39 @@ public final class HttpNodes {
   }
 
   /**
-   * Sends a request to any node.
+   * Sends a write to any node, and returns the body of a successful answer.
    *
-   * @param isWrite see {@link #askAny}
    * @param target the path and optional query, to which the timeout is appended
    * @param body null for none
+   * @throws RefusedException if the write was definitely not applied
+   * @throws UnknownOutcomeException if it may have been applied
    */
-  public HttpAnswer sendAny(
+  public JsonNode write(String method, String target, ObjectNode body, Duration timeout) {
+    return sendAny(true, method, target, body, timeout).expectWritten().json();
+  }
+
+  /**
+   * Reads all pages of a list.
+   *
+   * @param target the path and query of the first page
+   * @param field the name of the list in each page
+   * @return the last page, with its list replaced by the complete list
+   */
+  public ObjectNode readAll(String target, String field, Duration timeout) {
+    ArrayNode all = JsonOutput.object().arrayNode();
+    String after = "";
+    while (true) {
+      ObjectNode page = (ObjectNode) sendAny("GET", target + after, timeout).expectOk().json();
+      page.path(field).forEach(all::add);
+      if (!page.path("more").asBoolean()) {
+        page.set(field, all);
+        return page.without(List.of("more", "next"));
+      }
+      after = "&after=" + page.path("next").asText();
+    }
+  }
+
+  private HttpAnswer sendAny(
       boolean isWrite, String method, String target, ObjectNode body, Duration timeout) {
     return askAny(
         isWrite,
@@ -185,20 +198,8 @@ public final class HttpNodes {
         (node, limit) -> Http.request(method, Http.withTimeout(node.url() + target, limit), body));
   }
 
-  private static String trouble(Address node, IOException failure) {
-    if (failure instanceof HttpTimeoutException) {
-      return "no answer";
-    }
-    return node.tls() ? "broken connection" : "broken connection; a node with TLS needs --ca";
-  }
-
   private RefusedException refused(String what, Map<Address, String> troubles) {
     return new RefusedException(Reason.UNAVAILABLE, what + " (" + text(troubles) + ")");
-  }
-
-  private UnknownOutcomeException unknown(Map<Address, String> troubles) {
-    return new UnknownOutcomeException(
-        "the write may or may not be applied (" + text(troubles) + ")");
   }
 
   private String text(Map<Address, String> troubles) {
@@ -206,16 +207,5 @@ public final class HttpNodes {
         .filter(troubles::containsKey)
         .map(node -> node.name() + ": " + troubles.get(node))
         .collect(Collectors.joining("; "));
-  }
-
-  private static String names(List<Address> nodes) {
-    return nodes.stream().map(Address::name).collect(Collectors.joining(", "));
-  }
-
-  private List<Address> inTurn() {
-    int first = ThreadLocalRandom.current().nextInt(gateways.size());
-    List<Address> order = new ArrayList<>(gateways.subList(first, gateways.size()));
-    order.addAll(gateways.subList(0, first));
-    return order;
   }
 }

@@ -8,14 +8,13 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
-import synod.cli.io.CancelledException;
+import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
+import synod.cli.io.Waiting;
 
 /** Sends a request to several nodes in parallel. */
 public final class NodeAnswers {
@@ -33,27 +32,26 @@ public final class NodeAnswers {
 
   private NodeAnswers() {}
 
-  /** Returns the answers in the order of the nodes. The timeout applies to each node. */
+  /**
+   * Returns the answers in the order of the nodes. The timeout applies to each node.
+   *
+   * @param body null for none
+   */
   public static List<NodeAnswer> ask(
       HttpNodes http,
       List<Address> nodes,
       Duration timeout,
-      Function<Address, HttpRequest.Builder> request) {
+      String method,
+      String target,
+      JsonNode body) {
     ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
     try {
-      List<Future<NodeAnswer>> asked = new ArrayList<>();
+      List<CompletableFuture<NodeAnswer>> asked = new ArrayList<>();
       for (Address node : nodes) {
-        asked.add(threads.submit(() -> ask(http, node, request.apply(node), timeout)));
+        HttpRequest.Builder request = Http.request(method, node.url() + target, body);
+        asked.add(CompletableFuture.supplyAsync(() -> ask(http, node, request, timeout), threads));
       }
-      List<NodeAnswer> answers = new ArrayList<>();
-      for (Future<NodeAnswer> answer : asked) {
-        answers.add(answer.get());
-      }
-      return answers;
-    } catch (InterruptedException e) {
-      throw new CancelledException(e);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a node could not be asked", e);
+      return asked.stream().map(Waiting::result).toList();
     } finally {
       threads.shutdownNow();
     }

@@ -1,7 +1,6 @@
 package synod.cli.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +58,6 @@ public final class PresentMembers {
   }
 
   private static List<NodeAnswer> ask(ClusterAccess access, List<Address> nodes, Duration timeout) {
-    return NodeAnswers.ask(
-        access.nodes(), nodes, timeout, node -> HttpRequest.newBuilder(node.uri("/v1/status")));
+    return NodeAnswers.ask(access.nodes(), nodes, timeout, "GET", "/v1/status", null);
   }
 }

@@ -1,8 +1,10 @@
 package synod.cli.remote;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -13,6 +15,7 @@ import synod.cli.io.Durations;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
+import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
@@ -20,7 +23,14 @@ import synod.client.exception.UnknownOutcomeException;
  * Base of all commands that use a running cluster. Provides the timeout and JSON options, and maps
  * each kind of failure to one line on stderr and its own exit code.
  */
+@Command(
+    sortOptions = false,
+    exitCodeListHeading = ExitCodes.HEADING,
+    exitCodeList = {"0:done", "1:failed", "2:wrong usage", "5:a change may or may not be applied"})
 public abstract class StoreCommand implements Callable<Integer> {
+  /** The name of the mixin through which a command has its own {@link ClusterAccess}. */
+  public static final String NODE_OPTIONS = "nodes";
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -42,17 +52,16 @@ public abstract class StoreCommand implements Callable<Integer> {
   @Option(names = "--json", order = 61, description = "Print one JSON object.")
   private boolean json;
 
-  private final ClusterAccess access;
-  private final Streams streams;
+  private ClusterAccess access;
+  private Streams streams;
 
-  public StoreCommand(ClusterAccess access, Streams streams) {
+  /** Connects this command to a cluster and its input and output. Called once, before it runs. */
+  public final void bind(ClusterAccess access, Streams streams) {
     this.access = access;
     this.streams = streams;
   }
 
-  /**
-   * @return the exit code
-   */
+  /** Runs the command and returns its exit code. */
   public abstract int run();
 
   @Override
@@ -60,15 +69,20 @@ public abstract class StoreCommand implements Callable<Integer> {
     try {
       return run();
     } catch (RefusedException e) {
-      return fail(ExitCode.SOFTWARE, e.getMessage());
+      return fail(ExitCode.SOFTWARE, access.explain(e));
     } catch (UnknownOutcomeException e) {
-      return fail(ExitCodes.UNKNOWN_OUTCOME, "outcome unknown: " + e.getMessage());
+      return fail(ExitCodes.UNKNOWN_OUTCOME, "outcome unknown: " + access.explain(e));
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (CancelledException e) {
       // Clear the interrupt status, because the console runs its next command in this thread.
       Thread.interrupted();
       return fail(ExitCodes.CANCELLED, e.getMessage() + whenCancelled());
+    } finally {
+      // The console shares one connection between its commands, and closes it itself.
+      if (spec.mixins().containsKey(NODE_OPTIONS)) {
+        access.close();
+      }
     }
   }
 
@@ -84,6 +98,13 @@ public abstract class StoreCommand implements Callable<Integer> {
     err.flush();
   }
 
+  /** Prints the result in the format that the user selected, and returns the exit code 0. */
+  public final int print(JsonNode asJson, String asText) {
+    streams.line(json ? asJson.toString() : asText);
+    return ExitCode.OK;
+  }
+
+  /** Prints an error and returns its exit code. */
   public final int fail(int exitCode, String message) {
     say(message);
     return exitCode;
@@ -91,6 +112,16 @@ public abstract class StoreCommand implements Callable<Integer> {
 
   public final ClusterAccess access() {
     return access;
+  }
+
+  /** The Java client. The command must not close it. */
+  public final SynodClient client() {
+    return access.client(timeout);
+  }
+
+  /** Sends an idempotent request to any node, and returns the body of a successful answer. */
+  public final JsonNode ask(String method, String target) {
+    return access.nodes().sendAny(method, target, timeout).expectOk().json();
   }
 
   public final Streams streams() {

@@ -2,11 +2,10 @@ package synod.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.function.Supplier;
+import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
@@ -64,14 +63,13 @@ final class UserToken implements Supplier<String> {
               false,
               TIMEOUT,
               (node, limit) ->
-                  HttpRequest.newBuilder(node.uri("/v1/token?timeout=" + limit.toMillis() + "ms"))
-                      .header("Authorization", credentials)
-                      .POST(BodyPublishers.noBody()));
+                  Http.request("POST", Http.withTimeout(node.url() + "/v1/token", limit), null)
+                      .header("Authorization", credentials));
     } catch (RefusedException e) {
       return null;
     }
     if (answer.isOk()) {
-      return new String(answer.body(), UTF_8);
+      return answer.text();
     }
     if (answer.status() == CONFLICT) {
       return "";

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
 
 /** A fake HTTP node on a free port that gives scripted replies and records its requests. */
 public final class FakeNode implements AutoCloseable {
@@ -78,6 +87,76 @@ public final class FakeNode implements AutoCloseable {
     server.createContext("/", exchange -> handle(exchange, answer));
     server.setExecutor(threads);
     server.start();
+  }
+
+  /**
+   * A node that serves the Java client. It manages sessions itself, and passes all other operations
+   * to the function.
+   */
+  public static FakeNode gateway(Function<Operation, Outcome> answer) {
+    return new FakeNode(
+        batch -> {
+          byte[] replies =
+              ClientCodec.encodeReplies(
+                  ClientCodec.decodeRequests(batch.body()).stream()
+                      .map(
+                          request ->
+                              new synod.model.request.Reply(
+                                  request.id(), outcome(request.operation(), answer)))
+                      .toList());
+          return new Reply(
+              200,
+              Map.of(),
+              ByteBuffer.allocate(Integer.BYTES + replies.length)
+                  .putInt(replies.length)
+                  .put(replies)
+                  .array());
+        });
+  }
+
+  private static Outcome outcome(Operation operation, Function<Operation, Outcome> answer) {
+    if (!isOfSession(operation)) {
+      return answer.apply(operation);
+    }
+    return written(
+        ((Operation.Write) operation).command() instanceof Command.OpenSession open
+            ? new Result.SessionOpened(new SessionId(1, 0), open.ttlMillis())
+            : new Result.Done());
+  }
+
+  private static boolean isOfSession(Operation operation) {
+    return operation instanceof Operation.Write write
+        && (write.command() instanceof Command.OpenSession
+            || write.command() instanceof Command.CloseSession);
+  }
+
+  public static Outcome written(Result result) {
+    return new Outcome.Written(result, 17);
+  }
+
+  public static Outcome answered(Query.Answer answer) {
+    return new Outcome.Answered(answer, answer.revision());
+  }
+
+  /** The operations that a {@link #gateway} has received, except for session management. */
+  public List<Operation> operations() {
+    return received.stream()
+        .flatMap(batch -> ClientCodec.decodeRequests(batch.body()).stream())
+        .map(Request::operation)
+        .filter(operation -> !isOfSession(operation))
+        .toList();
+  }
+
+  /** The commands of {@link #operations}, which must all be writes. */
+  public List<Command> commands() {
+    return operations().stream().map(operation -> ((Operation.Write) operation).command()).toList();
+  }
+
+  /** The values of {@link #commands}, which must all be puts, with one character per byte. */
+  public List<String> values() {
+    return commands().stream()
+        .map(put -> new String(((Command.Put) put).value(), StandardCharsets.ISO_8859_1))
+        .toList();
   }
 
   private void handle(HttpExchange exchange, Function<Received, Reply> answer) throws IOException {

@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -150,7 +151,7 @@ class OneNodeStoreTest {
     Ended exported = run("export", out, "--prefix", "file/", "--force");
     run("lease", "revoke", lease);
 
-    assertThat(exported.out()).contains("exported 1101 keys", "left out 1 key of leases");
+    assertThat(exported.out()).contains("exported 1101 keys", "skipped 1 leased key");
     assertThat(Files.readString(Path.of(out))).isEqualTo(lines);
     assertThat(Files.getPosixFilePermissions(Path.of(out))).containsOnly(OWNER_READ, OWNER_WRITE);
   }
@@ -181,6 +182,36 @@ class OneNodeStoreTest {
           .contains("wrong.jsonl: line 3: ");
     }
     assertThat(count("wrong/")).isZero();
+  }
+
+  // Past revisions and leases
+
+  @Test
+  void aValueIsReadAtAPastRevision() throws IOException {
+    String revision =
+        JsonOutput.parse(run("put", "past", "old", "--json").out()).path("revision").asText();
+    run("put", "past", "new");
+
+    assertThat(run("get", "past", "--revision", revision).out()).isEqualTo("old\n");
+    assertThat(run("watch", "past", "--from", revision, "--count", "2").out())
+        .containsSubsequence("put\tpast\told", "put\tpast\tnew");
+  }
+
+  @Test
+  void cancellingTheRenewalOfALeaseDoesNotRevokeIt() throws Exception {
+    String lease = run("lease", "grant", "60s").out().strip();
+    run("put", "renewed", "x", "--lease", lease);
+    Thread renewing = new Thread(() -> run("lease", "renew", lease, "--keep"));
+    renewing.start();
+    await(
+        () ->
+            Stream.of(renewing.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("result")));
+
+    renewing.interrupt();
+    renewing.join();
+
+    assertThat(run("lease", "show", lease).out()).isEqualTo("renewed\n");
   }
 
   // The console
@@ -354,20 +385,20 @@ class OneNodeStoreTest {
       assertThat(first.err()).isEmpty();
       assertThat(first.out())
           .isEqualTo(
-              "copied 3 keys with 1 lease, as of revision 77; 0 were here already; the leases of 1"
-                  + " have ended\n");
+              "copied 3 keys with 1 lease, as of revision 77; 0 already existed; skipped 1 key"
+                  + " whose lease has expired\n");
       assertThat(run("list", "copy/").out())
           .isEqualTo("copy/a\t1\ncopy/b\t2\ncopy/\\xff\\x00\t4\n");
       assertThat(run("lease", "show", "1f").out()).isEqualTo("copy/b\n");
       assertThat(source.received.get(2).text()).as("at one revision").contains("\"revision\":77");
 
-      assertThat(run(copy).out()).startsWith("copied 0 keys").contains("3 were here already");
+      assertThat(run(copy).out()).startsWith("copied 0 keys").contains("3 already existed");
 
       run("put", "copy/a", "newer");
       run("put", "copy/extra", "x");
       Ended differing = run(copy);
       assertThat(differing.exitCode()).isEqualTo(4);
-      assertThat(differing.err()).contains("since they differ here: copy/a; --mirror takes");
+      assertThat(differing.err()).contains("were not changed: copy/a; use --mirror");
       assertThat(run("get", "copy/a").out()).isEqualTo("newer\n");
 
       Ended mirrored = run("import-etcd", source.address(), "--prefix", "copy/", "--mirror");
@@ -417,10 +448,10 @@ class OneNodeStoreTest {
     assertThat(run("member", "remove", "n2").out()).endsWith(": n2 may be switched off\n");
     assertThat(run("member", "remove", "n2").out()).endsWith(": no member is named n2\n");
     assertThat(run("put", "after", "changes").exitCode()).isZero();
-    assertLateChangeIsToldTheMembers();
+    assertOutdatedChangeReturnsTheMembers();
   }
 
-  private static void assertLateChangeIsToldTheMembers() throws Exception {
+  private static void assertOutdatedChangeReturnsTheMembers() throws Exception {
     HttpClient http = HttpClient.newHttpClient();
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.http() + "/v1/members"));

@@ -1,6 +1,9 @@
 package synod.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.cli.io.Text.utf8;
+import static synod.cli.kv.FakeNode.answered;
+import static synod.cli.kv.FakeNode.written;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +23,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,11 +34,19 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
+import synod.model.Command;
+import synod.model.Command.Condition;
+import synod.model.KeyValue;
 import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** The requests, output and exit codes of the one-shot commands, tested against fake nodes. */
 class OneShotTest {
-  private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"version\":2}");
+  private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"succeeded\":true}");
+  private static final Outcome STORED = written(new Result.Applied(7, 2, null));
 
   private final List<FakeNode> nodes = new ArrayList<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -53,6 +65,16 @@ class OneShotTest {
     FakeNode node = new FakeNode(answer);
     nodes.add(node);
     return node;
+  }
+
+  private FakeNode gateway(Outcome outcome) {
+    FakeNode node = FakeNode.gateway(operation -> outcome);
+    nodes.add(node);
+    return node;
+  }
+
+  private FakeNode gatewayWith(byte[] value) {
+    return gateway(answered(new Query.KeyAnswer(new KeyValue(utf8("k"), value, 1, 3, 2), 9)));
   }
 
   private FakeNode node(Reply reply) {
@@ -93,62 +115,50 @@ class OneShotTest {
 
   @Test
   void putSendsTheValueAndPrintsItsRevision() {
-    FakeNode node = node(APPLIED);
+    FakeNode node = gateway(STORED);
     assertThat(run("put", "a/b ü", "v")).isZero();
     assertThat(printed()).isEqualTo("revision 7, version 2, slot 17\n");
-    Received request = node.received.get(0);
-    assertThat(request.method()).isEqualTo("PUT");
-    assertThat(request.target())
-        .startsWith("/v1/kv/a%2Fb%20%C3%BC?timeout=")
-        .doesNotContain("prev");
-    assertThat(request.text()).isEqualTo("v");
-    assertThat(request.header("If-match")).isNull();
-    assertThat(request.header("If-none-match")).isNull();
+    Command.Put put = (Command.Put) node.commands().get(0);
+    assertThat(put.key()).isEqualTo(utf8("a/b ü"));
+    assertThat(put.value()).isEqualTo(utf8("v"));
+    assertThat(put.condition()).isEqualTo(Condition.NONE);
+    assertThat(put.wantPrevious()).isFalse();
   }
 
   @Test
   void aValueMayBeginWithADash() {
-    FakeNode node = node(APPLIED);
+    FakeNode node = gateway(STORED);
     assertThat(run("put", "k", "--", "-1")).isZero();
-    assertThat(node.received.get(0).text()).isEqualTo("-1");
+    assertThat(node.values()).containsExactly("-1");
   }
 
   @Test
-  void conditionsGoAsHeaders() {
-    FakeNode node = node(APPLIED);
+  void conditionsAreSentWithTheWrite() {
+    FakeNode node = gateway(STORED);
     run("put", "k", "v", "--if-revision", "5");
     run("put", "k", "v", "--if-absent");
     run("cas", "k", "5", "v");
     run("cas", "k", "0", "v");
     run("delete", "k", "--if-revision", "5");
-    List<Received> received = node.received;
-    assertThat(received)
-        .extracting(r -> r.header("If-match"))
-        .containsExactly("\"5\"", null, "\"5\"", null, "\"5\"");
-    assertThat(received)
-        .extracting(r -> r.header("If-none-match"))
-        .containsExactly(null, "*", null, "*", null);
-    assertThat(received)
-        .extracting(Received::method)
-        .containsExactly("PUT", "PUT", "PUT", "PUT", "DELETE");
+    Condition five = new Condition.ModRevision(5);
+    assertThat(node.commands())
+        .extracting("condition")
+        .containsExactly(five, Condition.ABSENT, five, Condition.ABSENT, five);
+    assertThat(node.commands().get(4)).isInstanceOf(Command.Delete.class);
   }
 
   @Test
   void thePreviousValueIsShownOnRequest() {
     FakeNode node =
-        node(
-            Reply.json(
-                200,
-                "{\"revision\":7,\"version\":2,\"previous\":{\"key64\":\"aw==\",\"value64\":\"YQpi\","
-                    + "\"createRevision\":1,\"modRevision\":5,\"version\":1}}"));
+        gateway(written(new Result.Applied(7, 2, new KeyValue(utf8("k"), utf8("a\nb"), 1, 5, 1))));
     assertThat(run("put", "k", "v", "--prev")).isZero();
     assertThat(printed()).endsWith("previous: a\\nb (revision 5)\n");
-    assertThat(node.received.get(0).target()).contains("prev=true");
+    assertThat(((Command.Put) node.commands().get(0)).wantPrevious()).isTrue();
   }
 
   @Test
   void jsonIsOneObject() {
-    node(Reply.json(200, "{\"revision\":7,\"version\":2,\"previous\":null}"));
+    gateway(STORED);
     assertThat(run("put", "k", "v", "--prev", "--json")).isZero();
     assertThat(printed())
         .isEqualTo("{\"revision\":7,\"version\":2,\"slot\":17,\"previous\":null}\n");
@@ -156,39 +166,38 @@ class OneShotTest {
 
   @Test
   void valuesComeFromFilesAndTheStandardInput() throws IOException {
-    FakeNode node = node(APPLIED);
+    FakeNode node = gateway(STORED);
     byte[] value = {0, -1, 10};
     Path file = Files.write(directory.resolve("value"), value);
     assertThat(run("put", "k", "--file", file.toString())).isZero();
     in = value;
     assertThat(run("put", "k", "--file", "-")).isZero();
-    assertThat(node.received).extracting(Received::body).containsExactly(value, value);
+    assertThat(node.values()).containsExactly("\0ÿ\n", "\0ÿ\n");
   }
 
   @Test
   void aPipedValueIsTakenButNotAnEmptyInput() {
-    FakeNode node = node(APPLIED);
+    FakeNode node = gateway(STORED);
     in = new byte[] {'v', '\n'};
     assertThat(run("put", "k")).isZero();
-    assertThat(node.received.get(0).text()).isEqualTo("v\n");
+    assertThat(node.values()).containsExactly("v\n");
     in = new byte[0];
     assertThat(run("put", "k")).isEqualTo(2);
     assertThat(complaint()).contains("no value").hasLineCount(1);
-    assertThat(node.received).hasSize(1);
+    assertThat(node.commands()).hasSize(1);
   }
 
   @Test
-  void deletesByPrefixAndPutsWithLeasesSayWhatTheyDo() {
+  void deletingByPrefixPrintsTheNumberOfKeys() {
     FakeNode node = node(Reply.json(200, "{\"revision\":7,\"deleted\":2}"));
     assertThat(run("delete", "a b/", "--prefix")).isZero();
     assertThat(printed()).isEqualTo("deleted 2 keys, revision 7\n");
-    assertThat(run("put", "k", "v", "--lease", "7f")).isZero();
+
     assertThat(run("delete", "k", "--prefix", "--prev")).isEqualTo(2);
     assertThat(node.received)
         .extracting(Received::target)
         .satisfiesExactly(
-            delete -> assertThat(delete).startsWith("/v1/kv?prefix=a%20b%2F&timeout="),
-            put -> assertThat(put).startsWith("/v1/kv/k?timeout=").endsWith("&lease=7f"));
+            delete -> assertThat(delete).startsWith("/v1/kv?prefix=a%20b%2F&timeout="));
   }
 
   @Test
@@ -221,6 +230,7 @@ class OneShotTest {
         "txn then put a              | the arguments end where its value should follow",
         "txn then set a 1            | a step begins with put, get, delete, list or delete-all, not set",
         "txn if version a = x then   | 'x' is not a whole number",
+        "put k v --lease xyz          | xyz is not a lease id",
         "lock a --ttl 1s             | --ttl is at least 3s",
         "list a --from b             | give a PREFIX, or --from and --to",
         "pst k v                     | there is no command pst; did you mean put?",
@@ -236,8 +246,7 @@ class OneShotTest {
 
   @ParameterizedTest
   @CsvSource({
-    "404, key-not-found,     3",
-    "412, condition-failed,  4",
+    "507, quota-exceeded,    1",
     "504, outcome-unknown,   5",
     "500, internal,          5",
     "400, invalid-request,   1",
@@ -245,7 +254,7 @@ class OneShotTest {
   })
   void eachWayToFailHasItsExitCodeAndItsLine(int status, String type, int exitCode) {
     FakeNode node = node(Reply.problem(status, type, ""));
-    assertThat(run("delete", "k")).isEqualTo(exitCode);
+    assertThat(run("txn", "then", "put", "k", "v")).isEqualTo(exitCode);
     assertThat(printed()).isEmpty();
     assertThat(complaint()).startsWith("synod: ").hasLineCount(1);
     assertThat(node.received).hasSize(1);
@@ -253,17 +262,58 @@ class OneShotTest {
 
   @Test
   void aFailedConditionNamesTheRevision() {
-    node(Reply.problem(412, "condition-failed", ",\"currentRevision\":9"));
+    gateway(written(new Result.ConditionFailed(9)));
+
     assertThat(run("cas", "k", "5", "v")).isEqualTo(4);
+
     assertThat(complaint()).isEqualTo("synod: nothing changed: the key is at revision 9\n");
   }
 
   @Test
+  void deletingAMissingKeyHasItsOwnExitCode() {
+    gateway(written(new Result.NotFound()));
+
+    assertThat(run("delete", "k")).isEqualTo(3);
+  }
+
+  @Test
+  void aPutWithALostAnswerIsRetriedInItsSession() {
+    AtomicInteger attempts = new AtomicInteger();
+    FakeNode node =
+        FakeNode.gateway(
+            put -> attempts.getAndIncrement() == 0 ? new Outcome.Unknown("lost") : STORED);
+    nodes.add(node);
+
+    assertThat(run("put", "k", "v")).isZero();
+
+    assertThat(node.values()).containsExactly("v", "v");
+  }
+
+  @Test
+  void aPutThatIsNeverAnsweredHasAnUnknownOutcome() {
+    gateway(new Outcome.Unknown("lost"));
+
+    assertThat(run("put", "k", "v", "--timeout", "1s")).isEqualTo(5);
+
+    assertThat(complaint()).contains("outcome unknown", "may or may not").hasLineCount(1);
+  }
+
+  @Test
+  void aBrokenConnectionSuggestsTls() {
+    node(Reply.broken());
+
+    assertThat(run("get", "k", "--timeout", "1s")).isEqualTo(1);
+
+    assertThat(complaint()).contains("a node with TLS needs --ca");
+  }
+
+  @Test
   void aPutOverTheQuotaIsRefusedAndNotRetried() {
-    FakeNode node = node(Reply.problem(507, "quota-exceeded", ""));
+    FakeNode node =
+        gateway(new Outcome.Refused(Outcome.Reason.QUOTA_EXCEEDED, "because of the test"));
     assertThat(run("put", "k", "v")).isEqualTo(1);
     assertThat(complaint()).contains("because of the test");
-    assertThat(node.received).hasSize(1);
+    assertThat(node.commands()).hasSize(1);
   }
 
   // Node selection
@@ -273,7 +323,7 @@ class OneShotTest {
     FakeNode refusing = node(Reply.problem(503, "unavailable", ""));
     FakeNode serving = node(APPLIED);
     for (int i = 0; i < 20 && refusing.received.isEmpty(); i++) {
-      assertThat(run("put", "k", "v")).isZero();
+      assertThat(run("txn", "then", "put", "k", "v")).isZero();
     }
     assertThat(refusing.received).isNotEmpty();
     assertThat(serving.received).isNotEmpty();
@@ -283,7 +333,7 @@ class OneShotTest {
   void aWriteThatANodeMayHaveReceivedIsNotRetried() {
     FakeNode first = node(Reply.broken());
     FakeNode second = node(Reply.broken());
-    assertThat(run("put", "k", "v")).isEqualTo(5);
+    assertThat(run("txn", "then", "put", "k", "v")).isEqualTo(5);
     assertThat(first.received.size() + second.received.size()).isEqualTo(1);
     assertThat(complaint()).contains("unknown", "may or may not");
   }
@@ -291,7 +341,7 @@ class OneShotTest {
   @Test
   void aReadIsRepeatedElsewhere() {
     FakeNode broken = node(Reply.broken());
-    FakeNode serving = node(new Reply(200, Map.of("ETag", "\"3\""), new byte[] {'v'}));
+    FakeNode serving = gatewayWith(utf8("v"));
     for (int i = 0; i < 20 && broken.received.isEmpty(); i++) {
       assertThat(run("get", "k")).isZero();
     }
@@ -302,7 +352,7 @@ class OneShotTest {
   @Test
   void unreachableNodesAreSkippedAndListedIfAllFail() throws IOException {
     String away = closedAddress();
-    FakeNode serving = node(APPLIED);
+    FakeNode serving = gateway(STORED);
     for (int i = 0; i < 5; i++) {
       assertThat(runAsIs("put", "k", "v", "--http", away + "," + serving.address())).isZero();
     }
@@ -320,7 +370,8 @@ class OneShotTest {
       }
       String busy = "127.0.0.1:" + full.getLocalPort();
 
-      assertThat(runAsIs("put", "k", "v", "--http", busy, "--timeout", "1200ms")).isEqualTo(1);
+      assertThat(runAsIs("txn", "then", "put", "k", "v", "--http", busy, "--timeout", "1200ms"))
+          .isEqualTo(1);
       assertThat(complaint())
           .contains("not served within 1200 ms", "accepts no connection at http://" + busy);
     } finally {
@@ -344,21 +395,21 @@ class OneShotTest {
   @Test
   void aCommandGivesUpAtItsDeadline() {
     FakeNode node = node(Reply.problem(503, "unavailable", ""));
-    assertThat(run("put", "k", "v", "--timeout", "2500ms")).isEqualTo(1);
+    assertThat(run("txn", "then", "put", "k", "v", "--timeout", "2500ms")).isEqualTo(1);
     assertThat(complaint()).contains("2500 ms", "because of the test");
     assertThat(node.received).hasSizeGreaterThan(1);
   }
 
   @Test
   void oneNodeCanBeChosenFromAFile() throws IOException {
-    FakeNode first = node(APPLIED);
-    FakeNode second = node(APPLIED);
+    FakeNode first = gateway(STORED);
+    FakeNode second = gateway(STORED);
     Path file = clusterFile(first, second);
     for (int i = 0; i < 5; i++) {
       assertThat(runAsIs("put", "k", "v", "--cluster", file.toString(), "--node", "n2")).isZero();
     }
     assertThat(first.received).isEmpty();
-    assertThat(second.received).hasSize(5);
+    assertThat(second.commands()).hasSize(5);
     assertThat(runAsIs("put", "k", "v", "--cluster", file.toString(), "--node", "n9")).isEqualTo(2);
     assertThat(complaint()).contains("n9", "n1, n2");
   }
@@ -380,52 +431,50 @@ class OneShotTest {
   @Test
   void getPrintsTheValueAsItIs() {
     byte[] value = {0, 'a', '\n', -1};
-    FakeNode node = node(new Reply(200, Map.of("ETag", "\"3\""), value));
+    FakeNode node = gatewayWith(value);
     assertThat(run("get", "k")).isZero();
     assertThat(out.toByteArray()).isEqualTo(value);
-    assertThat(node.received.get(0).target()).doesNotContain("stale");
+    assertThat(node.operations()).singleElement().isInstanceOf(Operation.LinearizableRead.class);
   }
 
   @Test
   void onATerminalAValueIsEscapedAndEndsWithANewline() {
     format = Streams.Format.TERMINAL;
-    node(new Reply(200, Map.of("ETag", "\"3\""), new byte[] {'a', 27, '[', 'm'}));
+    gatewayWith(new byte[] {'a', 27, '[', 'm'});
     assertThat(run("get", "k")).isZero();
     assertThat(printed()).isEqualTo("a\\x1b[m\n");
   }
 
   @Test
   void getSaysWhetherAReadMayBeStale() {
-    FakeNode node = node(new Reply(200, Map.of("ETag", "\"3\""), new byte[] {'v'}));
+    FakeNode node = gatewayWith(utf8("v"));
     run("get", "k", "--stale");
     run("get", "k", "--min-revision", "12");
-    assertThat(node.received)
-        .extracting(Received::target)
-        .satisfiesExactly(
-            first -> assertThat(first).contains("consistency=stale", "min-revision=0"),
-            second -> assertThat(second).contains("consistency=stale", "min-revision=12"));
+    assertThat(node.operations())
+        .extracting(read -> ((Operation.StaleRead) read).minRevision())
+        .containsExactly(0L, 12L);
   }
 
   @Test
   void aMissingKeyIsNotAStoreFailure() {
-    node(Reply.problem(404, "key-not-found", ""));
+    gateway(answered(new Query.KeyAnswer(null, 9)));
     assertThat(run("get", "k")).isEqualTo(3);
     assertThat(complaint()).isEqualTo("synod: there is no key k\n");
   }
 
   @Test
   void listPrintsALineForEachKey() {
-    FakeNode node =
-        node(
-            Reply.json(
-                200,
-                "{\"entries\":[{\"key64\":\"YQ==\",\"value64\":\"MQ==\"},"
-                    + "{\"key64\":\"Ygo=\",\"value64\":\"/w==\"}],\"more\":true,\"revision\":9}"));
+    List<KeyValue> entries =
+        List.of(
+            new KeyValue(utf8("a"), utf8("1"), 1, 1, 1),
+            new KeyValue(utf8("b\n"), new byte[] {-1}, 2, 2, 1));
+    FakeNode node = gateway(answered(new Query.PageAnswer(entries, true, 9)));
     assertThat(run("list", "p q", "--limit", "2", "--after", "x/y")).isZero();
     assertThat(printed()).isEqualTo("a\t1\nb\\n\t\\xff\n");
     assertThat(complaint()).isEqualTo("synod: more keys follow: --after b\\n\n");
-    assertThat(node.received.get(0).target())
-        .startsWith("/v1/kv?limit=2&prefix=p%20q&after=x%2Fy&timeout=");
+    assertThat(((Operation.LinearizableRead) node.operations().get(0)).query())
+        .usingRecursiveComparison()
+        .isEqualTo(new Query.ListKeys(utf8("p q"), utf8("x/y"), 2));
   }
 
   @Test
@@ -438,15 +487,14 @@ class OneShotTest {
     assertThat(run("list", "p", "--count", "--revision", "8")).isZero();
     assertThat(run("list", "--from", "a", "--to", "b c", "--keys-only")).isZero();
     assertThat(printed()).isEqualTo("3\na\n");
-    assertThat(run("get", "k", "--revision", "8")).isZero();
+
     assertThat(node.received)
         .extracting(Received::target)
         .satisfiesExactly(
             count -> assertThat(count).startsWith("/v1/kv?count=true&prefix=p&revision=8&"),
             range ->
                 assertThat(range)
-                    .startsWith("/v1/kv?from=a&to=b%20c&after=&limit=100&keys-only=true&"),
-            get -> assertThat(get).startsWith("/v1/kv/k?revision=8&"));
+                    .startsWith("/v1/kv?from=a&to=b%20c&after=&limit=100&keys-only=true&"));
   }
 
   // Status and chaos
@@ -515,7 +563,7 @@ class OneShotTest {
         .containsExactly("GET", "GET", "GET", "PUT", "GET");
     assertThat(node.received.get(3).text()).contains("\"disk\":null");
     assertThat(complaint()).contains("waiting: n2: no answer");
-    assertThat(printed()).isEqualTo("epoch 5: n2 votes with the disk that it has\n");
+    assertThat(printed()).isEqualTo("epoch 5: n2 votes with its current disk\n");
   }
 
   @Test
@@ -643,13 +691,16 @@ class OneShotTest {
 
   @Test
   void theTokenOfTheFileGoesWithEveryRequest() throws IOException {
-    FakeNode node = node(APPLIED);
+    FakeNode gateway = gateway(STORED);
     Path file = tokenFile("0123456789abcdef\n", "rw-------");
     assertThat(run("put", "k", "v", "--token-file", file.toString())).isZero();
-    assertThat(run("chaos", "off", "--token-file", file.toString())).isZero();
-    assertThat(node.received)
+    FakeNode node = node(APPLIED);
+    assertThat(runAsIs("chaos", "off", "--http", node.address(), "--token-file", file.toString()))
+        .isZero();
+    assertThat(List.of(gateway, node))
+        .flatExtracting(each -> each.received)
         .extracting(request -> request.header("Authorization"))
-        .containsExactly("Bearer 0123456789abcdef", "Bearer 0123456789abcdef");
+        .containsOnly("Bearer 0123456789abcdef");
   }
 
   @ParameterizedTest(name = "{1}")
@@ -683,7 +734,9 @@ class OneShotTest {
                     : request.header("Authorization").equals("Basic YW5uOnNlOmNyZXQ=")
                         ? new Reply(200, Map.of(), "good".getBytes(StandardCharsets.UTF_8))
                         : Reply.problem(401, "unauthorized", ""));
-    String[] put = {"put", "k", "v", "--password-file", password.toString(), "--user"};
+    String[] put = {
+      "txn", "then", "put", "k", "v", "--password-file", password.toString(), "--user"
+    };
     assertThat(run(with(put, "ann"))).isZero();
     assertThat(node.received)
         .extracting(request -> request.header("Authorization"))
@@ -693,6 +746,10 @@ class OneShotTest {
         .isEqualTo(1);
     assertThat(complaint()).isEqualTo("synod: user bob: because of the test\n".repeat(2));
     assertThat(node.received).hasSize(4);
+
+    assertThat(run("get", "k", "--password-file", password.toString(), "--user", "bob"))
+        .isEqualTo(1);
+    assertThat(complaint()).endsWith("refuses user bob: because of the test\n");
   }
 
   private static String[] with(String[] command, String last) {
@@ -705,7 +762,7 @@ class OneShotTest {
   void aRefusedTokenShowsTheNodesMessage() {
     node(Reply.problem(403, "forbidden", ""));
     assertThat(run("put", "k", "v")).isEqualTo(1);
-    assertThat(complaint()).isEqualTo("synod: because of the test\n");
+    assertThat(complaint()).endsWith("answered 403: because of the test\n").hasLineCount(1);
   }
 
   @Test

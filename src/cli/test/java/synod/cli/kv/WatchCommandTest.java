@@ -1,6 +1,8 @@
 package synod.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.cli.io.Text.utf8;
+import static synod.cli.kv.FakeNode.answered;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,15 +14,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
+import synod.model.KeyChange;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** The requests and output of {@code watch} and the cluster-wide commands. */
 class WatchCommandTest {
+  private static final long LATEST = 12;
+
   private final List<FakeNode> nodes = new ArrayList<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final StringWriter err = new StringWriter();
@@ -49,102 +58,84 @@ class WatchCommandTest {
     return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
   }
 
-  private static Reply events(String... events) {
-    return new Reply(
-        200,
-        Map.of("Content-Type", "text/event-stream"),
-        ("retry: 1000\n" + String.join("", events)).getBytes(StandardCharsets.UTF_8));
+  /** Adds a node whose history has one page for each revision that is read. */
+  private void history(LongFunction<Outcome> pageFrom) {
+    nodes.add(
+        FakeNode.gateway(
+            operation -> {
+              Query query =
+                  operation instanceof Operation.StaleRead read
+                      ? read.query()
+                      : ((Operation.LinearizableRead) operation).query();
+              if (!(query instanceof Query.ListChanges list)) {
+                return answered(new Query.RangeAnswer(List.of(), false, 0, null, LATEST, LATEST));
+              }
+              return list.from() > LATEST ? page(LATEST + 1, 0) : pageFrom.apply(list.from());
+            }));
   }
 
-  private static String put(long revision) {
-    return """
-        id: %d
-        event: put
-        data: {"type":"put","revision":%d,"key":"k","key64":"aw==","value64":"dg==","version":1}
-
-        """
-        .formatted(revision, revision);
+  private static Outcome page(long next, long compacted, KeyChange... changes) {
+    return answered(new Query.ChangesAnswer(List.of(changes), List.of(), next, compacted, LATEST));
   }
 
-  private static String progress(long revision) {
-    return "id: %d\nevent: progress\ndata: {\"revision\":%d}\n\n".formatted(revision, revision);
+  private static KeyChange put(long revision) {
+    return new KeyChange(revision, utf8("k"), utf8("v"), 1, 1);
   }
 
   @Test
   void changesArePrintedAsLinesUntilTheCountIsReached() {
-    FakeNode node =
-        node(
-            request ->
-                events(
-                    progress(6),
-                    put(7),
-                    ": keep-alive\n\n",
-                    "id: 8\nevent: delete\ndata: {\"type\":\"delete\",\"revision\":8,"
-                        + "\"key64\":\"awo=\"}\n\n"));
+    history(from -> page(10, 0, put(from), new KeyChange(8, utf8("k\n"), null, 0, 0), put(9)));
     assertThat(run("watch", "k/", "--from", "7", "--count", "2")).isZero();
     assertThat(printed()).isEqualTo("7\tput\tk\tv\n8\tdelete\tk\\n\n");
-    assertThat(node.received.get(0).target()).isEqualTo("/v1/watch?prefix=k%2F&from=7");
   }
 
   @Test
   void jsonOutputHasOneObjectPerLine() {
-    node(request -> events(put(7)));
+    history(from -> page(from + 1, 0, put(from)));
     assertThat(run("watch", "--from", "7", "--count", "1", "--json")).isZero();
     assertThat(printed())
         .isEqualTo(
             "{\"type\":\"put\",\"revision\":7,\"key\":\"k\",\"key64\":\"aw==\",\"value64\":\"dg==\","
-                + "\"version\":1,\"value\":\"v\"}\n");
+                + "\"createRevision\":1,\"version\":1,\"value\":\"v\"}\n");
   }
 
   @Test
-  void whenANodeEndsTheStreamTheWatchResumesAfterTheLastChange() {
+  void whenANodeFailsTheWatchResumesAfterTheLastChange() {
     AtomicInteger asked = new AtomicInteger();
-    Function<Received, Reply> answer =
-        request ->
-            switch (asked.incrementAndGet()) {
-              case 1 -> events(progress(0), put(1), put(2), progress(5));
-              case 2 -> Reply.problem(503, "unavailable", "");
-              default -> events(progress(5), put(6));
-            };
-    FakeNode first = node(answer);
-    FakeNode second = node(answer);
-    assertThat(run("watch", "--count", "3")).isZero();
-    assertThat(printed()).isEqualTo("1\tput\tk\tv\n2\tput\tk\tv\n6\tput\tk\tv\n");
-    List<String> targets = new ArrayList<>();
-    first.received.forEach(received -> targets.add(received.target()));
-    second.received.forEach(received -> targets.add(received.target()));
-    assertThat(targets)
-        .containsExactlyInAnyOrder(
-            "/v1/watch?prefix=", "/v1/watch?prefix=&from=6", "/v1/watch?prefix=&from=6");
-    assertThat(err.toString()).contains("because of the test; continues at 127.0.0.1:");
+    LongFunction<Outcome> pages =
+        from ->
+            asked.incrementAndGet() == 2
+                ? new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "because of the test")
+                : page(from + 1, 0, put(from));
+    history(pages);
+    history(pages);
+
+    assertThat(run("watch", "--from", "1", "--count", "3")).isZero();
+
+    assertThat(printed()).isEqualTo("1\tput\tk\tv\n2\tput\tk\tv\n3\tput\tk\tv\n");
+    assertThat(err.toString()).contains("because of the test; continuing on 127.0.0.1:");
   }
 
   @Test
   void aCompactedRevisionEndsTheWatchWithAClearMessage() {
-    node(request -> Reply.problem(410, "compacted", ""));
+    history(from -> page(10, 9));
     assertThat(run("watch", "--from", "1")).isEqualTo(1);
-    assertThat(err.toString()).contains("because of the test");
+    assertThat(err.toString()).contains("revision 1 was compacted");
   }
 
   @Test
   void aCompactionThatOvertakesTheReaderEndsIt() {
-    node(
-        request ->
-            events(
-                progress(0),
-                put(1),
-                "event: compacted\ndata: {\"compacted\":9,\"revision\":12}\n\n"));
+    history(from -> from == 1 ? page(2, 0, put(1)) : page(10, 9));
     assertThat(run("watch", "--from", "1")).isEqualTo(1);
     assertThat(printed()).isEqualTo("1\tput\tk\tv\n");
-    assertThat(err.toString())
-        .contains("changes up to revision 9 were compacted; the last one seen is 1");
+    assertThat(err.toString()).contains("revision 2 was compacted");
   }
 
   @Test
   void withoutANodeItEndsAfterTheTimeout() {
     node(request -> Reply.broken());
     assertThat(run("watch", "--timeout", "300ms")).isEqualTo(1);
-    assertThat(err.toString()).contains("no node can be watched", "the connection broke");
+    assertThat(err.toString()).contains("no node can be watched");
     assertThat(run("watch", "--from", "0")).isEqualTo(2);
   }
 

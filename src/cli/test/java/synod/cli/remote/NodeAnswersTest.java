@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +22,7 @@ class NodeAnswersTest {
       List<Address> one =
           List.of(new Address("n1", "127.0.0.1", silent.getLocalPort(), true, true));
       HttpNodes http = new HttpNodes(one, Optional.empty(), Optional.of(SSLContext.getDefault()));
-      thread.submit(
-          () ->
-              NodeAnswers.ask(
-                  http, one, Duration.ofMinutes(1), node -> HttpRequest.newBuilder(node.uri("/"))));
+      thread.submit(() -> NodeAnswers.ask(http, one, Duration.ofMinutes(1), "GET", "/", null));
 
       try (Socket first = silent.accept();
           Socket second = silent.accept()) {

@@ -22,7 +22,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
-import synod.cli.remote.HttpAccess;
+import synod.cli.remote.ClusterAccess;
 import synod.lab.workload.Failover;
 import synod.lab.workload.HistoryAudit;
 import synod.lab.workload.NodeHttp;
@@ -49,7 +49,7 @@ public final class ExerciseCommand implements AddedCommand {
 
   @Spec private CommandSpec spec;
   @Mixin private DemoOptions options = new DemoOptions(8, 200);
-  @Mixin private HttpAccess access = new HttpAccess();
+  @Mixin private ClusterAccess access = new ClusterAccess();
 
   private boolean isCleanedUp;
 

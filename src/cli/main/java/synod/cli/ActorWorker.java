@@ -1,0 +1,76 @@
+package synod.cli;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import synod.akka.ClientActor;
+import synod.client.config.ClientSettings;
+import synod.client.internal.Worker;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/**
+ * Forwards the console's operations to a {@link ClientActor}. The actor system starts in the
+ * background, since that takes a second.
+ */
+final class ActorWorker implements Worker {
+  private static final Config QUIET =
+      ConfigFactory.parseString(
+          """
+          akka {
+            loglevel = ERROR
+            stdout-loglevel = OFF
+            daemonic = on
+            # Nothing is serialized or looked up here, and their start takes long.
+            library-extensions = []
+            actor.typed.library-extensions = []
+            jvm-exit-on-fatal-error = off
+            coordinated-shutdown.run-by-jvm-shutdown-hook = off
+          }
+          """);
+
+  /** The ask timeout. It is only a backstop: the actor answers each operation by its deadline. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  private final CompletableFuture<ActorSystem<ClientActor.Command>> started;
+  private final CompletionStage<?> stopped;
+
+  ActorWorker(ClientSettings settings) {
+    started =
+        CompletableFuture.supplyAsync(
+            () ->
+                ActorSystem.create(
+                    ClientActor.create(settings),
+                    "synod-console",
+                    QUIET.withFallback(ConfigFactory.defaultReference())));
+    stopped = started.thenCompose(ActorSystem::getWhenTerminated);
+  }
+
+  @Override
+  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    started.thenAccept(
+        system ->
+            AskPattern.<ClientActor.Command, Outcome>ask(
+                    system,
+                    replyTo -> new ClientActor.Execute(operation, timeout, replyTo),
+                    LONGEST,
+                    system.scheduler())
+                // Scala's future would otherwise start a thread for each answer on a small machine.
+                .thenAcceptAsync(whenDone, Runnable::run));
+  }
+
+  @Override
+  public void close() {
+    started.thenAccept(system -> system.tell(new ClientActor.Close()));
+  }
+
+  @Override
+  public CompletionStage<?> stopped() {
+    return stopped;
+  }
+}

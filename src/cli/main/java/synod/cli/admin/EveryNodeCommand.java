@@ -1,0 +1,33 @@
+package synod.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import picocli.CommandLine.ExitCode;
+import synod.cli.remote.NodeAnswers;
+import synod.cli.remote.NodeAnswers.NodeAnswer;
+import synod.cli.remote.PresentMembers;
+import synod.cli.remote.StoreCommand;
+
+/** Base of the commands that send the same request to several nodes. */
+abstract class EveryNodeCommand extends StoreCommand {
+  /**
+   * Sends a request to the nodes that the user selected, or else to all members.
+   *
+   * @param body null for none
+   */
+  final List<NodeAnswer> askAll(String method, String target, JsonNode body) {
+    return NodeAnswers.ask(
+        access().nodes(), PresentMembers.addresses(access()), timeout(), method, target, body);
+  }
+
+  /** Prints a line for each node that failed, and returns the exit code. */
+  final int complain(List<NodeAnswer> answers) {
+    int exitCode = ExitCode.OK;
+    for (NodeAnswer answer : answers) {
+      if (!answer.isOk()) {
+        exitCode = fail(ExitCode.SOFTWARE, answer.node().name() + ": " + answer.problem());
+      }
+    }
+    return exitCode;
+  }
+}

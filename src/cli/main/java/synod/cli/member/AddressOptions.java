@@ -1,0 +1,45 @@
+package synod.cli.member;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import picocli.CommandLine.Option;
+import synod.cli.io.JsonOutput;
+
+/** Options for the address of a new or moved member. */
+final class AddressOptions {
+  @Option(names = "--host", paramLabel = "HOST", description = "The node's host name or address.")
+  private String host;
+
+  @Option(
+      names = "--akka-port",
+      paramLabel = "PORT",
+      description = "Port for other nodes (same as the first member's).")
+  private Integer akkaPort;
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description = "Port for clients (same as the first member's).")
+  private Integer httpPort;
+
+  @Option(
+      names = "--etcd-port",
+      paramLabel = "PORT",
+      description = "Port for etcd clients (same as the first member's).")
+  private Integer etcdPort;
+
+  boolean hasHost() {
+    return host != null;
+  }
+
+  /** Copies the given options to a member, and returns whether there were any. */
+  boolean applyTo(MemberEntry member) {
+    ObjectNode given =
+        JsonOutput.object()
+            .put("host", host)
+            .put("akkaPort", akkaPort)
+            .put("httpPort", httpPort)
+            .put("etcdPort", etcdPort);
+    member.json().setAll(given.removeNulls());
+    return !given.isEmpty();
+  }
+}

@@ -1,0 +1,39 @@
+package synod.cli.member;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import synod.cli.io.Table;
+import synod.cli.remote.StoreCommand;
+import synod.node.status.MemberStates;
+
+/** {@code member list}. */
+@Command(name = "list", description = "List the members, whether they vote, and how far each lags.")
+final class ListMembers extends StoreCommand {
+  @Override
+  public int run() {
+    MemberList members = MemberList.read(access().nodes(), timeout());
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(List.of("NODE", "HOST", "AKKA", "HTTP", "VOTE", "STATE"));
+    for (MemberEntry member : members.all()) {
+      lines.add(
+          List.of(
+              member.name(),
+              member.json().path("host").asText(),
+              member.json().path("akkaPort").asText(),
+              member.json().path("httpPort").asText(),
+              member.hasVote() ? "yes" : "no",
+              member.state()));
+    }
+    return print(members.json(), Table.render(lines) + System.lineSeparator() + summary(members));
+  }
+
+  private static String summary(MemberList members) {
+    long up = members.all().stream().filter(MemberEntry::isVoting).count();
+    long acceptors = members.all().stream().filter(MemberEntry::hasVote).count();
+    JsonNode quorums = members.json().path("quorums");
+    long needed = Math.max(quorums.path("phase1").asLong(), quorums.path("phase2").asLong());
+    return "epoch " + members.epoch() + ": " + MemberStates.tolerance(up, acceptors, needed);
+  }
+}

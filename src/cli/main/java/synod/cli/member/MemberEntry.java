@@ -1,0 +1,69 @@
+package synod.cli.member;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import synod.cli.io.JsonOutput;
+
+/** One member in a {@link MemberList}. Changing it changes the list. */
+public record MemberEntry(ObjectNode json) {
+  String name() {
+    return json.path("name").asText();
+  }
+
+  /** Whether the configuration makes this member an acceptor. */
+  boolean hasVote() {
+    return JsonOutput.texts(json.path("roles")).contains("acceptor");
+  }
+
+  /** Whether the member itself reports that it is voting and has not failed. */
+  boolean isVoting() {
+    return json.at("/state/votes").asBoolean() && !json.at("/state/failed").asBoolean();
+  }
+
+  /** Whether the member runs on a disk other than the one registered for its vote. */
+  boolean hasOtherDisk() {
+    return json.path("state").isObject() && !json.at("/state/disk").equals(json.path("disk"));
+  }
+
+  boolean hasClientPorts() {
+    return json.path("httpPort").asInt() != 0;
+  }
+
+  /** Describes the state that the member reports. */
+  String state() {
+    JsonNode state = json.path("state");
+    if (!state.isObject()) {
+      return "no answer";
+    } else if (hasVote() && !state.path("votes").asBoolean()) {
+      return hasOtherDisk()
+          ? "without its vote: its disk isn't the one that has it, see member replace"
+          : "up, but hasn't learned of its vote yet";
+    } else if (state.path("failed").asBoolean()) {
+      return "a role has stopped permanently; its /health/live says why";
+    }
+    long lag = state.path("slotsBehind").asLong();
+    return lag == 0 ? "up" : "up, " + lag + " slots behind";
+  }
+
+  void giveVote() {
+    assign("acceptor", "proposer", "learner", "gateway");
+  }
+
+  /** Sets the roles, and clears the disk so that the cluster registers the current one. */
+  void assign(String... roles) {
+    List.of(roles).forEach(json.putArray("roles")::add);
+    json.putNull("disk");
+  }
+
+  /** The member's line in a cluster.conf, with all roles. */
+  String confLine() {
+    return "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+        .formatted(
+            name(),
+            json.path("host").asText(),
+            json.path("akkaPort").asInt(),
+            json.path("httpPort").asInt(),
+            hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "");
+  }
+}

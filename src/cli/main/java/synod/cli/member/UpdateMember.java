@@ -1,0 +1,24 @@
+package synod.cli.member;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import synod.cli.io.UsageException;
+
+/** {@code member update}. */
+@Command(name = "update", description = "Change a member's address.")
+final class UpdateMember extends MemberChange {
+  @Parameters(paramLabel = "NODE", description = "The node's name.")
+  private String name;
+
+  @Mixin private AddressOptions address;
+
+  @Override
+  public int run() {
+    MemberList members = members();
+    if (!address.applyTo(members.require(name))) {
+      throw new UsageException("update needs a new --host or port");
+    }
+    return done(submit(members), name + " has its new address");
+  }
+}
