@@ -20,7 +20,7 @@ export class Model {
   reset() {
     this.config = null;
     this.servedBy = null;
-    /** Nodes by name: { status, at, silentSince, tellsMoments } */
+    /** Nodes by name: { status, at, silentSince, reportsProgress } */
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
@@ -63,7 +63,7 @@ export class Model {
 
   node(name) {
     if (!this.nodes.has(name)) {
-      this.nodes.set(name, { name, status: null, at: 0, silentSince: null, tellsMoments: false });
+      this.nodes.set(name, { name, status: null, at: 0, silentSince: null, reportsProgress: false });
     }
     return this.nodes.get(name);
   }
@@ -225,7 +225,7 @@ const HANDLERS = {
   },
   status(model, event) {
     const node = contactMade(model, event);
-    const { slots, revision } = node.tellsMoments ? node.status : event.status;
+    const { slots, revision } = node.reportsProgress ? node.status : event.status;
     node.status = { ...event.status, slots, revision };
     node.at = model.now();
   },
@@ -234,15 +234,10 @@ const HANDLERS = {
     if (!node.status) {
       return;
     }
-    if (!event.moment) {
-      // Reported by a node of an earlier version, or requested by one.
-      showProgress(node, event);
-      return;
-    }
-    node.tellsMoments = true;
+    node.reportsProgress = true;
     const told = model.moments.get(event.moment) ?? new Map();
     model.moments.set(event.moment, told.set(node, event));
-    const awaited = [...model.nodes.values()].filter((each) => each.tellsMoments && model.contact(each.name) === 'heard');
+    const awaited = [...model.nodes.values()].filter((each) => each.reportsProgress && model.contact(each.name) === 'heard');
     if (awaited.every((each) => told.has(each))) {
       told.forEach((progress, each) => showProgress(each, progress));
       forgetMoments(model, [...model.moments.keys()].indexOf(event.moment) + 1);
