@@ -80,7 +80,11 @@ final class Methods {
     KvService keys = new KvService(resources, ranges, ids);
     LeaseService leases = new LeaseService(resources, keys, ids);
     Watches watches =
-        new Watches(new ReplicaChanges(resources), resources.answers(), options.progressInterval());
+        new Watches(
+            new ReplicaChanges(resources),
+            resources.answers(),
+            resources.watches(),
+            options.progressInterval());
     Function<Answers<WatchResponse>, Requests<WatchRequest>> watching =
         answers ->
             new WatchCall(watches, resources.answers(), ids::header, status::access, answers);

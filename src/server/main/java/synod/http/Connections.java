@@ -11,7 +11,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.impl.HttpServerConnection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.http.io.Authorization;
 import synod.http.io.HttpExchange;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -52,9 +52,15 @@ final class Connections {
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS", "TRACE", "CONNECT");
 
+  /**
+   * Resources for monitoring and operators, which are served even when all connections are busy.
+   */
+  private static final Set<String> FOR_OPERATORS =
+      Set.of("/health/live", "/health/ready", "/metrics", "/v1/status", "/v1/log-level");
+
   private final EventLoop loop;
-  private final Routes routes;
-  private final int maxConnections;
+  private final Router router;
+  private final Authorization authorization;
 
   // Separate memory pools for unfinished requests, excluding their bodies, so that one kind of
   // request cannot starve another. docs/operations.md lists the sum.
@@ -80,16 +86,16 @@ final class Connections {
     Client(boolean isExtra) {
       this.isExtra = isExtra;
     }
+
+    boolean isEvictable() {
+      return exchange == null || exchange.isWaiting();
+    }
   }
 
-  Connections(EventLoop loop, Routes routes) {
-    this(loop, routes, MAX_CONNECTIONS);
-  }
-
-  Connections(EventLoop loop, Routes routes, int maxConnections) {
+  Connections(EventLoop loop, Router router, Authorization authorization) {
     this.loop = loop;
-    this.routes = routes;
-    this.maxConnections = maxConnections;
+    this.router = router;
+    this.authorization = authorization;
   }
 
   void opened(HttpConnection connection) {
@@ -100,10 +106,10 @@ final class Connections {
     config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     config.setWriteBufferWaterMark(
         new WriteBufferWaterMark(HttpExchange.PART_BYTES / 2, HttpExchange.PART_BYTES));
-    if (clients.size() >= maxConnections) {
+    if (clients.size() >= MAX_CONNECTIONS) {
       makeRoom();
     }
-    clients.put(connection, new Client(clients.size() >= maxConnections));
+    clients.put(connection, new Client(clients.size() >= MAX_CONNECTIONS));
     connection.closeHandler(closed -> clients.remove(connection));
   }
 
@@ -134,16 +140,13 @@ final class Connections {
    * exhausted, closes the least recently used connection.
    */
   private void makeRoom() {
-    HttpConnection idle = null;
-    for (Iterator<Map.Entry<HttpConnection, Client>> all = clients.entrySet().iterator();
-        idle == null && all.hasNext(); ) {
-      Map.Entry<HttpConnection, Client> next = all.next();
-      HttpExchange exchange = next.getValue().exchange;
-      if (exchange == null || exchange.isWaiting()) {
-        idle = next.getKey();
-      }
-    }
-    if (idle == null && clients.size() >= maxConnections + RESERVE) {
+    HttpConnection idle =
+        clients.entrySet().stream()
+            .filter(entry -> entry.getValue().isEvictable())
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElse(null);
+    if (idle == null && clients.size() >= MAX_CONNECTIONS + RESERVE) {
       idle = clients.keySet().iterator().next();
     }
     if (idle != null) {
@@ -155,7 +158,7 @@ final class Connections {
   /** Handles a request that arrived on another port, whose server limits its own connections. */
   void requestElsewhere(HttpServerRequest wire, boolean isMonitoringPort) {
     if (!isRefused(wire)) {
-      serve(new HttpExchange(loop, wire, ended -> {}), isMonitoringPort);
+      serve(new HttpExchange(loop, wire, () -> {}), isMonitoringPort);
     }
   }
 
@@ -164,12 +167,16 @@ final class Connections {
     RequestMemory memory;
     if (RequestTarget.path(request).startsWith("/health/")) {
       memory = ofProbes;
-    } else if (isMonitoringPort || routes.isForOperators(request)) {
+    } else if (isMonitoringPort || isForOperators(request)) {
       memory = ofOperators;
     } else {
-      memory = routes.isAuthenticated(request) ? ofClients : ofStrangers;
+      memory = authorization.isAuthenticated(request) ? ofClients : ofStrangers;
     }
-    exchange.serve(memory, isMonitoringPort ? routes::monitor : routes::answer);
+    exchange.serve(memory, isMonitoringPort ? router::monitor : router::answer);
+  }
+
+  private static boolean isForOperators(HttpRequest request) {
+    return FOR_OPERATORS.contains(RequestTarget.path(request));
   }
 
   private boolean isRefused(HttpServerRequest wire) {
@@ -203,18 +210,16 @@ final class Connections {
       wire.connection().close();
       return;
     }
-    HttpExchange exchange = new HttpExchange(loop, wire, ended -> client.exchange = null);
+    HttpExchange exchange = new HttpExchange(loop, wire, () -> client.exchange = null);
     client.exchange = exchange;
     if (client.inputEnded) {
       exchange.whenSent(() -> closeIfIdle(wire.connection(), client));
     }
-    if (client.isExtra
-        && clients.size() > maxConnections
-        && !routes.isForOperators(exchange.request())) {
+    if (client.isExtra && clients.size() > MAX_CONNECTIONS && !isForOperators(exchange.request())) {
       exchange.send(
           new Problem(
                   Problem.Type.OVERLOADED,
-                  "all " + maxConnections + " connections to this node are busy")
+                  "all " + MAX_CONNECTIONS + " connections to this node are busy")
               .withHeader("Connection", "close")
               .toResponse());
       return;
@@ -248,7 +253,7 @@ final class Connections {
   }
 
   private void refuse(HttpServerRequest wire, HttpResponse answer) {
-    new HttpExchange(loop, wire, done -> {}).send(answer.addHeader("Connection", "close"));
+    new HttpExchange(loop, wire, () -> {}).send(answer.addHeader("Connection", "close"));
   }
 
   /** Ends all open-ended streams. */

@@ -1,6 +1,7 @@
 package synod.http;
 
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -10,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import synod.concurrent.Causes;
+import synod.http.admin.LocalChaos;
 import synod.http.admin.Metrics;
-import synod.http.admin.RemoteChaos;
-import synod.http.io.Bodies;
+import synod.http.io.Authorization;
 import synod.http.live.ClusterView;
 import synod.http.live.RecentSlots;
 import synod.node.config.Hosts;
@@ -22,7 +23,7 @@ import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.server.Authenticator;
 import synod.server.EventLoop;
-import synod.server.MemoryBudgets;
+import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.ServerSetup;
 import synod.server.SharedResources;
@@ -31,16 +32,57 @@ import synod.server.TlsGuard;
 /**
  * A node's HTTP API: the store, sessions, status, events, health, metrics and chaos. It reaches the
  * node's actors only through {@link NodeServices}. No request can bring the node down.
+ *
+ * <p>A request passes through {@link Connections}, {@link synod.http.io.HttpExchange} and {@link
+ * Router} to the handler that {@link Routes} lists for it. For a PUT, {@link
+ * synod.http.kv.KeyHandler} reads the value, and {@link synod.http.kv.Writes} submits it to the
+ * {@link ClientGateway}.
  */
 public final class HttpServer {
-
-  /** Timeout for receiving a request body. */
-  private static final Duration BODY_WITHIN = Duration.ofSeconds(30);
 
   /** The bodies of open requests may use the heap size divided by this number. */
   private static final int BODIES_SHARE = 10;
 
-  private HttpServer() {}
+  /** Large responses may use the heap size divided by this number. */
+  private static final int ANSWERS_SHARE = 10;
+
+  /**
+   * Maximum heap size of all watches. One address can have 10,000 etcd watches with typical keys.
+   */
+  private static final long WATCHES_BYTES = 14 << 20;
+
+  private final NodeServices services;
+  private final Metrics metrics;
+  private final EventLoop loop = new EventLoop();
+  private final LocalGateway gateway;
+  private final SharedResources shared;
+  private final RecentSlots recent;
+  private final ClusterView view;
+  private final Connections connections;
+
+  private HttpServer(NodeServices services, Metrics metrics, long heap) {
+    this.services = services;
+    this.metrics = metrics;
+    metrics.show(services);
+    gateway = new LocalGateway(services, loop, loop::next);
+    shared =
+        new SharedResources(
+            services,
+            loop,
+            new ClientGateway(gateway, services.status()),
+            new Authenticator(services, loop::next, metrics.audit(loop)),
+            new RequestMemory(heap / BODIES_SHARE),
+            new MemoryBudget(loop, heap / ANSWERS_SHARE),
+            new RequestMemory(WATCHES_BYTES),
+            wire -> requestElsewhere(wire, false),
+            wire -> requestElsewhere(wire, true));
+    recent = new RecentSlots(services.events());
+    view = new ClusterView(services, new LocalChaos(services)::receive);
+    Authorization authorization = new Authorization(services, shared.authenticator());
+    Routes routes = new Routes(shared, authorization, metrics, view, recent, heap);
+    Router router = new Router(services, routes, authorization, metrics, view);
+    connections = new Connections(loop, router, authorization);
+  }
 
   /**
    * Binds the node's host and HTTP port, and serves until the actor system terminates. Thread-safe.
@@ -67,44 +109,15 @@ public final class HttpServer {
     } catch (IOException e) {
       return CompletableFuture.failedFuture(unbound(self, e));
     }
-    EventLoop loop = new EventLoop();
-    LocalGateway gateway = new LocalGateway(services, loop, loop::next);
-    metrics.show(services);
-    RequestMemory requests = new RequestMemory(heap / BODIES_SHARE);
-    Bodies bodies = new Bodies(loop, requests, BODY_WITHIN);
-    MemoryBudgets budgets = MemoryBudgets.of(loop, heap);
-    RecentSlots recent = new RecentSlots(services.events());
-    RemoteChaos remoteChaos = new RemoteChaos(services.config());
-    ClusterView view = new ClusterView(services, remoteChaos::receive);
-    ClientGateway clients = new ClientGateway(gateway, services.status());
-    Authenticator authenticator = new Authenticator(services, loop::next, metrics.audit(loop));
-    Routes routes =
-        new Routes(
-            services,
-            gateway,
-            clients,
-            authenticator,
-            budgets,
-            bodies,
-            metrics,
-            recent,
-            remoteChaos,
-            view);
-    Runnable close =
-        () -> {
-          gateway.close();
-          metrics.close();
-          recent.close();
-          view.close();
-          loop.close();
-        };
-    Connections connections = new Connections(loop, routes);
+    return new HttpServer(services, metrics, heap).listen(self, address);
+  }
+
+  private CompletionStage<ServerBinding> listen(NodeConfig.Node self, InetSocketAddress address) {
+    Duration idleTimeout = services.config().timing().requestTimeoutMax().plusSeconds(30);
+    HttpServerOptions options = ServerSetup.options().setIdleTimeout((int) idleTimeout.toSeconds());
     io.vertx.core.http.HttpServer server =
         TlsGuard.server(
-                loop,
-                options(services),
-                services.config().security().clientTls(),
-                connections::request)
+                loop, options, services.config().security().clientTls(), connections::request)
             .connectionHandler(connections::opened)
             .invalidRequestHandler(connections::invalid);
     CompletionStage<Integer> listening =
@@ -114,28 +127,25 @@ public final class HttpServer {
     return listening.handle(
         (port, failure) -> {
           if (failure != null) {
-            close.run();
+            close();
             throw new CompletionException(unbound(self, failure));
           }
           ServerSetup.stopWith(services.system(), server, "HTTP", connections::endStreams);
-          services.system().getWhenTerminated().thenRun(close);
-          return new ServerBinding(
-              new InetSocketAddress(address.getAddress(), port),
-              new SharedResources(
-                  services,
-                  loop,
-                  clients,
-                  authenticator,
-                  requests,
-                  budgets.answers(),
-                  wire -> connections.requestElsewhere(wire, false),
-                  wire -> connections.requestElsewhere(wire, true)));
+          services.system().getWhenTerminated().whenComplete((done, cause) -> close());
+          return new ServerBinding(new InetSocketAddress(address.getAddress(), port), shared);
         });
   }
 
-  private static HttpServerOptions options(NodeServices services) {
-    Duration longestRequest = services.config().timing().requestTimeoutMax();
-    return ServerSetup.options().setIdleTimeout((int) longestRequest.plusSeconds(30).toSeconds());
+  private void requestElsewhere(HttpServerRequest wire, boolean isMonitoringPort) {
+    connections.requestElsewhere(wire, isMonitoringPort);
+  }
+
+  private void close() {
+    gateway.close();
+    metrics.close();
+    recent.close();
+    view.close();
+    loop.close();
   }
 
   /**

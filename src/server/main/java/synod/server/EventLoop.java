@@ -57,12 +57,8 @@ public final class EventLoop implements Executor {
   public void execute(Runnable task) {
     if (Thread.currentThread() == thread) {
       task.run();
-      return;
-    }
-    try {
-      context.runOnContext(now -> task.run());
-    } catch (RejectedExecutionException e) {
-      task.run();
+    } else {
+      next(task);
     }
   }
 

@@ -14,6 +14,9 @@ import java.util.function.Supplier;
  * FIFO order. While any are waiting, the reservations of clients that have stopped reading are
  * evicted, so that slow readers can't block other clients for long. Any thread may reserve and
  * release; everything else is confined to the event loop.
+ *
+ * <p>Each kind of response has its own budget, so that it can't block the other kinds.
+ * docs/operations.md states the sum of a node's memory limits; keep it up to date.
  */
 public final class MemoryBudget {
   /** Time without progress after which a reservation can be evicted for waiting requests. */
@@ -78,7 +81,8 @@ public final class MemoryBudget {
     /**
      * Allows eviction, once only the client can delay the release.
      *
-     * @param task must drop the data; {@link #release} is called afterwards
+     * @param task must drop the data; {@link #release} is called afterwards. Null prevents eviction
+     *     again
      */
     public void evictBy(Runnable task) {
       evict = task;

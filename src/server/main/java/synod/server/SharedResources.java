@@ -13,6 +13,7 @@ import synod.node.service.NodeServices;
  * @param authenticator identifies the sender of a request
  * @param requests the memory for requests
  * @param answers the memory for large responses
+ * @param watches the memory that open watches retain
  * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
  *     port
  * @param monitoring like {@code http}, but serves only metrics and health probes, without
@@ -25,5 +26,6 @@ public record SharedResources(
     Authenticator authenticator,
     RequestMemory requests,
     MemoryBudget answers,
+    RequestMemory watches,
     Consumer<HttpServerRequest> http,
     Consumer<HttpServerRequest> monitoring) {}

@@ -90,7 +90,7 @@ class BrokenGatewayHttpTest {
   void aServerErrorIsFoundInTheLogByItsId() {
     server.gateway.answer = request -> null;
     Answer answer;
-    try (CapturedLog log = new CapturedLog(Routes.class.getName())) {
+    try (CapturedLog log = new CapturedLog(Router.class.getName())) {
       answer = server.get("/v1/kv/a");
       assertThat(log.warnings())
           .singleElement()

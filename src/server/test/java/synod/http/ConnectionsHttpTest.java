@@ -48,6 +48,16 @@ class ConnectionsHttpTest {
   }
 
   @Test
+  void watchesOnAllConnectionsDoNotLockOutAWrite() throws IOException {
+    connect(Connections.MAX_CONNECTIONS, "GET /v1/watch?from=1 HTTP/1.1\r\nHost: x\r\n\r\n");
+    for (Socket watch : sockets) {
+      assertThat(watch.getInputStream().readNBytes(12)).asString(ISO_8859_1).endsWith("200");
+    }
+
+    assertThat(server.put("/v1/kv/a", "x").status()).isEqualTo(201);
+  }
+
+  @Test
   void pipelinedRequestsAreAnsweredInOrder() {
     StringBuilder requests = new StringBuilder();
     for (int i = 0; i < 50; i++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.admin.Metrics;
-import synod.http.admin.RemoteChaos;
+import synod.http.io.Authorization;
 import synod.model.AccessControl;
 import synod.model.AccessControl.User;
 import synod.model.Command;
@@ -28,7 +28,6 @@ import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.status.NodeStatus;
 import synod.paxos.Snapshot;
-import synod.server.MemoryBudgets;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
@@ -83,16 +82,12 @@ class UsersHttpTest {
     try (Metrics metrics = new Metrics()) {
       Map<String, Requirement> routes =
           new Routes(
-                  server.services,
-                  null,
-                  shared.gateway(),
-                  shared.authenticator(),
-                  MemoryBudgets.of(shared.loop(), 1 << 30),
-                  null,
+                  shared,
+                  new Authorization(server.services, shared.authenticator()),
                   metrics,
                   null,
-                  new RemoteChaos(server.services.config()),
-                  null)
+                  null,
+                  1 << 30)
               .requirements();
       routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
       routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);

@@ -18,8 +18,6 @@ import synod.server.RequestMemory;
  * by {@link LaggingWatches} until it has caught up. Confined to the event loop.
  */
 public final class Watches {
-  /** Maximum heap size of all watches. One address can have 10,000 watches with typical keys. */
-  private static final long MAX_BYTES = 14 << 20;
 
   /** Delay before a failed read of the replica is retried. */
   static final Duration RETRY = Duration.ofMillis(200);
@@ -44,14 +42,17 @@ public final class Watches {
   /** The store's revision as of the last read. */
   private long revision;
 
-  private final RequestMemory retained = new RequestMemory(MAX_BYTES);
+  private final RequestMemory retained;
 
   /**
+   * @param retained the memory that open watches retain
    * @param progressInterval the interval between progress notifications for idle watches that
    *     request them
    */
-  public Watches(ChangeSource source, MemoryBudget memory, Duration progressInterval) {
+  public Watches(
+      ChangeSource source, MemoryBudget memory, RequestMemory retained, Duration progressInterval) {
     this.source = source;
+    this.retained = retained;
     lagging = new LaggingWatches(this, source, memory);
     this.progressInterval = progressInterval;
     source.after(progressInterval, this::reportProgress);

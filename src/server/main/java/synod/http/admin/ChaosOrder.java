@@ -1,15 +1,43 @@
 package synod.http.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import synod.http.io.Problem;
+
 /**
  * A command for a node's chaos scheduler.
  *
  * @param schedule set only for {@link Action#CONFIGURE}, otherwise null
  * @param kill set only for {@link Action#KILL}, otherwise null
  */
-public record ChaosOrder(Action action, ChaosHandler.Schedule schedule, ChaosHandler.Kill kill) {
+public record ChaosOrder(Action action, Schedule schedule, Kill kill) {
   enum Action {
     DESCRIBE,
     CONFIGURE,
     KILL
   }
+
+  /**
+   * The chaos schedule in requests and responses. Omitted durations default to the node's
+   * configuration.
+   *
+   * @param roles required; an empty list turns chaos off
+   * @param meanTimeBetweenFailures applies to each role separately
+   */
+  public record Schedule(
+      List<String> roles, String meanTimeBetweenFailures, String downtimeMin, String downtimeMax) {}
+
+  /**
+   * @param downtime null for a random downtime from the configured range
+   */
+  public record Kill(String role, String downtime) {}
+
+  /**
+   * The reply of a node that received an order from another node.
+   *
+   * @param problem null if the order was executed
+   * @param detail describes the problem
+   * @param result null if the order was refused
+   */
+  record Answer(Problem.Type problem, String detail, JsonNode result) {}
 }

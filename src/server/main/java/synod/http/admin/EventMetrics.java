@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,29 +30,21 @@ final class EventMetrics {
   private final Map<Role, Counter> repeated;
   private final Map<Outcome.Reason, Counter> refused;
   private final Counter unknown;
-  private final Counter foreign;
   private final DistributionSummary writes;
   private final DistributionSummary reads;
-  private final Counter preCampaigns;
-  private final Counter campaigns;
-  private final Counter elections;
-  private final Counter stepDowns;
-  private final Counter rejected;
-  private final Counter accepted;
-  private final Counter catchUps;
-  private final Counter snapshotsTaken;
-  private final Counter snapshotsFailed;
-  private final Counter snapshotsFetched;
-  private final Counter snapshotsDropped;
-  private final Counter snapshotsInstalled;
   private final Timer chosen;
   private final DistributionSummary slotBytes;
   private final Timer flushes;
-  private final Counter longTurns;
   private final DistributionSummary flushRecords;
+
+  /**
+   * The counters of events that are only counted, by event class. Not modified after construction.
+   */
+  private final Map<Class<?>, Counter> plain = new HashMap<>();
 
   EventMetrics(MeterRegistry registry) {
     this.registry = registry;
+    addPlainCounters();
     stops = byRole("synod.role.stops", "Times that chaos stopped the role");
     failures = byRole("synod.role.failures", "Unexpected failures of the role");
     resumes = byRole("synod.role.resumes", "Restarts of the role");
@@ -71,28 +64,8 @@ final class EventMetrics {
             reason -> reason.name().toLowerCase(Locale.ROOT));
     unknown =
         counter("synod.requests.unknown", "Writes whose outcome was unknown at their timeout");
-    foreign =
-        counter(
-            "synod.messages.refused",
-            "Messages from nodes of another cluster or with a different configuration");
     writes = batches("write");
     reads = batches("read");
-    preCampaigns = counter("synod.precampaigns", "Times that this node missed the leader");
-    campaigns = counter("synod.campaigns", "Ballots prepared by this node");
-    elections = counter("synod.elections", "Elections won by this node");
-    stepDowns = counter("synod.step.downs", "Leaderships and campaigns that this node gave up");
-    rejected = counter("synod.ballots.rejected", "Lower ballots refused by the local acceptor");
-    accepted = counter("synod.entries.accepted", "Entries made durable by the local acceptor");
-    catchUps = counter("synod.catch.ups", "Times that the learner asked others for missing slots");
-    snapshotsTaken = counter("synod.snapshots.taken", "Snapshots taken by the learner");
-    snapshotsFailed =
-        counter("synod.snapshots.failed", "Snapshots that the learner failed to take");
-    snapshotsFetched =
-        counter("synod.snapshots.fetched", "Snapshot downloads that the learner started");
-    snapshotsDropped =
-        counter("synod.snapshots.dropped", "Snapshot downloads that the learner abandoned");
-    snapshotsInstalled =
-        counter("synod.snapshots.installed", "Downloaded snapshots that the learner installed");
     chosen =
         Timer.builder("synod.slots.chosen")
             .description("Slots chosen while this node led: first accept sent to quorum reached")
@@ -108,8 +81,6 @@ final class EventMetrics {
             .description("Writes of the acceptor's log, each with its sync to disk")
             .serviceLevelObjectives(Metrics.BUCKETS)
             .register(registry);
-    longTurns =
-        counter("synod.turns.long", "Times that the roles' thread was busy for 100 ms or more");
     flushRecords =
         DistributionSummary.builder("synod.log.flush.records")
             .description("Records made durable per write of the acceptor's log")
@@ -117,23 +88,83 @@ final class EventMetrics {
             .register(registry);
   }
 
+  private void addPlainCounters() {
+    countEach(
+        NodeEvent.MessageRefused.class,
+        "synod.messages.refused",
+        "Messages from nodes of another cluster or with a different configuration");
+    countEach(
+        NodeEvent.LongTurn.class,
+        "synod.turns.long",
+        "Times that the roles' thread was busy for 100 ms or more");
+    countEach(
+        NodeEvent.SnapshotFailed.class,
+        "synod.snapshots.failed",
+        "Snapshots that the learner failed to take");
+    countEach(
+        ProtocolEvent.PreCampaignStarted.class,
+        "synod.precampaigns",
+        "Times that this node missed the leader");
+    countEach(
+        ProtocolEvent.CampaignStarted.class, "synod.campaigns", "Ballots prepared by this node");
+    countEach(ProtocolEvent.LeaderElected.class, "synod.elections", "Elections won by this node");
+    countEach(
+        ProtocolEvent.SteppedDown.class,
+        "synod.step.downs",
+        "Leaderships and campaigns that this node gave up");
+    countEach(
+        ProtocolEvent.BallotRejected.class,
+        "synod.ballots.rejected",
+        "Lower ballots refused by the local acceptor");
+    countEach(
+        ProtocolEvent.EntryAccepted.class,
+        "synod.entries.accepted",
+        "Entries made durable by the local acceptor");
+    countEach(
+        ProtocolEvent.CatchingUp.class,
+        "synod.catch.ups",
+        "Times that the learner asked others for missing slots");
+    countEach(
+        ProtocolEvent.SnapshotTaken.class,
+        "synod.snapshots.taken",
+        "Snapshots taken by the learner");
+    countEach(
+        ProtocolEvent.SnapshotFetched.class,
+        "synod.snapshots.fetched",
+        "Snapshot downloads that the learner started");
+    countEach(
+        ProtocolEvent.SnapshotDropped.class,
+        "synod.snapshots.dropped",
+        "Snapshot downloads that the learner abandoned");
+    countEach(
+        ProtocolEvent.SnapshotInstalled.class,
+        "synod.snapshots.installed",
+        "Downloaded snapshots that the learner installed");
+  }
+
+  private void countEach(Class<?> event, String name, String description) {
+    plain.put(event, counter(name, description));
+  }
+
+  private void countPlain(Object event) {
+    Counter counter = plain.get(event.getClass());
+    if (counter != null) {
+      counter.increment();
+    }
+  }
+
   void count(NodeEvent event) {
+    countPlain(event);
     if (event instanceof NodeEvent.Protocol step) {
       count(step);
     } else if (event instanceof NodeEvent.LogFlushed flush) {
       flushes.record(flush.nanos(), TimeUnit.NANOSECONDS);
       flushRecords.record(flush.records());
-    } else if (event instanceof NodeEvent.LongTurn) {
-      longTurns.increment();
     } else if (event instanceof NodeEvent.BatchSent batch) {
       (batch.writes() ? writes : reads).record(batch.requests());
     } else if (event instanceof NodeEvent.RequestsUnserved unserved) {
       unserved.refused().forEach((reason, number) -> refused.get(reason).increment(number));
       unknown.increment(unserved.unknown());
-    } else if (event instanceof NodeEvent.MessageRefused) {
-      foreign.increment();
-    } else if (event instanceof NodeEvent.SnapshotFailed) {
-      snapshotsFailed.increment();
     } else if (event instanceof NodeEvent.RoleStopped stopped) {
       stops.get(stopped.role()).increment();
     } else if (event instanceof NodeEvent.RoleFailed failed) {
@@ -147,33 +178,12 @@ final class EventMetrics {
 
   private void count(NodeEvent.Protocol step) {
     ProtocolEvent event = step.event();
+    countPlain(event);
     if (event instanceof ProtocolEvent.SlotChosen slot) {
       chosen.record(slot.micros(), TimeUnit.MICROSECONDS);
       slotBytes.record(slot.bytes());
-    } else if (event instanceof ProtocolEvent.EntryAccepted) {
-      accepted.increment();
     } else if (event instanceof ProtocolEvent.MessagesRepeated again) {
       repeated.get(step.role()).increment(again.messages());
-    } else if (event instanceof ProtocolEvent.CatchingUp) {
-      catchUps.increment();
-    } else if (event instanceof ProtocolEvent.BallotRejected) {
-      rejected.increment();
-    } else if (event instanceof ProtocolEvent.SnapshotTaken) {
-      snapshotsTaken.increment();
-    } else if (event instanceof ProtocolEvent.SnapshotFetched) {
-      snapshotsFetched.increment();
-    } else if (event instanceof ProtocolEvent.SnapshotDropped) {
-      snapshotsDropped.increment();
-    } else if (event instanceof ProtocolEvent.SnapshotInstalled) {
-      snapshotsInstalled.increment();
-    } else if (event instanceof ProtocolEvent.PreCampaignStarted) {
-      preCampaigns.increment();
-    } else if (event instanceof ProtocolEvent.CampaignStarted) {
-      campaigns.increment();
-    } else if (event instanceof ProtocolEvent.LeaderElected) {
-      elections.increment();
-    } else if (event instanceof ProtocolEvent.SteppedDown) {
-      stepDowns.increment();
     }
   }
 

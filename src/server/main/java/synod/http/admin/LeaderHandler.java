@@ -3,7 +3,6 @@ package synod.http.admin;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import synod.http.io.Actors;
@@ -21,7 +20,6 @@ import synod.paxos.Role;
 
 /** Moves leadership to a node: {@code POST /v1/leader}. */
 public final class LeaderHandler {
-  public static final Set<String> PARAMETERS = Set.of("node", "timeout");
 
   /** Extra time to wait for the reply after the deadline of the transfer. */
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -43,7 +41,7 @@ public final class LeaderHandler {
     String node = candidate(target.text("node"));
     Duration timeout = options.timeout(request, target);
     return Actors.<LeaderMessage, LeaderMessage.Moved>ask(
-            services.system(),
+            services,
             "leadership actor",
             services.leadership(),
             timeout.plus(GRACE),

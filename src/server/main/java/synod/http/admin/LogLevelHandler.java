@@ -6,12 +6,9 @@ import ch.qos.logback.classic.LoggerContext;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
-import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
@@ -22,7 +19,6 @@ import synod.http.io.RequestTarget;
  * process ends; the initial levels come from {@code logback.xml}.
  */
 public final class LogLevelHandler {
-  public static final Set<String> PARAMETERS = Set.of("logger", "level");
 
   private static final String ROOT = "root";
   private static final String INHERIT = "inherit";
@@ -36,11 +32,11 @@ public final class LogLevelHandler {
    */
   record Levels(Map<String, String> levels) {}
 
-  public CompletionStage<HttpResponse> get(HttpRequest request) {
-    return CompletableFuture.completedFuture(levels());
+  public CompletionStage<HttpResponse> get() {
+    return levels().now();
   }
 
-  public CompletionStage<HttpResponse> set(HttpRequest request, RequestTarget target) {
+  public CompletionStage<HttpResponse> set(RequestTarget target) {
     Logger logger = logger(target.text("logger"));
     String level = target.text("level");
     boolean isRoot = logger.getName().equals(Logger.ROOT_LOGGER_NAME);
@@ -56,7 +52,7 @@ public final class LogLevelHandler {
               + ", not "
               + level);
     }
-    return CompletableFuture.completedFuture(levels());
+    return levels().now();
   }
 
   private Logger logger(String name) {

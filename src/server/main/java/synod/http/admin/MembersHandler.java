@@ -7,14 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import synod.http.io.Actors;
 import synod.http.io.Bodies;
 import synod.http.io.Conditions;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
+import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
@@ -28,7 +27,6 @@ import synod.paxos.Role;
 
 /** The members of the cluster: {@code /v1/members}. The entity tag is the epoch. */
 public final class MembersHandler {
-  public static final Set<String> PARAMETERS = Set.of("timeout");
 
   private static final String WHO = "membership";
 
@@ -86,7 +84,7 @@ public final class MembersHandler {
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
-            services.system(), WHO, services.membership(), TIMEOUT, MembersMessage.Look::new)
+            services, WHO, services.membership(), TIMEOUT, MembersMessage.Look::new)
         .thenApply(this::present);
   }
 
@@ -105,16 +103,12 @@ public final class MembersHandler {
   public CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target) {
     long epoch = Conditions.epoch(request);
     Duration timeout = options.longTimeout(request, target);
-    return bodies.read(
-        request,
-        Bodies.MAX_JSON_BYTES,
-        "the body",
-        body -> change(epoch, Json.read(request, body, MembersJson.class), timeout));
+    return bodies.readJson(request, MembersJson.class, wanted -> change(epoch, wanted, timeout));
   }
 
   private CompletionStage<HttpResponse> change(long epoch, MembersJson wanted, Duration timeout) {
     if (wanted.members == null) {
-      throw Problem.invalid("field members is missing: all members are replaced by those in it");
+      throw Problem.invalid("field members is missing: it replaces the whole list of members");
     }
     Map<String, String> disks = new HashMap<>();
     wanted.members.stream()
@@ -123,7 +117,7 @@ public final class MembersHandler {
     StatusJson.QuorumsJson quorums =
         wanted.quorums == null ? new StatusJson.QuorumsJson(0, 0) : wanted.quorums;
     return Actors.<MembersMessage, MembersMessage.Changed>ask(
-            services.system(),
+            services,
             WHO,
             services.membership(),
             timeout.plus(TIMEOUT),
@@ -203,18 +197,7 @@ public final class MembersHandler {
     }
     Set<Role> roles = EnumSet.noneOf(Role.class);
     for (String label : member.roles) {
-      roles.add(
-          Stream.of(Role.values())
-              .filter(role -> role.label().equals(label))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      Problem.invalid(
-                          label
-                              + " is not a role: the roles are "
-                              + Stream.of(Role.values())
-                                  .map(Role::label)
-                                  .collect(Collectors.joining(", ")))));
+      roles.add(Parameters.role("a member's role", label));
     }
     return new NodeConfig.Node(
         member.name,

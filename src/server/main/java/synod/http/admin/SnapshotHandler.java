@@ -1,14 +1,8 @@
 package synod.http.admin;
 
-import akka.actor.typed.DispatcherSelector;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.http.io.Actors;
@@ -19,13 +13,13 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
+import synod.model.Principal;
 import synod.model.Query;
-import synod.model.request.Outcome;
 import synod.node.message.LearnerMessage;
-import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.paxos.Snapshot;
 import synod.server.MemoryBudget;
+import synod.server.SharedResources;
 
 /**
  * Streams a snapshot of the whole store, for backups: {@code GET /v1/snapshot}. It contains every
@@ -33,51 +27,43 @@ import synod.server.MemoryBudget;
  * snapshot is read from disk only as fast as the client receives it.
  */
 public final class SnapshotHandler {
-  public static final Set<String> PARAMETERS = Set.of("consistency", "timeout");
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotHandler.class);
 
   private static final int PART_BYTES = 64 << 10;
 
   private final NodeServices services;
-  private final LocalGateway gateway;
-  private final MemoryBudget budget;
+  private final SharedResources shared;
   private final RequestOptions options;
-  private final Executor blocking;
 
-  public SnapshotHandler(
-      NodeServices services, LocalGateway gateway, MemoryBudget budget, RequestOptions options) {
-    this.budget = budget;
-    this.services = services;
-    this.gateway = gateway;
+  public SnapshotHandler(SharedResources shared, RequestOptions options) {
+    this.shared = shared;
     this.options = options;
-    this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
+    services = shared.services();
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
     // A linearizable read ensures that this replica has applied all acknowledged writes.
-    return gateway
-        .submit(options.read(target, new Query.Revisions()), null, timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Answered)) {
-                throw Problems.of(outcome);
-              }
-              return Actors.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
-                  services.system(),
-                  "learner",
-                  services.learner(),
-                  timeout,
-                  LearnerMessage.TakeSnapshot::new);
-            })
+    return shared
+        .gateway()
+        .submit(Principal.NODE, options.read(target, new Query.Revisions()), null, timeout)
+        .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
+        .thenCompose(upToDate -> takeSnapshot(timeout))
         .thenApply(
             answer -> {
               if (answer.snapshot() == null) {
                 throw new Problem(Problem.Type.UNAVAILABLE, answer.problem());
               }
+              // The replica may have just learned that users are enabled.
+              request.checkAccess();
               return response(answer.snapshot());
             });
+  }
+
+  private CompletionStage<LearnerMessage.SnapshotReply> takeSnapshot(Duration timeout) {
+    return Actors.ask(
+        services, "learner", services.learner(), timeout, LearnerMessage.TakeSnapshot::new);
   }
 
   private HttpResponse response(Snapshot snapshot) {
@@ -113,31 +99,30 @@ public final class SnapshotHandler {
       if (offset == snapshot.bytes()) {
         return CompletableFuture.completedFuture(null);
       }
-      return budget
+      return shared
+          .answers()
           .reserve(PART_BYTES)
-          .thenCompose(
-              reservation ->
-                  CompletableFuture.supplyAsync(() -> new Piece(read(), reservation), blocking)
-                      .whenComplete(
-                          (piece, failure) -> {
-                            if (failure != null) {
-                              reservation.release();
-                            }
-                          }));
+          .thenApplyAsync(this::read, Actors.blocking(services));
     }
 
-    private byte[] read() {
-      Optional<byte[]> part = services.snapshots().read(snapshot, offset, PART_BYTES);
-      if (part.isEmpty()) {
-        LOG.warn(
-            "a download of {} was aborted after {} bytes: newer snapshots have replaced it, or"
-                + " it can't be read",
-            snapshot,
-            offset);
-        throw new CompletionException(new IOException("broken off"));
+    private Piece read(MemoryBudget.Reservation reservation) {
+      try {
+        byte[] part =
+            services.snapshots().read(snapshot, offset, PART_BYTES).orElseThrow(this::lost);
+        length = part.length;
+        return new Piece(part, reservation);
+      } catch (RuntimeException e) {
+        reservation.release();
+        throw e;
       }
-      length = part.get().length;
-      return part.get();
+    }
+
+    private RuntimeException lost() {
+      LOG.warn(
+          "a download of {} was aborted after {} bytes: newer snapshots have replaced it, or it can't be read",
+          snapshot,
+          offset);
+      return new IllegalStateException("the snapshot is no longer readable");
     }
   }
 }

@@ -1,12 +1,13 @@
 package synod.http.io;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import synod.node.service.NodeServices;
 
 /**
  * Sends infrequent requests to the node's actors. Each ask creates a temporary actor, so requests
@@ -20,7 +21,7 @@ public final class Actors {
    * @return fails with a {@link Problem} if there is no such actor or it doesn't answer in time
    */
   public static <M, T> CompletionStage<T> ask(
-      ActorSystem<?> system,
+      NodeServices services,
       String who,
       ActorRef<M> actor,
       Duration timeout,
@@ -28,13 +29,16 @@ public final class Actors {
     if (actor == null) {
       throw new Problem(Problem.Type.UNAVAILABLE, "this node runs no " + who);
     }
-    return AskPattern.ask(actor, question::apply, timeout, system.scheduler())
+    return AskPattern.ask(actor, question::apply, timeout, services.system().scheduler())
         .exceptionally(
             failure -> {
-              throw new CompletionException(
-                  new Problem(
-                      Problem.Type.UNAVAILABLE,
-                      "the " + who + " of this node gave no answer in time"));
+              throw new Problem(
+                  Problem.Type.UNAVAILABLE, "the " + who + " of this node gave no answer in time");
             });
+  }
+
+  /** The actor system's executor for work that blocks, such as reading files. */
+  public static Executor blocking(NodeServices services) {
+    return services.system().dispatchers().lookup(DispatcherSelector.blocking());
   }
 }

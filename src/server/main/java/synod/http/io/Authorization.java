@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import synod.node.config.NodeConfig;
 import synod.node.security.Permission;
+import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
 import synod.server.Authenticator;
@@ -29,15 +30,15 @@ public final class Authorization {
   private final Authenticator authenticator;
   private final NodeStatus status;
 
-  public Authorization(
-      NodeConfig.Security security,
-      Origins origins,
-      Authenticator authenticator,
-      NodeStatus status) {
-    this.status = status;
-    this.origins = origins;
-    this.security = security;
+  public Authorization(NodeServices services, Authenticator authenticator) {
     this.authenticator = authenticator;
+    status = services.status();
+    security = services.config().security();
+    origins = new Origins(services.config(), services.members());
+  }
+
+  public Origins origins() {
+    return origins;
   }
 
   /**

@@ -1,5 +1,6 @@
 package synod.http.io;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -60,6 +61,13 @@ public final class Bodies {
       String what,
       Function<byte[], CompletionStage<HttpResponse>> use) {
     return read(request, limit, what, bytes -> bytes, bytes -> 0, use);
+  }
+
+  /** Reads a small JSON document of this type, and passes it on. */
+  public <T> CompletionStage<HttpResponse> readJson(
+      HttpRequest request, Class<T> type, Function<T, CompletionStage<HttpResponse>> use) {
+    return read(
+        request, MAX_JSON_BYTES, "the body", body -> use.apply(Json.read(request, body, type)));
   }
 
   /**
@@ -226,13 +234,9 @@ public final class Bodies {
     }
 
     private static byte[] join(List<byte[]> all) {
-      byte[] joined = new byte[all.stream().mapToInt(part -> part.length).sum()];
-      int at = 0;
-      for (byte[] part : all) {
-        System.arraycopy(part, 0, joined, at, part.length);
-        at += part.length;
-      }
-      return joined;
+      ByteBuffer joined = ByteBuffer.allocate(all.stream().mapToInt(part -> part.length).sum());
+      all.forEach(joined::put);
+      return joined.array();
     }
   }
 }

@@ -1,7 +1,6 @@
 package synod.http.io;
 
 import java.util.Arrays;
-import java.util.Optional;
 import synod.model.Command.Condition;
 
 /**
@@ -19,23 +18,21 @@ public final class Conditions {
    * @throws Problem for any other form of these headers
    */
   public static Condition ofWrite(HttpRequest request) {
-    Optional<String> match = header(request, "If-Match");
-    Optional<String> noneMatch = header(request, "If-None-Match");
-    if (match.isPresent() && noneMatch.isPresent()) {
+    String match = request.header("If-Match");
+    String noneMatch = request.header("If-None-Match");
+    if (match != null && noneMatch != null) {
       throw Problem.invalid("give one of If-Match and If-None-Match, not both");
     }
-    if (noneMatch.isPresent()) {
-      if (!noneMatch.get().equals("*")) {
-        throw Problem.invalid("If-None-Match of a write must be *, not " + noneMatch.get());
+    if (noneMatch != null) {
+      if (!noneMatch.equals("*")) {
+        throw Problem.invalid("If-None-Match of a write must be *, not " + noneMatch);
       }
       return Condition.ABSENT;
     }
-    if (match.isEmpty()) {
+    if (match == null) {
       return Condition.NONE;
     }
-    return match.get().equals("*")
-        ? Condition.PRESENT
-        : new Condition.ModRevision(revision(match.get(), 1));
+    return match.equals("*") ? Condition.PRESENT : new Condition.ModRevision(revision(match, 1));
   }
 
   /**
@@ -44,18 +41,18 @@ public final class Conditions {
    * @throws Problem if the request doesn't specify it
    */
   public static long epoch(HttpRequest request) {
-    return header(request, "If-Match")
-        .map(tag -> revision(tag, 0))
-        .orElseThrow(
-            () ->
-                Problem.invalid(
-                    "the header If-Match is missing: it names the epoch whose members are to be"
-                        + " replaced, as GET shows it"));
+    String tag = request.header("If-Match");
+    if (tag == null) {
+      throw Problem.invalid(
+          "the header If-Match is missing: it names the epoch whose members are to be replaced, as GET shows it");
+    }
+    return revision(tag, 0);
   }
 
   /** Whether the client already has this revision, according to {@code If-None-Match}. */
   public static boolean holds(HttpRequest request, long modRevision) {
-    return header(request, "If-None-Match").filter(tags -> matches(tags, modRevision)).isPresent();
+    String tags = request.header("If-None-Match");
+    return tags != null && matches(tags, modRevision);
   }
 
   private static boolean matches(String tags, long revision) {
@@ -74,9 +71,5 @@ public final class Conditions {
     }
     return Parameters.number(
         "the revision in If-Match", tag.substring(1, tag.length() - 1), least, Long.MAX_VALUE);
-  }
-
-  private static Optional<String> header(HttpRequest request, String name) {
-    return request.getHeader(name).map(String::trim);
   }
 }

@@ -1,11 +1,28 @@
 package synod.http.io;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+
 /** Responses that are streams of server-sent events. */
 public final class EventStreams {
   /** Sets how long clients wait before they reconnect. */
   public static final String RETRY = "retry: 1000\n";
 
   private EventStreams() {}
+
+  /**
+   * Appends an event.
+   *
+   * @param id null for an event without an ID
+   * @param json a single line
+   */
+  public static void append(ByteArrayOutputStream to, Object id, String type, byte[] json) {
+    String head = (id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ";
+    to.writeBytes(head.getBytes(UTF_8));
+    to.writeBytes(json);
+    to.writeBytes("\n\n".getBytes(UTF_8));
+  }
 
   /** A streamed response that neither clients nor proxies may cache or buffer. */
   public static HttpResponse respond(ResponseStream events) {

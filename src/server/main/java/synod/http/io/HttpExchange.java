@@ -1,5 +1,6 @@
 package synod.http.io;
 
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -7,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.util.Date;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -24,7 +26,7 @@ import synod.server.Sockets;
  * <p>A request counts against a memory limit until its response has ended and its handler is idle.
  * A client that disconnects therefore cannot leave unlimited work behind.
  */
-public final class HttpExchange implements HttpRequest.Body {
+public final class HttpExchange {
   /**
    * Maximum number of response bytes written to the socket at a time, and buffered in it. Socket
    * buffers are off the heap, and each connection has its own.
@@ -33,7 +35,7 @@ public final class HttpExchange implements HttpRequest.Body {
 
   private final EventLoop loop;
   private final HttpRequest request;
-  private final long announced;
+  private final RequestBody body;
 
   /** Null after a disconnect, so that a busy handler does not keep the connection in memory. */
   private HttpServerRequest wire;
@@ -46,12 +48,7 @@ public final class HttpExchange implements HttpRequest.Body {
   /** Releases the memory that the request counts against. */
   private Runnable releaseRequest = () -> {};
 
-  /** Null if the body isn't needed, in which case it is read and discarded, up to a limit. */
-  private HttpRequest.Reader reader;
-
-  private long received;
-  private boolean hasArrived;
-  private boolean awaitsContinue;
+  /** Whether the connection is closed after this response. */
   private boolean isLast;
 
   /** Runs when the response has been sent; may be null. */
@@ -69,56 +66,28 @@ public final class HttpExchange implements HttpRequest.Body {
   private Runnable afterStream = () -> {};
   private boolean ended;
 
-  private final Consumer<HttpExchange> whenEnded;
+  private final Runnable whenEnded;
 
   /**
    * @param whenEnded called when the response has been passed to the socket, or the client has
    *     disconnected
    */
-  public HttpExchange(EventLoop loop, HttpServerRequest wire, Consumer<HttpExchange> whenEnded) {
+  public HttpExchange(EventLoop loop, HttpServerRequest wire, Runnable whenEnded) {
     this.loop = loop;
     this.whenEnded = whenEnded;
     this.wire = wire;
     response = wire.response();
-    MultiMap headers = wire.headers();
-    // In HTTP/2, a CONNECT request has no target.
-    String target = Objects.requireNonNullElse(wire.uri(), "");
-    request =
-        new HttpRequest(
-            wire.method().name(), target, headers, this, wire.remoteAddress().hostAddress());
-    // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
-    announced = announced(headers, isHttp2() ? -1 : 0);
-    hasArrived = announced == 0 && !isHttp2();
     if (isHttp2()) {
       NettyAdapter.guardUpgrade(wire.connection());
       response.closeHandler(closed -> abandoned());
     }
-    if (!hasArrived) {
-      awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
-      wire.handler(this::receive);
-      wire.endHandler(end -> bodyEnded());
-      wire.exceptionHandler(failure -> bodyBroken());
-    }
+    body = new RequestBody(wire, () -> response.writeContinue(), this::cutOff);
+    // In HTTP/2, a CONNECT request has no target.
+    String target = Objects.requireNonNullElse(wire.uri(), "");
+    request =
+        new HttpRequest(
+            wire.method().name(), target, wire.headers(), body, wire.remoteAddress().hostAddress());
     response.exceptionHandler(failure -> abandoned());
-  }
-
-  private static long announced(MultiMap headers, long withoutLength) {
-    if (headers.contains("Transfer-Encoding")) {
-      return -1;
-    }
-    String length = headers.get("Content-Length");
-    try {
-      return length == null ? withoutLength : Long.parseLong(length);
-    } catch (NumberFormatException e) {
-      // The request has already been rejected.
-      return -1;
-    }
-  }
-
-  /** HTTP/1.1 defines a missing length as zero, but HTTP/1.0 requires one (RFC 1945, 7.2.2). */
-  @Override
-  public boolean lacksLength() {
-    return wire.version() == HttpVersion.HTTP_1_0 && !wire.headers().contains("Content-Length");
   }
 
   private boolean isHttp2() {
@@ -157,49 +126,7 @@ public final class HttpExchange implements HttpRequest.Body {
 
   /** Whether the server is only waiting, either for the request body or for an event. */
   public boolean isWaiting() {
-    return request.isWaiting() || !hasArrived;
-  }
-
-  // Request body
-
-  @Override
-  public long announced() {
-    return announced;
-  }
-
-  @Override
-  public void read(HttpRequest.Reader to) {
-    reader = to;
-    if (hasArrived) {
-      bodyEnded();
-    } else if (awaitsContinue) {
-      awaitsContinue = false;
-      response.writeContinue();
-    }
-  }
-
-  private void receive(Buffer bytes) {
-    received += bytes.length();
-    if (reader != null) {
-      reader.take(bytes.getBytes());
-    } else if (received > Bodies.MAX_DISCARDED_BYTES) {
-      cutOff();
-    }
-  }
-
-  private void bodyEnded() {
-    hasArrived = true;
-    if (announced >= 0 && received != announced) {
-      bodyBroken();
-    } else if (reader != null) {
-      reader.end();
-    }
-  }
-
-  private void bodyBroken() {
-    if (reader != null) {
-      reader.broken();
-    }
+    return request.isWaiting() || !body.hasArrived();
   }
 
   /** Called when the client has disconnected. */
@@ -211,8 +138,6 @@ public final class HttpExchange implements HttpRequest.Body {
       request.disconnected();
     }
   }
-
-  // Response
 
   /** Sends the handler's response, or 503 if there is no memory for the request. */
   public void serve(
@@ -263,39 +188,16 @@ public final class HttpExchange implements HttpRequest.Body {
     if (!request.principal().equals(Principal.NOBODY)) {
       Sockets.authenticated(wire.connection());
     }
-    response.setStatusCode(answer.status());
-    MultiMap headers = response.headers();
-    for (int i = 0; i < answer.headers().size(); i += 2) {
-      headers.set(answer.headers().get(i), answer.headers().get(i + 1));
-    }
-    headers.set("Server", "synod").set("Date", HttpDate.now());
-    // A client that is still waiting for 100 Continue may or may not send the body, so the start of
-    // its next request can't be found.
-    if (awaitsContinue) {
-      headers.set("Connection", "close");
-    }
-    isLast = "close".equals(headers.get("Connection"));
-    if (isHttp2()) {
-      isLast &= !hasArrived;
-      headers.remove(
-          "Connection"); // RFC 9113 forbids this header, and clients discard a response that has
-      // it.
-    }
-    boolean hasLength = answer.length() != HttpResponse.UNKNOWN;
-    if (answer.status() == 204) {
-      response.headersEndHandler(complete -> headers.remove("Content-Length"));
-    } else if (hasLength && answer.status() != 304) {
-      headers.set("Content-Length", Long.toString(answer.length()));
-    }
+    setHeaders(answer);
     if (stream != null) {
-      if (!hasLength) {
+      if (answer.length() == HttpResponse.UNKNOWN) {
         isLast |= wire.version() == HttpVersion.HTTP_1_0;
         response.setChunked(true);
       }
       CompletionStage<ResponseStream.Piece> first = stream.next();
       if (!first.toCompletableFuture().isDone()) {
-        release(); // The response holds no data yet, and the first piece may be waiting for this
-        // memory.
+        // The response holds no data yet, and the first piece may be waiting for this memory.
+        release();
       }
       take(first);
     } else {
@@ -305,6 +207,34 @@ public final class HttpExchange implements HttpRequest.Body {
       }
       push();
     }
+  }
+
+  private void setHeaders(HttpResponse answer) {
+    response.setStatusCode(answer.status());
+    MultiMap headers = response.headers();
+    answer.headers().forEach(headers::set);
+    headers.set("Server", "synod").set("Date", httpDate());
+    // A client that is still waiting for 100 Continue may or may not send the body, so the start of
+    // its next request can't be found.
+    if (body.awaitsContinue()) {
+      headers.set("Connection", "close");
+    }
+    isLast = "close".equals(headers.get("Connection"));
+    if (isHttp2()) {
+      isLast &= !body.hasArrived();
+      // RFC 9113 forbids this header, and clients discard a response that has it.
+      headers.remove("Connection");
+    }
+    if (answer.status() == 204) {
+      response.headersEndHandler(complete -> headers.remove("Content-Length"));
+    } else if (answer.length() != HttpResponse.UNKNOWN && answer.status() != 304) {
+      headers.set("Content-Length", Long.toString(answer.length()));
+    }
+  }
+
+  @SuppressWarnings("JavaUtilDate") // Netty's formatter takes only a Date
+  private static String httpDate() {
+    return DateFormatter.format(new Date());
   }
 
   private void nextPiece() {
@@ -430,7 +360,7 @@ public final class HttpExchange implements HttpRequest.Body {
     release();
     closeStream();
     releaseIfDone();
-    whenEnded.accept(this);
+    whenEnded.run();
   }
 
   private void closeStream() {

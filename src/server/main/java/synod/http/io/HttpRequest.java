@@ -100,6 +100,11 @@ public final class HttpRequest {
     return Optional.ofNullable(headers.get(name));
   }
 
+  /** The trimmed value of a header; null if the request has none. */
+  String header(String name) {
+    return getHeader(name).map(String::trim).orElse(null);
+  }
+
   /** Whether the method only reads. */
   public boolean isRead() {
     return method.equals("GET") || method.equals("HEAD");

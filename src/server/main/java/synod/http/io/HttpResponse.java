@@ -1,8 +1,8 @@
 package synod.http.io;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -21,8 +21,7 @@ public final class HttpResponse {
 
   private int status = 200;
 
-  /** Names and values alternate. */
-  private final List<String> headers = new ArrayList<>(16);
+  private final Map<String, String> headers = new LinkedHashMap<>();
 
   private byte[] body = NOTHING;
   private ResponseStream stream;
@@ -43,8 +42,7 @@ public final class HttpResponse {
   }
 
   public HttpResponse addHeader(String name, String value) {
-    headers.add(name);
-    headers.add(value);
+    headers.put(name, value);
     return this;
   }
 
@@ -78,10 +76,9 @@ public final class HttpResponse {
     return this;
   }
 
-  /** Attaches the memory reserved for the response, which is released once the response is sent. */
-  HttpResponse withReservation(MemoryBudget.Reservation memory) {
-    reservation = memory;
-    return this;
+  /** Returns this response as the result of a handler that does not need to wait. */
+  public CompletionStage<HttpResponse> now() {
+    return CompletableFuture.completedFuture(this);
   }
 
   /** Sets a task to run on the event loop once the stream is closed and builds no more pieces. */
@@ -97,8 +94,7 @@ public final class HttpResponse {
     return status;
   }
 
-  /** Names and values alternate. */
-  List<String> headers() {
+  Map<String, String> headers() {
     return headers;
   }
 
@@ -155,7 +151,7 @@ public final class HttpResponse {
                 .whenComplete(
                     (response, failure) -> {
                       if (failure == null) {
-                        response.withReservation(reserved);
+                        response.reservation = reserved;
                       } else {
                         reserved.release();
                       }

@@ -74,6 +74,15 @@ public final class Json {
     }
   }
 
+  /** Parses JSON that another node has sent. */
+  public static <T> T parse(byte[] json, Class<T> type) {
+    try {
+      return MAPPER.readValue(json, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   public static byte[] bytes(Object body) {
     try {
       return MAPPER.writeValueAsBytes(body);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import synod.node.config.Hosts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 
@@ -69,7 +70,7 @@ public final class Origins {
   }
 
   private static String origin(String scheme, String host, int port) {
-    return scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    return scheme + "://" + Hosts.withPort(host, port);
   }
 
   /** The origins of the cluster's live pages. */

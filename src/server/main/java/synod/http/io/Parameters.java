@@ -4,9 +4,12 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import synod.paxos.Role;
 
-/** Parses numbers and durations in requests. Error messages name the parameter. */
+/** Parses numbers, durations and roles in requests. Error messages name the parameter. */
 public final class Parameters {
   /** The maximum duration, which is small enough to rule out overflow. */
   private static final Duration MAX_DURATION = Duration.ofDays(1000);
@@ -58,5 +61,16 @@ public final class Parameters {
       throw Problem.invalid(what + " must lie between 0 and 1000 days, not " + text);
     }
     return duration;
+  }
+
+  /**
+   * @throws Problem if the text is not the label of a role
+   */
+  public static Role role(String what, String text) {
+    List<String> labels = Stream.of(Role.values()).map(Role::label).toList();
+    if (text == null || !labels.contains(text)) {
+      throw Problem.invalid(what + " must be one of " + labels + ", not " + text);
+    }
+    return Role.values()[labels.indexOf(text)];
   }
 }

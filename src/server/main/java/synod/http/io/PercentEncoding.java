@@ -4,13 +4,14 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * Percent-encoding of bytes in URLs. Keys are bytes, not text: {@code %00}, {@code %2F} and {@code
  * %FF} are decoded as they are.
  */
 public final class PercentEncoding {
-  private static final String HEX = "0123456789ABCDEF";
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private PercentEncoding() {}
 
@@ -31,7 +32,7 @@ public final class PercentEncoding {
       if (isUnreserved(b)) {
         encoded.append((char) b);
       } else {
-        encoded.append('%').append(HEX.charAt(b >> 4 & 15)).append(HEX.charAt(b & 15));
+        HEX.toHexDigits(encoded.append('%'), b);
       }
     }
     return encoded.toString();
@@ -62,15 +63,20 @@ public final class PercentEncoding {
     return bytes.toByteArray();
   }
 
+  /** Whether two hexadecimal digits follow the percent sign at this index. */
+  static boolean isOctet(String encoded, int at) {
+    return at + 2 < encoded.length()
+        && HexFormat.isHexDigit(encoded.charAt(at + 1))
+        && HexFormat.isHexDigit(encoded.charAt(at + 2));
+  }
+
   private static int octet(String encoded, int at) {
-    int high = at + 1 < encoded.length() ? Character.digit(encoded.charAt(at + 1), 16) : -1;
-    int low = at + 2 < encoded.length() ? Character.digit(encoded.charAt(at + 2), 16) : -1;
-    if (high < 0 || low < 0) {
+    if (!isOctet(encoded, at)) {
       throw Problem.invalid(
           "bad percent-encoding in the URL: "
               + encoded.substring(at, Math.min(at + 3, encoded.length())));
     }
-    return high << 4 | low;
+    return HexFormat.fromHexDigits(encoded, at + 1, at + 3);
   }
 
   private static boolean isUnreserved(byte b) {

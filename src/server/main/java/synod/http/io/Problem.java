@@ -1,8 +1,7 @@
 package synod.http.io;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -50,12 +49,8 @@ public final class Problem extends RuntimeException {
       this.title = title;
     }
 
-    int status() {
-      return status;
-    }
-
     private String uri() {
-      return "urn:synod:" + name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
+      return "urn:synod:" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -67,8 +62,7 @@ public final class Problem extends RuntimeException {
   private final Type type;
   private final transient Map<String, Object> fields = new LinkedHashMap<>();
 
-  /** Names and values alternate. */
-  private final transient List<String> headers = new ArrayList<>();
+  private final transient Map<String, String> headers = new LinkedHashMap<>();
 
   public Problem(Type type, String detail) {
     super(detail, null, false, false);
@@ -93,16 +87,13 @@ public final class Problem extends RuntimeException {
   }
 
   public Problem withHeader(String name, String value) {
-    headers.add(name);
-    headers.add(value);
+    headers.put(name, value);
     return this;
   }
 
   public HttpResponse toResponse() {
     HttpResponse response = render(type.status, type.uri(), type.title, getMessage(), fields);
-    for (int i = 0; i < headers.size(); i += 2) {
-      response.addHeader(headers.get(i), headers.get(i + 1));
-    }
+    headers.forEach(response::addHeader);
     return response;
   }
 

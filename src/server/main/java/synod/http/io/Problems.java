@@ -33,43 +33,39 @@ public final class Problems {
   }
 
   /**
-   * The problem for a failed read.
+   * Returns the answer to a read.
    *
-   * @param revision the requested revision
+   * @throws Problem if the read failed
    */
-  public static Problem of(Outcome outcome, long revision) {
-    if (outcome instanceof Outcome.Answered answered
-        && answered.answer() instanceof Query.Unreadable unreadable) {
-      return revision < unreadable.oldest()
-          ? new Problem(
-                  Problem.Type.COMPACTED,
-                  "revision "
-                      + revision
-                      + " can't be read any more; the oldest one is "
-                      + unreadable.oldest())
-              .with("oldest", unreadable.oldest())
-              .with("revision", unreadable.revision())
-          : future(unreadable.revision());
+  public static <A extends Query.Answer> A answer(Outcome outcome, Class<A> type) {
+    return answer(outcome, type, Query.Range.PRESENT);
+  }
+
+  /** Like {@link #answer(Outcome, Class)}, for a read at this revision. */
+  public static <A extends Query.Answer> A answer(Outcome outcome, Class<A> type, long revision) {
+    if (!(outcome instanceof Outcome.Answered answered)) {
+      throw of(outcome);
     }
-    return of(outcome);
+    if (!(answered.answer() instanceof Query.Unreadable unreadable)) {
+      return type.cast(answered.answer());
+    }
+    if (revision >= unreadable.oldest()) {
+      throw future(unreadable.revision());
+    }
+    throw new Problem(
+            Problem.Type.COMPACTED,
+            "revision "
+                + revision
+                + " can't be read any more; the oldest one is "
+                + unreadable.oldest())
+        .with("oldest", unreadable.oldest())
+        .with("revision", unreadable.revision());
   }
 
   private static Problem future(long revision) {
     return new Problem(
             Problem.Type.CONFLICT, "the store is at revision " + revision + "; nothing was changed")
         .with("revision", revision);
-  }
-
-  /**
-   * Returns the outcome of a completed write.
-   *
-   * @throws Problem if the write was refused or its outcome is unknown
-   */
-  public static Outcome.Written written(Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return written;
-    }
-    throw of(outcome);
   }
 
   /** The problem for a lease that does not exist or has expired. */
@@ -91,10 +87,56 @@ public final class Problems {
                   : "the key does not exist; nothing was changed")
           .with("currentRevision", exists ? failed.modRevision() : null);
     }
+    if (result instanceof Result.FutureRevision future) {
+      return future(future.revision());
+    }
+    if (result instanceof Result.RangeTooLarge) {
+      return new Problem(
+          Problem.Type.CONFLICT,
+          "the transaction's ranges have more than "
+              + KvLimits.MAX_TRANSACTION_KEYS
+              + " keys, or more than 16 MiB of them; nothing was changed: use smaller ranges");
+    }
+    if (result instanceof Result.Unreadable unreadable) {
+      return new Problem(
+              Problem.Type.CONFLICT,
+              "the transaction reads a revision outside the readable range of "
+                  + unreadable.oldest()
+                  + " to "
+                  + unreadable.revision()
+                  + "; nothing was changed")
+          .with("oldest", unreadable.oldest())
+          .with("revision", unreadable.revision());
+    }
+    return ofLease(result);
+  }
+
+  private static Problem ofLease(Result result) {
+    if (result instanceof Result.LeaseNotFound) {
+      return leaseNotFound();
+    }
+    if (result instanceof Result.LeaseExists) {
+      return new Problem(
+          Problem.Type.CONFLICT, "there is a lease with this id already; nothing was changed");
+    }
+    if (result instanceof Result.TooManyLeases) {
+      return new Problem(
+          Problem.Type.TOO_MANY_LEASES,
+          "too many leases are open, for this client or in total: revoke some, or wait until they expire");
+    }
+    if (result instanceof Result.LeaseFull) {
+      return new Problem(
+          Problem.Type.CONFLICT,
+          "the lease has the maximum number of keys; nothing was changed: use another lease");
+    }
+    return ofSession(result);
+  }
+
+  private static Problem ofSession(Result result) {
     if (result instanceof Result.SessionExpired) {
       return new Problem(
           Problem.Type.SESSION_EXPIRED,
-          "this attempt changed nothing; whether an earlier one did is not known any more");
+          "this attempt changed nothing; the result of earlier attempts is no longer known");
     }
     if (result instanceof Result.AlreadyAcknowledged) {
       return new Problem(
@@ -108,48 +150,7 @@ public final class Problems {
     if (result instanceof Result.TooManySessions) {
       return new Problem(
           Problem.Type.TOO_MANY_SESSIONS,
-          "as many sessions are open as one client, or all together, may have: close some, or wait"
-              + " until they have expired; GET /v1/sessions lists their owners");
-    }
-    if (result instanceof Result.FutureRevision future) {
-      return future(future.revision());
-    }
-    if (result instanceof Result.RangeTooLarge) {
-      return new Problem(
-          Problem.Type.CONFLICT,
-          "its ranges have more than "
-              + KvLimits.MAX_TRANSACTION_KEYS
-              + " keys, or more than 16 MiB of them; nothing was changed: take fewer at a time");
-    }
-    if (result instanceof Result.Unreadable unreadable) {
-      return new Problem(
-              Problem.Type.CONFLICT,
-              "it reads a revision outside of those that can be read, which are "
-                  + unreadable.oldest()
-                  + " to "
-                  + unreadable.revision()
-                  + "; nothing was changed")
-          .with("oldest", unreadable.oldest())
-          .with("revision", unreadable.revision());
-    }
-    if (result instanceof Result.LeaseNotFound) {
-      return leaseNotFound();
-    }
-    if (result instanceof Result.LeaseExists) {
-      return new Problem(
-          Problem.Type.CONFLICT, "there is a lease with this id already; nothing was changed");
-    }
-    if (result instanceof Result.TooManyLeases) {
-      return new Problem(
-          Problem.Type.TOO_MANY_LEASES,
-          "as many leases are open as one client, or all together, may have: revoke some, or wait"
-              + " until they have ended");
-    }
-    if (result instanceof Result.LeaseFull) {
-      return new Problem(
-          Problem.Type.CONFLICT,
-          "the lease has as many keys as can be deleted together; nothing was changed: use another"
-              + " one");
+          "too many sessions are open, for this client or in total: close some, or wait until they expire; GET /v1/sessions lists their owners");
     }
     return new Problem(
         Problem.Type.CONFLICT,

@@ -2,6 +2,7 @@ package synod.http.io;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import synod.model.KvLimits;
@@ -16,8 +17,8 @@ import synod.node.config.NodeConfig;
  * number of a write. Invalid options are refused with a message that names them.
  */
 public final class RequestOptions {
-  /** The query parameters of every read. */
-  static final Set<String> READ = Set.of("consistency", "min-revision", "timeout");
+  /** Default number of entries in a page of a list. */
+  private static final int DEFAULT_LIMIT = 100;
 
   /**
    * Default number of results that a session retains if its client acknowledges none. This allows
@@ -31,18 +32,23 @@ public final class RequestOptions {
     this.timing = timing;
   }
 
-  public static Set<String> readAnd(Set<String> more) {
-    Set<String> all = new HashSet<>(READ);
-    all.addAll(more);
-    return Set.copyOf(all);
+  /** The query parameters of every read, together with the given parameters. */
+  public static Set<String> readAnd(String... more) {
+    Set<String> all = new HashSet<>(List.of("consistency", "min-revision", "timeout"));
+    all.addAll(List.of(more));
+    return all;
+  }
+
+  /** The maximum number of entries in a page of a list. */
+  public static int limit(RequestTarget target) {
+    return (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
   }
 
   /** Rejects the request with the given error message, if there is one. */
   public static void check(Optional<String> fault) {
-    fault.ifPresent(
-        sentence -> {
-          throw Problem.invalid(sentence);
-        });
+    if (fault.isPresent()) {
+      throw Problem.invalid(fault.get());
+    }
   }
 
   /** The timeout from the query parameter, the header or the configuration, in this order. */
@@ -60,7 +66,7 @@ public final class RequestOptions {
     String what = "query parameter timeout";
     if (timeout == null) {
       what = "header Synod-Timeout";
-      String text = header(request, "Synod-Timeout");
+      String text = request.header("Synod-Timeout");
       timeout = text == null ? otherwise : Parameters.duration(what, text);
     }
     Duration longest = timing.requestTimeoutMax();
@@ -89,12 +95,12 @@ public final class RequestOptions {
 
   /** The session and sequence number of a write; null if it has no session. */
   public Request.Stamp session(HttpRequest request) {
-    String id = header(request, "Synod-Session");
+    String id = request.header("Synod-Session");
     if (id == null) {
-      if (header(request, "Synod-Sequence") != null) {
+      if (request.header("Synod-Sequence") != null) {
         throw Problem.invalid("header Synod-Sequence needs Synod-Session");
       }
-      if (header(request, "Synod-Acknowledged") != null) {
+      if (request.header("Synod-Acknowledged") != null) {
         throw Problem.invalid("header Synod-Acknowledged needs Synod-Session");
       }
       return null;
@@ -104,14 +110,14 @@ public final class RequestOptions {
 
   /** The sequence number of a command in the session with this ID. */
   public Request.Stamp session(HttpRequest request, SessionId id) {
-    String text = header(request, "Synod-Sequence");
+    String text = request.header("Synod-Sequence");
     if (text == null) {
       throw Problem.invalid(
           "header Synod-Sequence is missing: number the session's commands from 1, and repeat a"
               + " command with its number");
     }
     long sequence = Parameters.number("header Synod-Sequence", text, 1, Long.MAX_VALUE);
-    String seen = header(request, "Synod-Acknowledged");
+    String seen = request.header("Synod-Acknowledged");
     long acknowledged =
         seen == null
             ? Math.max(0, sequence - DEFAULT_OUTSTANDING)
@@ -129,9 +135,5 @@ public final class RequestOptions {
     } catch (IllegalArgumentException e) {
       throw Problem.invalid(what + ": " + e.getMessage());
     }
-  }
-
-  private static String header(HttpRequest request, String name) {
-    return request.getHeader(name).map(String::trim).orElse(null);
   }
 }

@@ -15,20 +15,29 @@ public final class RequestTarget {
   private static final String FORBIDDEN = "\"<>\\^`{|}#";
 
   private final String path;
+  private final String wildcard;
   private final Map<String, String> parameters;
 
-  private RequestTarget(String path, Map<String, String> parameters) {
+  private RequestTarget(String path, String wildcard, Map<String, String> parameters) {
     this.path = path;
+    this.wildcard = wildcard;
     this.parameters = parameters;
   }
 
   /**
+   * @param wildcard see {@link #wildcard()}
    * @throws Problem if a parameter is repeated
    */
-  public static RequestTarget of(HttpRequest request) {
+  public static RequestTarget of(HttpRequest request, String wildcard) {
     String raw = request.target();
     int query = raw.indexOf('?');
-    return new RequestTarget(path(request), query < 0 ? Map.of() : parse(raw.substring(query + 1)));
+    return new RequestTarget(
+        path(request), wildcard, query < 0 ? Map.of() : parse(raw.substring(query + 1)));
+  }
+
+  /** The decoded path segment that the {@code *} of the route matched, such as a lease ID. */
+  public String wildcard() {
+    return wildcard;
   }
 
   /**
@@ -41,10 +50,13 @@ public final class RequestTarget {
     for (int i = 0; i < raw.length(); i++) {
       char c = raw.charAt(i);
       boolean isAllowed =
-          c > ' ' && c < 127 && FORBIDDEN.indexOf(c) < 0 && (c != '%' || isOctet(raw, i + 1));
+          c > ' '
+              && c < 127
+              && FORBIDDEN.indexOf(c) < 0
+              && (c != '%' || PercentEncoding.isOctet(raw, i));
       if (!isAllowed) {
         throw Problem.invalid(
-            "the address must have everything percent-encoded that a URL does not allow: "
+            "the URL has a character that must be percent-encoded: "
                 + (c > ' ' ? "'" + c + "'" : "character " + (int) c)
                 + " at position "
                 + i);
@@ -54,15 +66,9 @@ public final class RequestTarget {
     if (scheme >= 0) {
       String authority = raw.substring(scheme + 3).split("[/?]", 2)[0];
       if (!request.getHeader("Host").orElse(authority).equalsIgnoreCase(authority)) {
-        throw Problem.invalid("the address names another host than the header Host");
+        throw Problem.invalid("the host in the URL differs from the Host header");
       }
     }
-  }
-
-  private static boolean isOctet(String raw, int at) {
-    return at + 1 < raw.length()
-        && Character.digit(raw.charAt(at), 16) >= 0
-        && Character.digit(raw.charAt(at + 1), 16) >= 0;
   }
 
   /** The path, percent-encoded. Never fails. */

@@ -9,7 +9,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
@@ -18,6 +17,7 @@ import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
+import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 import synod.model.AccessControl;
 import synod.model.Command;
@@ -30,13 +30,11 @@ import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.config.Hosts;
-import synod.node.config.Members;
-import synod.node.service.ClientGateway;
+import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
-import synod.node.status.NodeStatus;
 import synod.paxos.Role;
-import synod.server.MemoryBudgets;
 import synod.server.Requirement;
+import synod.server.SharedResources;
 import synod.store.expiry.Sessions;
 
 /**
@@ -59,39 +57,31 @@ public final class BatchHandler {
   /** A client sends this header to get the list of nodes that it can use. */
   private static final String NODES = "Synod-Nodes";
 
-  private final ClientGateway gateway;
+  private final SharedResources shared;
+  private final NodeServices services;
   private final Reads reads;
-  private final MemoryBudgets budgets;
+  private final Writes writes;
   private final Bodies bodies;
   private final Authorization authorization;
-  private final NodeStatus status;
-  private final Supplier<Members> members;
   private final Duration maxTimeout;
 
-  /**
-   * @param maxTimeout the longest timeout that a request may ask for
-   */
   public BatchHandler(
-      ClientGateway gateway,
+      SharedResources shared,
       Reads reads,
-      MemoryBudgets budgets,
+      Writes writes,
       Bodies bodies,
-      Authorization authorization,
-      NodeStatus status,
-      Supplier<Members> members,
-      Duration maxTimeout) {
-    this.gateway = gateway;
+      Authorization authorization) {
+    this.shared = shared;
     this.reads = reads;
-    this.budgets = budgets;
+    this.writes = writes;
     this.bodies = bodies;
     this.authorization = authorization;
-    this.status = status;
-    this.members = members;
-    this.maxTimeout = maxTimeout;
+    services = shared.services();
+    maxTimeout = services.config().timing().requestTimeoutMax();
   }
 
   /** The route has checked the permission to read; writes are checked here. */
-  public CompletionStage<HttpResponse> handle(HttpRequest request) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
 
     return bodies.read(
         request,
@@ -125,7 +115,7 @@ public final class BatchHandler {
     return gets <= 1
         ? answerSoon(request, requests)
         : HttpResponse.within(
-            budgets.answers(),
+            shared.answers(),
             request,
             gets * Reads.SMALL,
             maxTimeout,
@@ -148,14 +138,18 @@ public final class BatchHandler {
         later.add(each);
         continue;
       }
-      soon.add(
-          gateway
+      CompletionStage<Outcome> result =
+          shared
+              .gateway()
               .submit(
                   request.principal(),
                   small(each.operation(), request),
                   each.session(),
                   timeout(each))
-              .exceptionally(failure -> refused(request, each, failure))
+              .exceptionally(failure -> refused(request, each, failure));
+      soon.add(
+          result
+              .toCompletableFuture()
               .thenAccept(
                   outcome -> {
                     if (isTooLarge(outcome)) {
@@ -164,15 +158,14 @@ public final class BatchHandler {
                       replies.add(
                           new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED));
                     }
-                  })
-              .toCompletableFuture());
+                  }));
     }
     return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
         .thenApply(
             done -> {
               HttpResponse response =
                   HttpResponse.create()
-                      .addHeader("Synod-Leader", status.view().leader().proposer());
+                      .addHeader("Synod-Leader", services.status().view().leader().proposer());
               if (request.getHeader(NODES).isPresent()) {
                 response.addHeader(NODES, nodes());
               }
@@ -185,7 +178,7 @@ public final class BatchHandler {
 
   /** The nodes that serve clients. */
   private String nodes() {
-    return members.get().nodes().stream()
+    return services.members().get().nodes().stream()
         .filter(node -> node.roles().contains(Role.GATEWAY))
         .map(node -> node.name() + "=" + Hosts.withPort(node.host(), node.httpPort()))
         .collect(Collectors.joining(","));
@@ -199,7 +192,7 @@ public final class BatchHandler {
     }
     return !isOneKey(query(operation))
         || operation instanceof Operation.StaleRead stale
-            && stale.minRevision() > status.view().revision();
+            && stale.minRevision() > services.status().view().revision();
   }
 
   private static boolean isOneKey(Query query) {
@@ -325,13 +318,13 @@ public final class BatchHandler {
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();
       if (operation instanceof Operation.Write) {
-        return HttpResponse.within(
-            budgets.previous(),
+        return writes.reserving(
             request,
             KvLimits.MAX_VALUE_BYTES,
             timeout,
             () ->
-                gateway
+                shared
+                    .gateway()
                     .submit(request.principal(), operation, each.session(), timeout)
                     .thenApply(outcome -> response(each, outcome)));
       }
@@ -342,7 +335,7 @@ public final class BatchHandler {
               ? KvLimits.MAX_VALUE_BYTES
               : ListHandler.PAGE_MEMORY,
           timeout,
-          outcome -> CompletableFuture.completedFuture(response(each, outcome)));
+          outcome -> response(each, outcome).now());
     }
 
     /** An evicted response is not rebuilt; the client retries the request instead. */

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import synod.http.io.Bodies;
 import synod.http.io.Conditions;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
-import synod.http.io.Json;
 import synod.http.io.PercentEncoding;
 import synod.http.io.Problem;
 import synod.http.io.Problems;
@@ -27,8 +25,6 @@ import synod.model.Selection;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.service.ClientGateway;
-import synod.server.MemoryBudget;
 
 /**
  * Requests for one key: {@code GET}, {@code PUT} and {@code DELETE} of {@code /v1/kv/KEY}. The key
@@ -38,33 +34,20 @@ import synod.server.MemoryBudget;
 public final class KeyHandler {
   public static final String PREFIX = "/v1/kv/";
 
-  private static final Set<String> PARAMETERS = RequestOptions.readAnd(Set.of("revision"));
+  private static final Set<String> GET_PARAMETERS = RequestOptions.readAnd("revision");
 
-  private final ClientGateway gateway;
   private final Reads reads;
-
-  /** The memory budget for the previous values that writes return. */
-  private final MemoryBudget previous;
-
+  private final Writes writes;
   private final Bodies bodies;
   private final RequestOptions options;
 
-  public KeyHandler(
-      ClientGateway gateway,
-      Reads reads,
-      MemoryBudget previous,
-      Bodies bodies,
-      RequestOptions options) {
-    this.previous = previous;
-    this.gateway = gateway;
+  public KeyHandler(Reads reads, Writes writes, Bodies bodies, RequestOptions options) {
     this.reads = reads;
+    this.writes = writes;
     this.bodies = bodies;
     this.options = options;
   }
 
-  /**
-   * @throws Problem if the request is invalid
-   */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] key = PercentEncoding.decodePath(target.path().substring(PREFIX.length()));
     if (key.length == 0) {
@@ -76,23 +59,22 @@ public final class KeyHandler {
               "the key has " + key.length + " bytes; at most " + KvLimits.MAX_KEY_BYTES)
           .with("limit", KvLimits.MAX_KEY_BYTES);
     }
-    if (request.isRead()) {
-      return get(request, target.only(PARAMETERS), key);
-    }
-    if (request.method().equals("PUT")) {
-      return put(request, target.only(Set.of("lease", "prev", "timeout")), key);
-    }
-    if (request.method().equals("DELETE")) {
-      return delete(request, target.only(Set.of("prev", "timeout")), key);
-    }
-    throw new Problem(Problem.Type.METHOD_NOT_ALLOWED, "a key takes GET, HEAD, PUT and DELETE")
-        .withHeader("Allow", "GET, HEAD, PUT, DELETE");
+    return switch (request.method()) {
+      case "GET", "HEAD" -> get(request, target.only(GET_PARAMETERS), key);
+      case "PUT" -> put(request, target.only(Set.of("lease", "prev", "timeout")), key);
+      case "DELETE" -> delete(request, target.only(Set.of("prev", "timeout")), key);
+      default ->
+          throw new Problem(
+                  Problem.Type.METHOD_NOT_ALLOWED, "a key takes GET, HEAD, PUT and DELETE")
+              .withHeader("Allow", "GET, HEAD, PUT, DELETE");
+    };
   }
 
   private CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target, byte[] key) {
+
     Duration timeout = options.timeout(request, target);
     if (target.has("revision")) {
-      return getPast(request, target, key, timeout);
+      return getPast(request, target, key);
     }
     Operation read = options.read(target, new Query.Get(key, Reads.SMALL));
     return reads
@@ -112,49 +94,41 @@ public final class KeyHandler {
   }
 
   private CompletionStage<HttpResponse> getPast(
-      HttpRequest request, RequestTarget target, byte[] key, Duration timeout) {
+      HttpRequest request, RequestTarget target, byte[] key) {
     long revision = target.number("revision", 0, Long.MAX_VALUE, 0);
     Query past = new Query.Range(Selection.all(KeyRange.of(key)), revision);
-    return reads.large(
+    return reads.query(
         request,
-        options.read(target, past),
+        target,
+        past,
         KvLimits.MAX_VALUE_BYTES,
-        timeout,
         outcome -> {
-          if (outcome instanceof Outcome.Answered answered
-              && answered.answer() instanceof Query.RangeAnswer range) {
-            KeyValue found = range.entries().isEmpty() ? null : range.entries().get(0);
-            Query.Answer answer = new Query.KeyAnswer(found, range.readAt());
-            return answer(request, new Outcome.Answered(answer, answered.appliedSlot()));
-          }
-          throw Problems.of(outcome, revision);
+          Query.RangeAnswer range = Problems.answer(outcome, Query.RangeAnswer.class, revision);
+          KeyValue found = range.entries().isEmpty() ? null : range.entries().get(0);
+          return found(request, new Query.KeyAnswer(found, range.readAt()), outcome).now();
         });
   }
 
   private static CompletionStage<HttpResponse> answer(HttpRequest request, Outcome outcome) {
-    if (outcome instanceof Outcome.Answered answered
-        && answered.answer() instanceof Query.KeyAnswer answer) {
-      return CompletableFuture.completedFuture(found(request, answer, answered.appliedSlot()));
-    }
-    throw Problems.of(outcome);
+    return found(request, Problems.answer(outcome, Query.KeyAnswer.class), outcome).now();
   }
 
   private CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target, byte[] key) {
+
     Command.Condition condition = Conditions.ofWrite(request);
     boolean prev = target.flag("prev");
     Request.Stamp session = options.session(request);
     Duration timeout = options.timeout(request, target);
     String named = target.text("lease");
     long lease = named == null ? 0 : LeaseId.parse("query parameter lease", named);
-    RequestOptions.check(KvLimits.check(new Command.Delete(key, condition, prev)));
     return bodies.read(
         request,
         KvLimits.MAX_VALUE_BYTES,
         "the value",
-        body ->
+        value ->
             write(
                 request,
-                new Command.Put(key, body, condition, prev, lease),
+                new Command.Put(key, value, condition, prev, lease),
                 prev,
                 session,
                 timeout));
@@ -164,26 +138,23 @@ public final class KeyHandler {
       HttpRequest request, RequestTarget target, byte[] key) {
     boolean prev = target.flag("prev");
     Command delete = new Command.Delete(key, Conditions.ofWrite(request), prev);
-    RequestOptions.check(KvLimits.check(delete));
-    Request.Stamp session = options.session(request);
-    return write(request, delete, prev, session, options.timeout(request, target));
+    return write(request, delete, prev, options.session(request), options.timeout(request, target));
   }
 
   private CompletionStage<HttpResponse> write(
       HttpRequest request, Command command, boolean prev, Request.Stamp session, Duration timeout) {
-    Supplier<CompletionStage<HttpResponse>> answer =
+    Supplier<CompletionStage<HttpResponse>> write =
         () ->
-            gateway
-                .submit(request.principal(), new Operation.Write(command), session, timeout)
-                .thenApply(outcome -> written(outcome, prev));
-    // Memory is reserved before the write, because the previous value may be large and arrives with
-    // the result whether or not memory is available.
-    return prev
-        ? HttpResponse.within(previous, request, KvLimits.MAX_VALUE_BYTES, timeout, answer)
-        : answer.get();
+            writes
+                .submit(request, command, session, timeout, Result.Applied.class)
+                .thenApply(done -> written(done, prev));
+    // The previous value may be large, and arrives with the result whether or not memory is
+    // available. So the memory is reserved before the write.
+    return prev ? writes.reserving(request, KvLimits.MAX_VALUE_BYTES, timeout, write) : write.get();
   }
 
-  private static HttpResponse found(HttpRequest request, Query.KeyAnswer answer, long appliedSlot) {
+  private static HttpResponse found(HttpRequest request, Query.KeyAnswer answer, Outcome outcome) {
+    long appliedSlot = ((Outcome.Answered) outcome).appliedSlot();
     KeyValue found = answer.found();
     if (found == null) {
       throw new Problem(
@@ -211,11 +182,8 @@ public final class KeyHandler {
         : response.withEntity(HttpResponse.BYTES, found.value());
   }
 
-  private static HttpResponse written(Outcome outcome, boolean prev) {
-    Outcome.Written written = Problems.written(outcome);
-    if (!(written.result() instanceof Result.Applied applied)) {
-      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
-    }
+  private static HttpResponse written(Writes.Written<Result.Applied> written, boolean prev) {
+    Result.Applied applied = written.result();
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("revision", applied.revision());
     if (applied.version() > 0) {
@@ -225,9 +193,7 @@ public final class KeyHandler {
       body.put("previous", applied.previous() == null ? null : KeyJson.of(applied.previous()));
     }
     HttpResponse response =
-        Json.response(applied.version() == 1 ? 201 : 200, body)
-            .addHeader("Synod-Revision", applied.revision())
-            .addHeader("Synod-Slot", written.slot());
+        written.response(applied.version() == 1 ? 201 : 200, body, applied.revision());
     return applied.version() > 0
         ? response.addHeader("ETag", Conditions.tag(applied.revision()))
         : response;

@@ -3,8 +3,7 @@ package synod.http.kv;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -15,41 +14,29 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.Command;
-import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 
 /** Manages leases, whose keys are deleted unless a client renews them: {@code /v1/leases}. */
 public final class LeaseHandler {
-  public static final Set<String> GRANT_PARAMETERS = Set.of("ttl", "id", "timeout");
-  public static final Set<String> LIST_PARAMETERS =
-      RequestOptions.readAnd(Set.of("after", "limit"));
-  public static final Set<String> PARAMETERS = Set.of("timeout");
-
-  private static final int DEFAULT_LIMIT = 100;
 
   /** Memory for one lease of a list and its JSON. */
   private static final int ENTRY_MEMORY = 512;
 
-  private final ClientGateway gateway;
   private final Reads reads;
+  private final Writes writes;
   private final RequestOptions options;
 
-  public LeaseHandler(ClientGateway gateway, Reads reads, RequestOptions options) {
-    this.gateway = gateway;
+  public LeaseHandler(Reads reads, Writes writes, RequestOptions options) {
     this.reads = reads;
+    this.writes = writes;
     this.options = options;
   }
 
   /** A lease that was granted or renewed. */
-  record Held(String lease, long ttlMillis) {
-    static Held of(long id, long ttlMillis) {
-      return new Held(LeaseId.text(id), ttlMillis);
-    }
-  }
+  record Held(String lease, long ttlMillis) {}
 
   /** Grants a lease. A client that chooses the ID can retry without creating a second lease. */
   public CompletionStage<HttpResponse> grant(HttpRequest request, RequestTarget target) {
@@ -63,60 +50,41 @@ public final class LeaseHandler {
             id == null ? 0 : LeaseId.parse("query parameter id", id),
             ttl.toMillis(),
             request.client());
-    return write(request, target, grant)
+    return write(request, target, grant, Result.LeaseGranted.class)
         .thenApply(
-            result -> {
-              if (!(result instanceof Result.LeaseGranted granted)) {
-                throw Problems.of(result);
-              }
-              Held held = Held.of(granted.id(), granted.ttlMillis());
+            granted -> {
+              Held held = new Held(LeaseId.text(granted.id()), granted.ttlMillis());
               return Json.response(201, held).addHeader("Location", "/v1/leases/" + held.lease());
             });
   }
 
-  public CompletionStage<HttpResponse> renew(
-      HttpRequest request, RequestTarget target, String name) {
-    long id = LeaseId.parse("the path", name);
-    return write(request, target, new Command.RenewLeases(List.of(id)))
+  public CompletionStage<HttpResponse> renew(HttpRequest request, RequestTarget target) {
+    long id = id(target);
+    return write(request, target, new Command.RenewLeases(List.of(id)), Result.LeasesRenewed.class)
         .thenApply(
-            result -> {
-              if (!(result instanceof Result.LeasesRenewed renewed)) {
-                throw Problems.of(result);
-              }
+            renewed -> {
               long ttlMillis = renewed.ttlsMillis().get(0);
               if (ttlMillis == 0) {
                 throw Problems.leaseNotFound();
               }
-              return Json.response(200, Held.of(id, ttlMillis));
+              return Json.response(200, new Held(LeaseId.text(id), ttlMillis));
             });
   }
 
-  /** The store's revision after a lease and its keys have been deleted. */
-  record Revoked(long revision) {}
-
-  public CompletionStage<HttpResponse> revoke(
-      HttpRequest request, RequestTarget target, String name) {
-    return write(request, target, new Command.RevokeLease(LeaseId.parse("the path", name)))
+  /** Deletes a lease and its keys, and reports the store's revision after that. */
+  public CompletionStage<HttpResponse> revoke(HttpRequest request, RequestTarget target) {
+    return write(request, target, new Command.RevokeLease(id(target)), Result.LeaseRevoked.class)
         .thenApply(
-            result -> {
-              if (!(result instanceof Result.LeaseRevoked revoked)) {
-                throw Problems.of(result);
-              }
-              return Json.response(200, new Revoked(revoked.revision()))
-                  .addHeader("Synod-Revision", revoked.revision());
-            });
+            revoked ->
+                Json.response(200, Map.of("revision", revoked.revision()))
+                    .addHeader("Synod-Revision", revoked.revision()));
   }
 
-  private CompletionStage<Result> write(
-      HttpRequest request, RequestTarget target, Command command) {
-    RequestOptions.check(KvLimits.check(command));
-    return gateway
-        .submit(
-            request.principal(),
-            new Operation.Write(command),
-            null,
-            options.timeout(request, target))
-        .thenApply(outcome -> Problems.written(outcome).result());
+  private <R extends Result> CompletionStage<R> write(
+      HttpRequest request, RequestTarget target, Command command, Class<R> success) {
+    return writes
+        .submit(request, command, null, options.timeout(request, target), success)
+        .thenApply(Writes.Written::result);
   }
 
   /**
@@ -141,21 +109,15 @@ public final class LeaseHandler {
 
   public CompletionStage<HttpResponse> list(HttpRequest request, RequestTarget target) {
     String after = target.text("after");
-    Query query =
-        new Query.ListLeases(
-            after == null ? 0 : LeaseId.parse("query parameter after", after), limit(target));
-    return reads.large(
+    long afterId = after == null ? 0 : LeaseId.parse("query parameter after", after);
+    int limit = RequestOptions.limit(target);
+    return reads.query(
         request,
-        options.read(target, query),
-        (long) ENTRY_MEMORY * limit(target) + ClientGateway.LEASE_CHECK_MEMORY,
-        options.timeout(request, target),
-        outcome -> {
-          if (outcome instanceof Outcome.Answered answered
-              && answered.answer() instanceof Query.LeasesAnswer page) {
-            return CompletableFuture.completedFuture(Json.response(200, Page.of(page)));
-          }
-          throw Problems.of(outcome);
-        });
+        target,
+        new Query.ListLeases(afterId, limit),
+        (long) ENTRY_MEMORY * limit + ClientGateway.LEASE_CHECK_MEMORY,
+        outcome ->
+            Json.response(200, Page.of(Problems.answer(outcome, Query.LeasesAnswer.class))).now());
   }
 
   /**
@@ -194,27 +156,21 @@ public final class LeaseHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target, String name) {
+  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     Query query =
-        new Query.GetLease(LeaseId.parse("the path", name), target.bytes("after"), limit(target));
-    return reads.large(
-        request,
-        options.read(target, query),
-        ListHandler.PAGE_MEMORY,
-        options.timeout(request, target),
-        outcome -> {
-          if (!(outcome instanceof Outcome.Answered answered
-              && answered.answer() instanceof Query.LeaseAnswer lease)) {
-            throw Problems.of(outcome);
-          }
-          if (lease.found() == null) {
-            throw Problems.leaseNotFound();
-          }
-          return CompletableFuture.completedFuture(Json.response(200, WithKeys.of(lease)));
-        });
+        new Query.GetLease(id(target), target.bytes("after"), RequestOptions.limit(target));
+    return reads.query(request, target, query, ListHandler.PAGE_MEMORY, LeaseHandler::withKeys);
   }
 
-  private static int limit(RequestTarget target) {
-    return (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
+  private static CompletionStage<HttpResponse> withKeys(Outcome outcome) {
+    Query.LeaseAnswer lease = Problems.answer(outcome, Query.LeaseAnswer.class);
+    if (lease.found() == null) {
+      throw Problems.leaseNotFound();
+    }
+    return Json.response(200, WithKeys.of(lease)).now();
+  }
+
+  private static long id(RequestTarget target) {
+    return LeaseId.parse("the path", target.wildcard());
   }
 }

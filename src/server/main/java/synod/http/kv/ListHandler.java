@@ -25,7 +25,7 @@ import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.service.ClientGateway;
+import synod.server.SharedResources;
 
 /**
  * Handles the keys with a prefix or in a range. {@code GET /v1/kv} counts them or lists them in
@@ -34,31 +34,23 @@ import synod.node.service.ClientGateway;
 public final class ListHandler {
   public static final Set<String> PARAMETERS =
       RequestOptions.readAnd(
-          Set.of("prefix", "from", "to", "after", "limit", "revision", "keys-only", "count"));
-
-  public static final Set<String> DELETE_PARAMETERS = Set.of("prefix", "from", "to", "timeout");
+          "prefix", "from", "to", "after", "limit", "revision", "keys-only", "count");
 
   private static final byte[] NO_BOUND = {0};
-
-  private static final int DEFAULT_LIMIT = 100;
 
   /** Memory for a page of entries and its response in base64. */
   static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
 
-  private final ClientGateway gateway;
+  private final SharedResources shared;
   private final Reads reads;
+  private final Writes writes;
   private final RequestOptions options;
-  private final Executor executor;
 
-  /**
-   * @param executor encodes pages, which is slow for large pages
-   */
-  public ListHandler(
-      ClientGateway gateway, Reads reads, RequestOptions options, Executor executor) {
-    this.gateway = gateway;
+  public ListHandler(SharedResources shared, Reads reads, Writes writes, RequestOptions options) {
+    this.shared = shared;
     this.reads = reads;
+    this.writes = writes;
     this.options = options;
-    this.executor = executor;
   }
 
   /**
@@ -77,33 +69,32 @@ public final class ListHandler {
     }
   }
 
-  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
+  public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
     KeyRange range = range(target);
     if (target.flag("count")) {
       return count(request, target, new Query.Range(numberOf(range), revision));
     }
-    int limit = (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
+    int limit = RequestOptions.limit(target);
     boolean keysOnly = target.flag("keys-only");
     Query query =
         new Query.ListKeys(
             target.bytes("prefix"), target.bytes("after"), limit, revision, keysOnly, range);
-    return reads.large(
+    // Large pages are slow to encode, so do that off the event loop.
+    Executor executor = shared.services().system().executionContext();
+    return reads.query(
         request,
-        options.read(target, query),
+        target,
+        query,
         PAGE_MEMORY,
-        options.timeout(request, target),
         outcome ->
             CompletableFuture.supplyAsync(() -> answer(outcome, revision, keysOnly), executor));
   }
 
   private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
-    if (outcome instanceof Outcome.Answered answered
-        && answered.answer() instanceof Query.PageAnswer page) {
-      return Json.response(200, Page.of(page, keysOnly))
-          .addHeader("Synod-Store-Revision", page.readAt());
-    }
-    throw Problems.of(outcome, revision);
+    Query.PageAnswer page = Problems.answer(outcome, Query.PageAnswer.class, revision);
+    return Json.response(200, Page.of(page, keysOnly))
+        .addHeader("Synod-Store-Revision", page.readAt());
   }
 
   /** The requested keys, given as a prefix or as the bounds of a range. */
@@ -133,9 +124,7 @@ public final class ListHandler {
         Selection.Content.COUNT);
   }
 
-  /**
-   * @param count the number of keys
-   */
+  /** The number of keys at a revision. */
   record Counted(long count, long revision) {}
 
   private CompletionStage<HttpResponse> count(
@@ -144,7 +133,8 @@ public final class ListHandler {
     Counting counting =
         new Counting(request.principal(), query, System.nanoTime() + timeout.toNanos());
     request.onDisconnect(() -> counting.isOver = true);
-    return gateway
+    return shared
+        .gateway()
         .submit(request.principal(), options.read(target, query), null, timeout)
         .thenCompose(outcome -> counting.take(outcome, 0));
   }
@@ -163,15 +153,12 @@ public final class ListHandler {
     }
 
     CompletionStage<HttpResponse> take(Outcome outcome, long before) {
-      if (!(outcome instanceof Outcome.Answered answered
-          && answered.answer() instanceof Query.RangeAnswer part)) {
-        throw Problems.of(outcome, query.revision());
-      }
+      Query.RangeAnswer part = Problems.answer(outcome, Query.RangeAnswer.class, query.revision());
       long count = before + part.count();
       if (part.next() == null) {
-        return CompletableFuture.completedFuture(
-            Json.response(200, new Counted(count, part.readAt()))
-                .addHeader("Synod-Store-Revision", part.readAt()));
+        return Json.response(200, new Counted(count, part.readAt()))
+            .addHeader("Synod-Store-Revision", part.readAt())
+            .now();
       }
       Duration left = Duration.ofNanos(deadline - System.nanoTime());
       if (isOver || left.toMillis() < 1) {
@@ -181,7 +168,8 @@ public final class ListHandler {
       }
       KeyRange rest = new KeyRange(part.next(), query.selection().range().end());
       Query next = new Query.Range(numberOf(rest), part.readAt());
-      return gateway
+      return shared
+          .gateway()
           .submit(client, new Operation.StaleRead(next, part.revision()), null, left)
           .thenCompose(following -> take(following, count));
     }
@@ -195,14 +183,13 @@ public final class ListHandler {
     Transaction delete =
         new Transaction(
             List.of(), List.of(new Transaction.Delete(range(target), false)), List.of());
-    Command command = new Command.Transact(delete);
-    RequestOptions.check(KvLimits.check(command));
-    return gateway
+    return writes
         .submit(
-            request.principal(),
-            new Operation.Write(command),
+            request,
+            new Command.Transact(delete),
             options.session(request),
-            options.timeout(request, target))
+            options.timeout(request, target),
+            Result.Transacted.class)
         .thenApply(ListHandler::deleted);
   }
 
@@ -211,13 +198,8 @@ public final class ListHandler {
    */
   record Deleted(long revision, int deleted) {}
 
-  private static HttpResponse deleted(Outcome outcome) {
-    Outcome.Written written = Problems.written(outcome);
-    if (!(written.result() instanceof Result.Transacted done)) {
-      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
-    }
-    return Json.response(200, new Deleted(done.revision(), done.changes()))
-        .addHeader("Synod-Revision", done.revision())
-        .addHeader("Synod-Slot", written.slot());
+  private static HttpResponse deleted(Writes.Written<Result.Transacted> written) {
+    Result.Transacted done = written.result();
+    return written.response(200, new Deleted(done.revision(), done.changes()), done.revision());
   }
 }

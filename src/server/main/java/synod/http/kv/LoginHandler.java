@@ -2,7 +2,6 @@ package synod.http.kv;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
@@ -14,47 +13,34 @@ import synod.http.io.RequestTarget;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
-import synod.model.request.Outcome;
-import synod.node.service.ClientGateway;
 import synod.server.Authenticator;
+import synod.server.SharedResources;
 
 /** Issues a token to a user who presents the correct password: {@code /v1/token}. */
 public final class LoginHandler {
   public static final String PATH = "/v1/token";
-  public static final Set<String> PARAMETERS = Set.of("timeout");
 
-  private final ClientGateway gateway;
+  private final SharedResources shared;
   private final Authorization authorization;
-  private final Authenticator authenticator;
   private final RequestOptions options;
 
-  public LoginHandler(
-      ClientGateway gateway,
-      Authorization authorization,
-      Authenticator authenticator,
-      RequestOptions options) {
-    this.gateway = gateway;
+  public LoginHandler(SharedResources shared, Authorization authorization, RequestOptions options) {
+    this.shared = shared;
     this.authorization = authorization;
-    this.authenticator = authenticator;
     this.options = options;
   }
 
   /** Starts with a linearizable read, so that the login sees the current users and passwords. */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Authorization.Credentials shown = authorization.credentials(request);
-    return gateway
-        .submit(
-            Principal.NODE,
-            new Operation.LinearizableRead(new Query.Revisions()),
-            null,
-            options.timeout(request, target))
+    Operation read = new Operation.LinearizableRead(new Query.Revisions());
+    return shared
+        .gateway()
+        .submit(Principal.NODE, read, null, options.timeout(request, target))
+        .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
         .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Answered)) {
-                throw Problems.of(outcome);
-              }
-              return authenticator.login(shown.user(), shown.password(), request.client());
-            })
+            upToDate ->
+                shared.authenticator().login(shown.user(), shown.password(), request.client()))
         .thenApply(LoginHandler::answer);
   }
 

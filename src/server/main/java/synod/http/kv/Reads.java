@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
+import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
@@ -15,6 +17,7 @@ import synod.node.service.ClientGateway;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.server.MemoryBudget;
+import synod.server.SharedResources;
 
 /**
  * Executes reads for HTTP clients. A read that waits for a revision does so outside the gateway,
@@ -35,12 +38,14 @@ public final class Reads {
   private final ClientGateway gateway;
   private final NodeStatus status;
   private final MemoryBudget budget;
+  private final RequestOptions options;
   private int earlyReads;
 
-  public Reads(ClientGateway gateway, NodeStatus status, MemoryBudget budget) {
-    this.gateway = gateway;
-    this.status = status;
-    this.budget = budget;
+  public Reads(SharedResources shared, RequestOptions options) {
+    this.options = options;
+    gateway = shared.gateway();
+    status = shared.services().status();
+    budget = shared.answers();
   }
 
   /** Executes a read whose response is small. */
@@ -92,6 +97,17 @@ public final class Reads {
   private boolean isServing() {
     NodeStatus.View view = status.view();
     return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
+  }
+
+  /** Like {@link #large}, with the consistency and the timeout that the request specifies. */
+  CompletionStage<HttpResponse> query(
+      HttpRequest request,
+      RequestTarget target,
+      Query query,
+      long bytes,
+      Function<Outcome, CompletionStage<HttpResponse>> answer) {
+    return large(
+        request, options.read(target, query), bytes, options.timeout(request, target), answer);
   }
 
   /**

@@ -2,8 +2,6 @@ package synod.http.kv;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -15,25 +13,15 @@ import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.Command;
-import synod.model.KvLimits;
-import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.service.ClientGateway;
 
 /** Manages client sessions, in which a retried write is applied only once: {@code /v1/sessions}. */
 public final class SessionHandler {
-  public static final Set<String> OPEN_PARAMETERS = Set.of("ttl", "timeout");
-  public static final Set<String> LIST_PARAMETERS =
-      RequestOptions.readAnd(Set.of("client", "after", "limit"));
-  public static final Set<String> PARAMETERS = Set.of("timeout");
 
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(10);
-  private static final int DEFAULT_LIMIT = 100;
 
   /** Memory for one session of a list and its JSON. */
   private static final int ENTRY_MEMORY = 1024;
@@ -44,14 +32,14 @@ public final class SessionHandler {
    */
   private static final long LAST_SEQUENCE = Long.MAX_VALUE;
 
-  private final ClientGateway gateway;
   private final Reads reads;
+  private final Writes writes;
   private final Bodies bodies;
   private final RequestOptions options;
 
-  public SessionHandler(ClientGateway gateway, Reads reads, Bodies bodies, RequestOptions options) {
+  public SessionHandler(Reads reads, Writes writes, Bodies bodies, RequestOptions options) {
     this.reads = reads;
-    this.gateway = gateway;
+    this.writes = writes;
     this.bodies = bodies;
     this.options = options;
   }
@@ -72,10 +60,9 @@ public final class SessionHandler {
         body -> {
           Command open =
               new Command.OpenSession(ttl(request, fromQuery, body).toMillis(), request.client());
-          RequestOptions.check(KvLimits.check(open));
-          return gateway
-              .submit(request.principal(), new Operation.Write(open), null, timeout)
-              .thenApply(SessionHandler::opened);
+          return writes
+              .submit(request, open, null, timeout, Result.SessionOpened.class)
+              .thenApply(done -> opened(done.result()));
         });
   }
 
@@ -110,54 +97,40 @@ public final class SessionHandler {
   public CompletionStage<HttpResponse> list(HttpRequest request, RequestTarget target) {
     String client = target.text("client");
     String after = target.text("after");
-    int limit = (int) target.number("limit", 1, KvLimits.MAX_LIST_LIMIT, DEFAULT_LIMIT);
+    int limit = RequestOptions.limit(target);
     Query query =
         new Query.ListSessions(
             client == null ? "" : client,
             after == null ? null : RequestOptions.sessionId("query parameter after", after),
             limit);
-    return reads.large(
+    return reads.query(
         request,
-        options.read(target, query),
+        target,
+        query,
         (long) ENTRY_MEMORY * limit,
-        options.timeout(request, target),
-        outcome -> {
-          if (outcome instanceof Outcome.Answered answered
-              && answered.answer() instanceof Query.SessionsAnswer page) {
-            return CompletableFuture.completedFuture(Json.response(200, Page.of(page)));
-          }
-          throw Problems.of(outcome);
-        });
+        outcome ->
+            Json.response(200, Page.of(Problems.answer(outcome, Query.SessionsAnswer.class)))
+                .now());
   }
 
-  public CompletionStage<HttpResponse> keepAlive(
-      HttpRequest request, RequestTarget target, String id) {
-    Request.Stamp stamp = options.session(request, RequestOptions.sessionId("the path", id));
-    return done(
-        request.principal(), new Command.KeepAlive(), stamp, options.timeout(request, target));
+  public CompletionStage<HttpResponse> keepAlive(HttpRequest request, RequestTarget target) {
+    return submit(request, target, new Command.KeepAlive(), options.session(request, id(target)));
   }
 
-  public CompletionStage<HttpResponse> close(HttpRequest request, RequestTarget target, String id) {
-    SessionId session = RequestOptions.sessionId("the path", id);
-    return done(
-        request.principal(),
-        new Command.CloseSession(),
-        new Request.Stamp(session, LAST_SEQUENCE, LAST_SEQUENCE - 1),
-        options.timeout(request, target));
+  public CompletionStage<HttpResponse> close(HttpRequest request, RequestTarget target) {
+    Request.Stamp last = new Request.Stamp(id(target), LAST_SEQUENCE, LAST_SEQUENCE - 1);
+    return submit(request, target, new Command.CloseSession(), last);
   }
 
-  private CompletionStage<HttpResponse> done(
-      Principal client, Command command, Request.Stamp stamp, Duration timeout) {
-    return gateway
-        .submit(client, new Operation.Write(command), stamp, timeout)
-        .thenApply(
-            outcome -> {
-              Outcome.Written written = Problems.written(outcome);
-              if (!(written.result() instanceof Result.Done)) {
-                throw Problems.of(written.result());
-              }
-              return HttpResponse.create().withStatus(204);
-            });
+  private static SessionId id(RequestTarget target) {
+    return RequestOptions.sessionId("the path", target.wildcard());
+  }
+
+  private CompletionStage<HttpResponse> submit(
+      HttpRequest request, RequestTarget target, Command command, Request.Stamp stamp) {
+    return writes
+        .submit(request, command, stamp, options.timeout(request, target), Result.Done.class)
+        .thenApply(done -> HttpResponse.create().withStatus(204));
   }
 
   private static Duration ttl(HttpRequest request, Duration fromQuery, byte[] body) {
@@ -171,11 +144,7 @@ public final class SessionHandler {
     return fromQuery == null ? DEFAULT_TTL : fromQuery;
   }
 
-  private static HttpResponse opened(Outcome outcome) {
-    Outcome.Written written = Problems.written(outcome);
-    if (!(written.result() instanceof Result.SessionOpened opened)) {
-      throw Problems.of(written.result());
-    }
+  private static HttpResponse opened(Result.SessionOpened opened) {
     String id = opened.session().toString();
     return Json.response(201, new Opened(id, opened.ttlMillis()))
         .addHeader("Location", "/v1/sessions/" + id);

@@ -11,12 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import synod.concurrent.Causes;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.Command;
@@ -30,7 +31,6 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.service.ClientGateway;
-import synod.server.MemoryBudget;
 
 /** Transactions over several keys: {@code POST /v1/txn}. */
 public final class TransactionHandler {
@@ -44,14 +44,14 @@ public final class TransactionHandler {
   private static final Found MISSING = new Found(List.of(), true);
 
   private final ClientGateway gateway;
-  private final MemoryBudget previous;
+  private final Writes writes;
   private final Bodies bodies;
   private final RequestOptions options;
 
   public TransactionHandler(
-      ClientGateway gateway, MemoryBudget previous, Bodies bodies, RequestOptions options) {
+      ClientGateway gateway, Writes writes, Bodies bodies, RequestOptions options) {
     this.gateway = gateway;
-    this.previous = previous;
+    this.writes = writes;
     this.bodies = bodies;
     this.options = options;
   }
@@ -65,13 +65,15 @@ public final class TransactionHandler {
         "the transaction",
         body -> Json.read(request, body, TransactionJson.class).read(),
         transaction -> (long) transaction.size() * Bodies.STEP_MEMORY,
-        transaction -> {
-          Command command = new Command.Transact(transaction);
-          RequestOptions.check(KvLimits.check(command));
-          return gateway
-              .submit(request.principal(), new Operation.Write(command), session, timeout)
-              .thenCompose(outcome -> answer(request, transaction, outcome, timeout));
-        });
+        transaction ->
+            writes
+                .submit(
+                    request,
+                    new Command.Transact(transaction),
+                    session,
+                    timeout,
+                    Result.Transacted.class)
+                .thenCompose(written -> answer(request, transaction, written, timeout)));
   }
 
   /**
@@ -79,53 +81,42 @@ public final class TransactionHandler {
    * available, the response omits the entries but still reports that the transaction was applied.
    */
   private CompletionStage<HttpResponse> answer(
-      HttpRequest request, Transaction transaction, Outcome outcome, Duration timeout) {
-    Outcome.Written written = Problems.written(outcome);
-    if (!(written.result() instanceof Result.Transacted done)) {
-      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
-    }
-    List<Query.Range> reads = transaction.reads(done);
-    Function<List<Found>, HttpResponse> respond =
-        found -> response(transaction, done, written.slot(), found);
-    return new Reading(reads, done.revision(), timeout, true)
+      HttpRequest request,
+      Transaction transaction,
+      Writes.Written<Result.Transacted> written,
+      Duration timeout) {
+    List<Query.Range> reads = transaction.reads(written.result());
+    long revision = written.result().revision();
+    Function<List<Found>, HttpResponse> respond = found -> response(transaction, written, found);
+    Supplier<CompletionStage<HttpResponse>> readAll =
+        () -> new Reading(reads, revision, timeout, false).next().thenApply(respond);
+    Function<Throwable, HttpResponse> withoutEntries =
+        failure -> {
+          if (!(Causes.unwrap(failure) instanceof Problem)) {
+            throw new CompletionException(failure);
+          }
+          return respond.apply(Collections.nCopies(reads.size(), MISSING));
+        };
+    return new Reading(reads, revision, timeout, true)
         .next()
         .thenCompose(
             small ->
                 small != null
-                    ? CompletableFuture.completedFuture(respond.apply(small))
-                    : HttpResponse.within(
-                            previous,
-                            request,
-                            ListHandler.PAGE_MEMORY,
-                            timeout,
-                            () ->
-                                new Reading(reads, done.revision(), timeout, false)
-                                    .next()
-                                    .thenApply(respond))
-                        .exceptionally(
-                            failure -> {
-                              if (!(failure.getCause() instanceof Problem)) {
-                                throw new CompletionException(failure);
-                              }
-                              return respond.apply(Collections.nCopies(reads.size(), MISSING));
-                            }));
+                    ? respond.apply(small).now()
+                    : writes
+                        .reserving(request, ListHandler.PAGE_MEMORY, timeout, readAll)
+                        .exceptionally(withoutEntries));
   }
 
+  private record Applied(long revision, boolean succeeded, List<Map<String, Object>> results) {}
+
   private static HttpResponse response(
-      Transaction transaction, Result.Transacted done, long slot, List<Found> read) {
-    Map<String, Object> body = new LinkedHashMap<>();
+      Transaction transaction, Writes.Written<Result.Transacted> written, List<Found> read) {
+    Result.Transacted done = written.result();
     boolean succeeded = done.succeeded().get(0);
-    body.put("revision", done.revision());
-    body.put("succeeded", succeeded);
-    body.put(
-        "results",
-        results(
-            succeeded ? transaction.success() : transaction.failure(),
-            done.deleted().iterator(),
-            read.iterator()));
-    return Json.response(200, body)
-        .addHeader("Synod-Revision", done.revision())
-        .addHeader("Synod-Slot", slot);
+    List<Transaction.Step> steps = succeeded ? transaction.success() : transaction.failure();
+    List<Map<String, Object>> results = results(steps, done.deleted().iterator(), read.iterator());
+    return written.response(200, new Applied(done.revision(), succeeded, results), done.revision());
   }
 
   /**

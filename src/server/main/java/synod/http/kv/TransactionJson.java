@@ -3,7 +3,6 @@ package synod.http.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,11 +140,8 @@ public record TransactionJson(
    * @throws Problem that says which field is missing or wrong
    */
   public Transaction read() {
-    List<Transaction.Comparison> all = new ArrayList<>();
-    for (Comparison comparison : orEmpty(comparisons)) {
-      all.add(comparison.read());
-    }
-    return new Transaction(all, read(success), read(failure));
+    return new Transaction(
+        orEmpty(comparisons).stream().map(Comparison::read).toList(), read(success), read(failure));
   }
 
   private static List<Transaction.Step> read(List<Step> steps) {

@@ -144,9 +144,9 @@ public final class ClusterView implements LiveView, AutoCloseable {
   @Override
   public void askedForProgress(long moment) {
     NodeStatus.View view = services.status().view();
-    ObjectNode json = EventJson.head("progress", name(), EventJson.nowMicros());
+    ObjectNode json = EventJson.head("progress", name());
     json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
-    progress.add(event(name(), "progress", json.put("moment", moment)));
+    progress.add(StreamEvent.of(json.put("moment", moment)));
   }
 
   @Override
@@ -231,29 +231,16 @@ public final class ClusterView implements LiveView, AutoCloseable {
   }
 
   private StreamEvent status() {
-    long micros = EventJson.nowMicros();
-    ObjectNode status =
-        Json.mapper()
-            .valueToTree(
-                StatusJson.of(
-                    services.status(),
-                    services.config(),
-                    services.members().get(),
-                    List.of(),
-                    micros / 1000));
+    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(services, List.of()));
     // Clients request the constant parts once, from /v1/status.
     status.remove(List.of("config", "recentSlots"));
-    ObjectNode json = EventJson.head("status", name(), micros);
+    ObjectNode json = EventJson.head("status", name());
     json.set("status", status);
-    return event(name(), "status", json);
+    return StreamEvent.of(json);
   }
 
   /** An event that this node reports about another node. */
   private StreamEvent about(String node, String kind) {
-    return event(node, kind, EventJson.head(kind, node, EventJson.nowMicros()).put("by", name()));
-  }
-
-  private static StreamEvent event(String node, String kind, ObjectNode json) {
-    return new StreamEvent(node, 0, kind, 0, 0, Set.of(), Json.bytes(json));
+    return StreamEvent.of(EventJson.head(kind, node).put("by", name()));
   }
 }

@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import synod.http.io.Json;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
 import synod.paxos.ProtocolEvent;
@@ -114,14 +112,14 @@ final class EventCollector implements AutoCloseable {
    * @param millis time since the last call
    */
   synchronized StreamEvent rates(String node, long millis) {
-    ObjectNode json = EventJson.head("rates", node, EventJson.nowMicros()).put("millis", millis);
+    ObjectNode json = EventJson.head("rates", node).put("millis", millis);
     json.put("accepted", slots[0]).put("chosen", slots[1]).put("applied", slots[2]);
     json.put("toldEvery", sampling).put("leftOut", leftOut).put("flushes", flushes.sumThenReset());
     json.put("requests", requests.drainTo(json.putObject("requestMicros")));
     chosen.drainTo(json.putObject("chosenMicros"));
     Arrays.fill(slots, 0);
     leftOut = 0;
-    return new StreamEvent(node, 0, "rates", 0, 0, Set.of(), Json.bytes(json));
+    return StreamEvent.of(json);
   }
 
   @Override
@@ -167,8 +165,7 @@ final class EventCollector implements AutoCloseable {
     long slot = applied.from();
     for (byte[] entry : applied.entries()) {
       if (isSampled(slot, slot)) {
-        append(
-            EventJson.commands(applied.node(), nextNumber(), EventJson.nowMicros(), slot, entry));
+        append(EventJson.commands(applied.node(), nextNumber(), slot, entry));
       }
       slot++;
     }
@@ -177,7 +174,7 @@ final class EventCollector implements AutoCloseable {
   private synchronized void addSlots(int kind, NodeEvent event, long from, long upTo) {
     slotsNow[kind] += upTo - from + 1;
     if (isSampled(from, upTo)) {
-      append(EventJson.of(event, ++number, EventJson.nowMicros()));
+      append(EventJson.of(event, ++number));
     } else {
       leftOut++;
     }
@@ -193,7 +190,7 @@ final class EventCollector implements AutoCloseable {
   }
 
   private synchronized void add(NodeEvent event) {
-    StreamEvent added = EventJson.of(event, ++number, EventJson.nowMicros());
+    StreamEvent added = EventJson.of(event, ++number);
     if (added == null) {
       return;
     }

@@ -10,20 +10,8 @@ import synod.http.io.RequestTarget;
  * Selects the events that match all of a reader's parameters. Events about the stream itself are
  * always sent.
  */
-public final class EventFilter implements Predicate<StreamEvent> {
-  public static final Set<String> PARAMETERS = Set.of("kind", "node", "slot", "key");
-
-  private final Set<String> kinds;
-  private final Set<String> nodes;
-  private final long slot;
-  private final String key;
-
-  private EventFilter(Set<String> kinds, Set<String> nodes, long slot, String key) {
-    this.kinds = kinds;
-    this.nodes = nodes;
-    this.slot = slot;
-    this.key = key;
-  }
+record EventFilter(Set<String> kinds, Set<String> nodes, long slot, String key)
+    implements Predicate<StreamEvent> {
 
   /**
    * @throws Problem if a parameter is invalid

@@ -32,19 +32,17 @@ final class EventJson {
   private EventJson() {}
 
   /**
-   * @param atMicros wall-clock time in microseconds since 1970
    * @return null for events that aren't reported
    */
-  static StreamEvent of(NodeEvent event, long number, long atMicros) {
-    ObjectNode json = Json.mapper().createObjectNode();
-    Draft draft = new Draft(json);
+  static StreamEvent of(NodeEvent event, long number) {
+    Draft draft = new Draft();
     String kind = event instanceof NodeEvent.Protocol step ? step(step, draft) : own(event, draft);
-    return kind == null ? null : draft.event(event.node(), number, kind, atMicros);
+    return kind == null ? null : draft.event(event.node(), number, kind);
   }
 
   /** The event for the commands of one log entry. */
-  static StreamEvent commands(String node, long number, long atMicros, long slot, byte[] entry) {
-    Draft draft = new Draft(Json.mapper().createObjectNode()).slots(slot, slot);
+  static StreamEvent commands(String node, long number, long slot, byte[] entry) {
+    Draft draft = new Draft().slots(slot, slot);
     ArrayNode shown = draft.json.putArray("commands");
     int count = 0;
     if (!EntryCodec.isNoOp(entry)) {
@@ -58,21 +56,17 @@ final class EventJson {
     }
     draft.json.put("count", count);
     draft.json.put("noOp", count == 0);
-    return draft.event(node, number, "commands", atMicros);
+    return draft.event(node, number, "commands");
   }
 
-  /** The fields at the beginning of every event. */
-  static ObjectNode head(String kind, String node, long atMicros) {
+  /** The fields at the beginning of every event. The time is in microseconds since 1970. */
+  static ObjectNode head(String kind, String node) {
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     return Json.mapper()
         .createObjectNode()
         .put("kind", kind)
         .put("node", node)
-        .put("atMicros", atMicros);
-  }
-
-  /** Wall-clock time in microseconds since 1970. */
-  static long nowMicros() {
-    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        .put("atMicros", now);
   }
 
   static String text(Ballot ballot) {
@@ -234,14 +228,10 @@ final class EventJson {
 
   /** An event under construction. */
   private static final class Draft {
-    private final ObjectNode json;
+    private final ObjectNode json = Json.mapper().createObjectNode();
     private final Set<String> keys = new LinkedHashSet<>();
     private long from;
     private long upTo;
-
-    private Draft(ObjectNode json) {
-      this.json = json;
-    }
 
     private Draft slots(long first, long last) {
       from = first;
@@ -257,8 +247,8 @@ final class EventJson {
       json.put("ballot", text(ballot));
     }
 
-    private StreamEvent event(String node, long number, String kind, long atMicros) {
-      ObjectNode whole = head(kind, node, atMicros).put("n", number);
+    private StreamEvent event(String node, long number, String kind) {
+      ObjectNode whole = head(kind, node).put("n", number);
       whole.setAll(json);
       return new StreamEvent(node, number, kind, from, upTo, Set.copyOf(keys), Json.bytes(whole));
     }

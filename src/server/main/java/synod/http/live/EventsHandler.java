@@ -2,15 +2,12 @@ package synod.http.live;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
-import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
@@ -39,8 +36,7 @@ public final class EventsHandler {
           Problem.Type.OVERLOADED,
           "this node serves " + MAX_READERS + " readers of events already");
     }
-    return CompletableFuture.completedFuture(
-        EventStreams.respond(new Reader(request, filter, last)));
+    return EventStreams.respond(new Reader(request, filter, last)).now();
   }
 
   /** One reader and its position; joins the cluster view when its response begins. */
@@ -79,26 +75,53 @@ public final class EventsHandler {
     private byte[] begin() {
       view.join();
       name = view.feed().name();
-      long resumed = resumed(name, last);
+      long resumed = resumed();
       isNew = resumed == 0;
       from = Math.max(1, resumed);
-      ByteArrayOutputStream first = new ByteArrayOutputStream();
-      first.writeBytes(EventStreams.RETRY.getBytes(UTF_8));
-      hello(name, from - 1, first);
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      text.writeBytes(EventStreams.RETRY.getBytes(UTF_8));
+      StreamEvent.of(EventJson.head("hello", node).put("stream", name))
+          .appendTo(text, id(from - 1));
       if (!last.isEmpty() && isNew) {
-        lost(name, from - 1, -1, first);
+        lost(null, "the stream has restarted: events in between are lost").appendTo(text, id(0));
       }
-      return first.toByteArray();
+      return text.toByteArray();
     }
 
+    /**
+     * The number after the last event that the client received; 0 if that event isn't part of this
+     * stream.
+     */
+    private long resumed() {
+      if (!last.startsWith(name + "-")) {
+        return 0;
+      }
+      String number = last.substring(name.length() + 1);
+      return Parameters.number("header Last-Event-ID", number, 0, Long.MAX_VALUE - 1) + 1;
+    }
+
+    /** Puts all events in one piece, because many small pieces cost more to send than to build. */
     private Piece text(ClusterFeed.Chunk chunk) {
       if (chunk == null) {
         return null;
       }
-      long gone = isNew ? 0 : chunk.lost();
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      if (chunk.lost() > 0 && !isNew) {
+        long next = chunk.events().isEmpty() ? chunk.from() : chunk.events().get(0).id();
+        String detail =
+            "lost " + chunk.lost() + " events: the reader was too slow, or away for too long";
+        lost(chunk.lost(), detail).appendTo(text, id(next - 1));
+      }
+      chunk.events().forEach(entry -> entry.event().appendTo(text, id(entry.id())));
       isNew = false;
       from = chunk.from();
-      return new Piece(EventsHandler.this.text(name, chunk, gone), null);
+      // Also serves as a keep-alive: a client that resumes has received everything up to this ID.
+      text.writeBytes(("id: " + id(from - 1) + "\n\n").getBytes(UTF_8));
+      return new Piece(text.toByteArray(), null);
+    }
+
+    private String id(long number) {
+      return name + "-" + number;
     }
 
     @Override
@@ -110,53 +133,9 @@ public final class EventsHandler {
   }
 
   /**
-   * The number after the last event that the client received; 0 if that event isn't part of this
-   * stream.
+   * @param events the number of lost events; null if unknown
    */
-  private static long resumed(String name, String last) {
-    if (!last.startsWith(name + "-")) {
-      return 0;
-    }
-    return Parameters.number(
-            "header Last-Event-ID", last.substring(name.length() + 1), 0, Long.MAX_VALUE - 1)
-        + 1;
-  }
-
-  private byte[] text(String name, ClusterFeed.Chunk chunk, long gone) {
-    // All events in one piece, because many small pieces cost more to send than to build.
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    if (gone > 0) {
-      long next = chunk.events().isEmpty() ? chunk.from() : chunk.events().get(0).id();
-      lost(name, next - 1, gone, text);
-    }
-    for (ClusterFeed.Entry entry : chunk.events()) {
-      entry.event().appendTo(text, name + "-" + entry.id());
-    }
-    // Also serves as a keep-alive: a client that resumes has received everything up to this id.
-    text.writeBytes(("id: " + name + "-" + (chunk.from() - 1) + "\n\n").getBytes(UTF_8));
-    return text.toByteArray();
-  }
-
-  private void hello(String name, long id, ByteArrayOutputStream to) {
-    ObjectNode json = EventJson.head("hello", node, EventJson.nowMicros()).put("stream", name);
-    event("hello", name + "-" + id, json, to);
-  }
-
-  /**
-   * @param events the number of lost events; -1 if unknown
-   */
-  private void lost(String name, long id, long events, ByteArrayOutputStream to) {
-    ObjectNode json = EventJson.head("lost", node, EventJson.nowMicros());
-    json.put("events", events < 0 ? null : events);
-    json.put(
-        "detail",
-        events < 0
-            ? "this is another stream than before: events in between are lost"
-            : "lost " + events + " events: the reader was too slow, or away for too long");
-    event("lost", name + "-" + id, json, to);
-  }
-
-  private void event(String kind, String id, ObjectNode json, ByteArrayOutputStream to) {
-    new StreamEvent(node, 0, kind, 0, 0, Set.of(), Json.bytes(json)).appendTo(to, id);
+  private StreamEvent lost(Long events, String detail) {
+    return StreamEvent.of(EventJson.head("lost", node).put("events", events).put("detail", detail));
   }
 }

@@ -13,6 +13,7 @@ import synod.http.io.Problems;
 import synod.node.cluster.CredentialRenewal;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
+import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.node.status.NodeStatus.RoleView;
 import synod.node.status.ReplicaView;
@@ -170,12 +171,10 @@ public record StatusJson(
 
   public record QuorumsJson(int phase1, int phase2) {}
 
-  public static StatusJson of(
-      NodeStatus status,
-      NodeConfig config,
-      Members members,
-      List<RecentSlots.SlotJson> recentSlots,
-      long nowMillis) {
+  static StatusJson of(NodeServices services, List<RecentSlots.SlotJson> recentSlots) {
+    NodeStatus status = services.status();
+    NodeConfig config = services.config();
+    long nowMillis = System.currentTimeMillis();
     NodeStatus.View view = status.view();
     ReplicaView replica = status.replica();
     Map<String, RoleJson> roles = new LinkedHashMap<>();
@@ -212,7 +211,7 @@ public record StatusJson(
         roles,
         new TreeSet<>(view.members()),
         new TreeSet<>(view.unreachable()),
-        configuration(config, members));
+        configuration(config, services.members().get()));
   }
 
   /** Which role has failed permanently, and why; null if none has. */

@@ -1,7 +1,6 @@
 package synod.http.live;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,8 @@ import java.util.Set;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
+import synod.http.io.EventStreams;
+import synod.http.io.Json;
 
 /**
  * An event that a node reports to the readers of {@code /v1/events}.
@@ -25,11 +26,20 @@ import synod.bytes.CodecException;
 record StreamEvent(
     String node, long number, String kind, long from, long upTo, Set<String> keys, byte[] json) {
   private static final int VERSION = 1;
-  private static final byte[] END = "\n\n".getBytes(UTF_8);
 
   /** The event kinds that occur for every slot, or every second while slots are being chosen. */
   private static final Set<String> FREQUENT =
       Set.of("accepted", "chosen", "applied", "commands", "progress", "rates");
+
+  /**
+   * An event without a number, slots or keys.
+   *
+   * @param json begins with {@link EventJson#head}
+   */
+  static StreamEvent of(ObjectNode json) {
+    return new StreamEvent(
+        json.get("node").asText(), 0, json.get("kind").asText(), 0, 0, Set.of(), Json.bytes(json));
+  }
 
   /** Whether it is rare enough to be kept for longer. */
   boolean isRare() {
@@ -48,9 +58,7 @@ record StreamEvent(
 
   /** Appends this as a server-sent event. */
   void appendTo(ByteArrayOutputStream to, String id) {
-    to.writeBytes(("id: " + id + "\nevent: " + kind + "\ndata: ").getBytes(UTF_8));
-    to.writeBytes(json);
-    to.writeBytes(END);
+    EventStreams.append(to, id, kind, json);
   }
 
   static byte[] encode(List<StreamEvent> all) {
@@ -68,7 +76,7 @@ record StreamEvent(
       return List.of();
     }
     ByteReader from = new ByteReader(report);
-    from.version(VERSION, "a report for those who watch");
+    from.version(VERSION, "an event report");
     List<StreamEvent> all = from.list(reader -> read(node, reader));
     from.end();
     return all;

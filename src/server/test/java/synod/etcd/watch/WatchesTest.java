@@ -36,6 +36,7 @@ import synod.model.Principal;
 import synod.model.Transaction;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {
@@ -43,7 +44,8 @@ class WatchesTest {
 
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
-  private final Watches watches = new Watches(changes, memory, EtcdOptions.PROGRESS_INTERVAL);
+  private final Watches watches =
+      new Watches(changes, memory, new RequestMemory(14 << 20), EtcdOptions.PROGRESS_INTERVAL);
 
   @AfterAll
   static void stop() {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import synod.http.ServerFixture;
-import synod.http.admin.ChaosHandler;
+import synod.http.admin.ChaosOrder;
 import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
 import synod.http.kv.SessionHandler;
@@ -34,8 +34,8 @@ public final class HttpFuzzTargets {
           TransactionJson.class,
           MembersHandler.MembersJson.class,
           SessionHandler.Open.class,
-          ChaosHandler.Schedule.class,
-          ChaosHandler.Kill.class);
+          ChaosOrder.Schedule.class,
+          ChaosOrder.Kill.class);
 
   private static final List<BiConsumer<HttpRequest, RequestTarget>> HEADS =
       List.of(
@@ -88,7 +88,7 @@ public final class HttpFuzzTargets {
     }
     HttpRequest request = new HttpRequest("PUT", lines[0], headers, null, "::1");
     RequestTarget.check(request);
-    parser.accept(request, RequestTarget.of(request));
+    parser.accept(request, RequestTarget.of(request, ""));
   }
 
   private static void token(byte[] input) {

@@ -162,7 +162,7 @@ class ListHttpTest {
         "limit=99999999999999999999 | query parameter limit must be a whole number",
         "prefx=a              | unknown query parameter prefx; known here are [after, consistency, count,",
         "prefix=a&prefix=b    | query parameter prefix is given twice",
-        "prefix=%zz           | the address must have everything percent-encoded",
+        "prefix=%zz           | the URL has a character that must be percent-encoded",
         "consistency=eventual | query parameter consistency must be linearizable or stale",
         "min-revision=3       | query parameter min-revision needs consistency=stale",
         "consistency=stale&min-revision=-1 | query parameter min-revision must be at least 0",

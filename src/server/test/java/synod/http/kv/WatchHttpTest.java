@@ -131,6 +131,25 @@ class WatchHttpTest {
   }
 
   @Test
+  void hundredsOfWatchesAllGetAChange() throws Exception {
+    List<BufferedReader> all = new ArrayList<>();
+    try {
+      for (int i = 0; i < 300; i++) {
+        all.add(watch("/v1/watch?prefix=many/"));
+      }
+      put("many/a", "1");
+      for (BufferedReader events : all) {
+        assertThat(next(events).type()).isEqualTo("progress");
+        assertThat(next(events).data().path("key").asText()).isEqualTo("many/a");
+      }
+    } finally {
+      for (BufferedReader events : all) {
+        events.close();
+      }
+    }
+  }
+
+  @Test
   void compactedChangesAreReportedAndNotSkipped() throws Exception {
     long first = put("old", "1");
     long second = put("old", "2");

@@ -1,0 +1,159 @@
+package synod.http;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
+import synod.http.admin.Metrics;
+import synod.http.io.Authorization;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Problem;
+import synod.http.io.Problems;
+import synod.http.io.RequestTarget;
+import synod.http.kv.KeyHandler;
+import synod.http.kv.LoginHandler;
+import synod.http.live.ClusterView;
+import synod.node.service.NodeServices;
+import synod.node.service.NotPermittedException;
+import synod.server.Requirement;
+
+/**
+ * Checks a request's permissions and passes it to the handler that {@link Routes} lists for it.
+ * Turns failures into problem responses, and records the latency of every request. Must be called
+ * on the event loop.
+ */
+final class Router {
+  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+  private static final Set<String> MONITORING = Set.of("/metrics", "/health/live", "/health/ready");
+
+  private final NodeServices services;
+  private final Routes routes;
+  private final Authorization authorization;
+  private final Metrics metrics;
+  private final ClusterView view;
+
+  Router(
+      NodeServices services,
+      Routes routes,
+      Authorization authorization,
+      Metrics metrics,
+      ClusterView view) {
+    this.services = services;
+    this.routes = routes;
+    this.authorization = authorization;
+    this.metrics = metrics;
+    this.view = view;
+  }
+
+  /** Handles a request. The result never fails. */
+  CompletionStage<HttpResponse> answer(HttpRequest request) {
+    return answer(request, this::route);
+  }
+
+  /**
+   * Like {@link #answer}, for a port that serves only metrics and health probes, without
+   * authentication.
+   */
+  CompletionStage<HttpResponse> monitor(HttpRequest request) {
+    return answer(request, this::routeMonitoring);
+  }
+
+  private CompletionStage<HttpResponse> answer(
+      HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
+    Optional<HttpResponse> preflight = authorization.origins().preflight(request);
+    if (preflight.isPresent()) {
+      return preflight.get().now();
+    }
+    long start = System.nanoTime();
+    CompletionStage<HttpResponse> response;
+    try {
+      response = router.apply(request);
+    } catch (RuntimeException e) {
+      response = CompletableFuture.failedFuture(e);
+    }
+    return response
+        .exceptionally(failure -> failed(request, failure))
+        .thenApply(answer -> instrumented(request, answer, start));
+  }
+
+  private CompletionStage<HttpResponse> route(HttpRequest request) {
+    RequestTarget.check(request);
+    String path = RequestTarget.path(request);
+    if (path.startsWith(KeyHandler.PREFIX)) {
+      authorization.require(
+          request.isRead() ? Requirement.READ_KEYS : Requirement.WRITE_KEYS, request);
+      return routes.keys().handle(request, RequestTarget.of(request, ""));
+    }
+    Routes.Match match = routes.find(request.method(), path);
+    Routes.Route route = match.route();
+    authorization.require(route.needed(), request);
+    RequestTarget target = RequestTarget.of(request, match.wildcard()).only(route.parameters());
+    return route
+        .handler()
+        .handle(request, target)
+        .thenApply(
+            response -> response.guardedBy(() -> request.caller().mayContinue(route.needed())));
+  }
+
+  private CompletionStage<HttpResponse> routeMonitoring(HttpRequest request) {
+    String path = RequestTarget.path(request);
+    if (!request.isRead() || !MONITORING.contains(path)) {
+      throw new Problem(
+          Problem.Type.NOT_FOUND, "this port serves only GET /metrics and GET /health");
+    }
+    Routes.Match match = routes.find(request.method(), path);
+    return match.route().handler().handle(request, RequestTarget.of(request, match.wildcard()));
+  }
+
+  private HttpResponse instrumented(HttpRequest request, HttpResponse response, long start) {
+    long nanos = System.nanoTime() - start;
+    String path = RequestTarget.path(request);
+    metrics.answered(request.method(), path, response.status(), nanos);
+    if (path.startsWith(KeyHandler.PREFIX)) {
+      view.answered(nanos);
+    }
+    response.addHeader("Synod-Node", services.config().self().name());
+    authorization.origins().mark(request, response);
+    // Makes the client reconnect for its next request, to a node that isn't stopping.
+    return services.status().view().stopping()
+        ? response.addHeader("Connection", "close")
+        : response;
+  }
+
+  /**
+   * Converts a failure to a response. For an internal error, the client gets only an ID that
+   * identifies the details in the log.
+   */
+  private HttpResponse failed(HttpRequest request, Throwable failure) {
+    Throwable cause = Causes.unwrap(failure);
+    if (cause instanceof NotPermittedException refusal) {
+      cause = Authorization.notPermitted(refusal);
+    }
+    if (cause instanceof Problem problem) {
+      boolean isRefusal =
+          problem.type() == Problem.Type.UNAUTHORIZED || problem.type() == Problem.Type.FORBIDDEN;
+      // Failed logins have already been recorded.
+      if (isRefusal && !RequestTarget.path(request).equals(LoginHandler.PATH)) {
+        authorization.refused(request, problem.getMessage());
+      }
+      String why = Problems.whyNotReady(services.status().view());
+      return problem.type() == Problem.Type.OUTCOME_UNKNOWN && why != null
+          ? new Problem(problem.type(), problem.getMessage() + ": " + why).toResponse()
+          : problem.toResponse();
+    }
+    String id = UUID.randomUUID().toString();
+    LOG.error(
+        "request failed, error id {}: its client gets 500, and a write may or may not be applied",
+        id,
+        cause);
+    return new Problem(Problem.Type.INTERNAL, "an error was logged under this id: " + id)
+        .with("errorId", id)
+        .toResponse();
+  }
+}

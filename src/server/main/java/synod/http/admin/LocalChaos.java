@@ -1,0 +1,153 @@
+package synod.http.admin;
+
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
+import synod.http.admin.ChaosOrder.Answer;
+import synod.http.admin.ChaosOrder.Kill;
+import synod.http.admin.ChaosOrder.Schedule;
+import synod.http.io.Actors;
+import synod.http.io.Authorization;
+import synod.http.io.Json;
+import synod.http.io.Parameters;
+import synod.http.io.Problem;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.service.NodeServices;
+import synod.paxos.Role;
+
+/**
+ * Passes chaos orders to this node's chaos scheduler, whether they came over HTTP or from another
+ * node.
+ */
+public final class LocalChaos {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalChaos.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final NodeServices services;
+
+  public LocalChaos(NodeServices services) {
+    this.services = services;
+  }
+
+  record Done(String detail) {}
+
+  /** Executes an order from another node, unless this node does not allow chaos over HTTP. */
+  public CompletionStage<byte[]> receive(byte[] order) {
+    CompletionStage<?> result;
+    try {
+      if (!services.config().security().chaosOverHttp()) {
+        throw Authorization.chaosOff();
+      }
+      result = execute(Json.parse(order, ChaosOrder.class));
+    } catch (RuntimeException e) {
+      result = CompletableFuture.failedFuture(e);
+    }
+    return result.handle((done, failure) -> Json.bytes(answer(done, failure)));
+  }
+
+  private static Answer answer(Object done, Throwable failure) {
+    if (failure == null) {
+      return new Answer(null, null, Json.mapper().valueToTree(done));
+    }
+    Throwable cause = Causes.unwrap(failure);
+    if (cause instanceof Problem problem) {
+      return new Answer(problem.type(), problem.getMessage(), null);
+    }
+    LOG.error("a chaos order from another node failed: its client gets 500", cause);
+    return new Answer(
+        Problem.Type.INTERNAL, "the request failed on the other node; see its log", null);
+  }
+
+  /**
+   * @return a {@link Schedule} or a {@link Done}
+   */
+  CompletionStage<?> execute(ChaosOrder order) {
+    return switch (order.action()) {
+      case DESCRIBE -> ask(ChaosMessage.Describe::new).thenApply(LocalChaos::schedule);
+      case CONFIGURE -> configure(order.schedule());
+      case KILL -> kill(order.kill());
+    };
+  }
+
+  private static Schedule schedule(NodeConfig.Chaos chaos) {
+    return new Schedule(
+        chaos.roles().stream().sorted().map(Role::label).toList(),
+        text(chaos.meanTimeBetweenFailures()),
+        text(chaos.downtimeMin()),
+        text(chaos.downtimeMax()));
+  }
+
+  private CompletionStage<Done> configure(Schedule given) {
+    if (given.roles() == null) {
+      throw Problem.invalid("field roles is missing; [] switches chaos off");
+    }
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    for (int i = 0; i < given.roles().size(); i++) {
+      roles.add(Parameters.role("field roles[" + i + "]", given.roles().get(i)));
+    }
+    NodeConfig.Chaos usual = services.config().chaos();
+    Duration meanTime =
+        duration(
+            "meanTimeBetweenFailures",
+            given.meanTimeBetweenFailures(),
+            usual.meanTimeBetweenFailures());
+    Duration min = duration("downtimeMin", given.downtimeMin(), usual.downtimeMin());
+    Duration max = duration("downtimeMax", given.downtimeMax(), usual.downtimeMax());
+    if (min.compareTo(max) > 0) {
+      throw Problem.invalid(
+          "field downtimeMin (" + text(min) + ") is above downtimeMax (" + text(max) + ")");
+    }
+    return done(replyTo -> new ChaosMessage.Configure(roles, meanTime, min, max, replyTo));
+  }
+
+  private CompletionStage<Done> kill(Kill kill) {
+    if (kill.role() == null) {
+      throw Problem.invalid("field role is missing");
+    }
+    Role role = Parameters.role("field role", kill.role());
+    Duration downtime = duration("downtime", kill.downtime(), null);
+    return done(replyTo -> new ChaosMessage.Kill(role, downtime, replyTo));
+  }
+
+  private CompletionStage<Done> done(
+      Function<ActorRef<ChaosMessage.Answer>, ChaosMessage> message) {
+    return ask(message)
+        .thenApply(
+            answer -> {
+              if (!answer.accepted()) {
+                throw new Problem(Problem.Type.CONFLICT, answer.detail());
+              }
+              return new Done(answer.detail());
+            });
+  }
+
+  private <T> CompletionStage<T> ask(Function<ActorRef<T>, ChaosMessage> message) {
+    return Actors.ask(services, "chaos scheduler", services.chaos(), TIMEOUT, message);
+  }
+
+  private static Duration duration(String field, String text, Duration otherwise) {
+    if (text == null) {
+      return otherwise;
+    }
+    Duration duration = Parameters.duration("field " + field, text);
+    if (duration.toMillis() < 1) {
+      throw Problem.invalid("field " + field + " must be at least 1ms, not " + text);
+    }
+    return duration;
+  }
+
+  /** Formats a duration in a form that requests accept. */
+  private static String text(Duration duration) {
+    return duration.toMillis() % 1000 == 0
+        ? duration.toSeconds() + "s"
+        : duration.toMillis() + "ms";
+  }
+}

@@ -1,0 +1,84 @@
+package synod.http.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.Problem;
+import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
+import synod.http.live.StatusJson;
+import synod.model.Principal;
+import synod.node.service.NodeServices;
+import synod.server.MemoryBudget;
+import synod.server.SharedResources;
+
+/**
+ * Serves the health probes and the metrics: {@code /health/live}, {@code /health/ready} and {@code
+ * /metrics}.
+ */
+public final class MonitoringHandler {
+  /** Approximate size of all metrics, as text and as bytes. */
+  private static final long METRICS_BYTES = 256 << 10;
+
+  private final NodeServices services;
+  private final Metrics metrics;
+  private final MemoryBudget budget;
+  private final RequestOptions options;
+  private final Readiness readiness;
+
+  public MonitoringHandler(
+      SharedResources shared, Metrics metrics, MemoryBudget budget, RequestOptions options) {
+    this.metrics = metrics;
+    this.budget = budget;
+    this.options = options;
+    services = shared.services();
+    readiness =
+        new Readiness(
+            services.status(),
+            (read, timeout) -> shared.gateway().submit(Principal.NODE, read, null, timeout),
+            System::nanoTime);
+  }
+
+  public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
+    String fault = StatusJson.notLive(services.status().view());
+    if (fault != null) {
+      throw new Problem(Problem.Type.NOT_LIVE, fault);
+    }
+    return Json.response(200, Map.of("live", true)).now();
+  }
+
+  public CompletionStage<HttpResponse> ready(HttpRequest request, RequestTarget target) {
+    return readiness.whyNot().thenApply(MonitoringHandler::readyResponse);
+  }
+
+  private static HttpResponse readyResponse(Optional<String> fault) {
+    if (fault.isPresent()) {
+      throw new Problem(Problem.Type.NOT_READY, fault.get());
+    }
+    return Json.response(200, Map.of("ready", true));
+  }
+
+  public CompletionStage<HttpResponse> metrics(HttpRequest request, RequestTarget target) {
+    Duration timeout = options.timeout(request, target);
+    return readiness
+        .whyNot()
+        .thenCompose(
+            fault ->
+                HttpResponse.within(
+                    budget, request, METRICS_BYTES, timeout, () -> scrape(fault.isEmpty())));
+  }
+
+  private CompletionStage<HttpResponse> scrape(boolean isReady) {
+    return CompletableFuture.supplyAsync(
+            () -> metrics.scrape(isReady), services.system().executionContext())
+        .thenApply(
+            text -> HttpResponse.create().withEntity(Metrics.CONTENT_TYPE, text.getBytes(UTF_8)));
+  }
+}

@@ -1,0 +1,341 @@
+package synod.http.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import synod.etcd.kv.Conversion;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Requests;
+import synod.etcd.watch.WatchCall;
+import synod.etcd.watch.Watches;
+import synod.http.io.EventStreams;
+import synod.http.io.HttpRequest;
+import synod.http.io.Json;
+import synod.http.io.Problems;
+import synod.http.io.ResponseStream;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KvLimits;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.server.MemoryBudget;
+import synod.server.SharedResources;
+
+/**
+ * One HTTP client's watch. It acts as a client of etcd's Watch service, and converts the responses
+ * to server-sent events. Confined to the event loop.
+ *
+ * <p>A slow client loses its memory, but no events. If queued responses are evicted, the watch is
+ * cancelled, and is created again once the client continues to read.
+ */
+final class WatchStream implements ResponseStream, Answers<WatchResponse> {
+  static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+  private final SharedResources shared;
+  private final Watches watches;
+  private final HttpRequest request;
+  private final byte[] prefix;
+  private final Runnable whenClosed;
+  private final long keepAliveTimer;
+  private final Deque<Queued> queue = new ArrayDeque<>();
+
+  /** Null before the first piece, and after an eviction. */
+  private WatchCall call;
+
+  /** Invariant: all matching changes up to this revision have been returned as pieces. */
+  private long position;
+
+  /** The last event ID sent to the client; -1 before the first piece. */
+  private long lastId = -1;
+
+  /** The first revision of the last piece, which ends at {@link #lastId}. */
+  private long pieceFrom;
+
+  /** Completes when the connection has taken the last piece. */
+  private CompletableFuture<Void> lastTaken = new CompletableFuture<>();
+
+  /** Completes when there may be something to send. */
+  private CompletableFuture<Void> wakeUp = new CompletableFuture<>();
+
+  private boolean isKeepAliveDue;
+  private boolean isOver;
+
+  private record Queued(
+      WatchResponse response, MemoryBudget.Reservation memory, CompletableFuture<Void> taken) {}
+
+  /**
+   * @param from the first revision to send
+   */
+  WatchStream(
+      SharedResources shared,
+      Watches watches,
+      HttpRequest request,
+      byte[] prefix,
+      long from,
+      Runnable whenClosed) {
+    this.shared = shared;
+    this.watches = watches;
+    this.request = request;
+    this.prefix = prefix;
+    this.whenClosed = whenClosed;
+    position = from - 1;
+    keepAliveTimer = shared.loop().vertx().setPeriodic(KEEP_ALIVE.toMillis(), timer -> keepAlive());
+  }
+
+  // The pieces for the HTTP client
+
+  @Override
+  public CompletionStage<Piece> next() {
+    lastTaken.complete(null);
+    if (!queue.isEmpty()) {
+      return piece(queue.remove());
+    }
+    if (isOver || !shared.services().status().view().live()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (call == null) {
+      createWatch();
+    }
+    if (lastId < 0 || isKeepAliveDue) {
+      isKeepAliveDue = false;
+      return CompletableFuture.completedFuture(new Piece(progress(), null));
+    }
+    wakeUp = new CompletableFuture<>();
+    return wakeUp.thenComposeAsync(woken -> next(), shared.loop()::next);
+  }
+
+  private void keepAlive() {
+    isKeepAliveDue = true;
+    wakeUp.complete(null);
+  }
+
+  /** A progress event, or a comment if the client already knows its position. */
+  private byte[] progress() {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    if (lastId < 0) {
+      text.writeBytes(EventStreams.RETRY.getBytes(UTF_8));
+    }
+    if (position > lastId) {
+      lastId = position;
+      EventStreams.append(text, position, "progress", Json.bytes(Map.of("revision", position)));
+    } else {
+      text.writeBytes(": keep-alive\n\n".getBytes(UTF_8));
+    }
+    return text.toByteArray();
+  }
+
+  private CompletionStage<Piece> piece(Queued next) {
+    WatchResponse response = next.response;
+    lastTaken = next.taken;
+    if (response.getCanceled()) {
+      return CompletableFuture.completedFuture(compacted(response));
+    }
+    List<Event> events = response.getEventsList();
+    pieceFrom = events.get(0).getKv().getModRevision();
+    lastId = events.get(events.size() - 1).getKv().getModRevision();
+    position = lastId;
+    return encode(events.stream().map(WatchStream::change), next.memory);
+  }
+
+  private static KeyChange change(Event event) {
+    KeyValue kv = event.getKv();
+    byte[] value = event.getType() == Event.EventType.PUT ? kv.getValue().toByteArray() : null;
+    return new KeyChange(
+        kv.getModRevision(),
+        kv.getKey().toByteArray(),
+        value,
+        kv.getCreateRevision(),
+        kv.getVersion(),
+        kv.getLease());
+  }
+
+  /** Large pieces are slow to encode, so they are encoded off the event loop. */
+  private CompletionStage<Piece> encode(
+      Stream<KeyChange> changes, MemoryBudget.Reservation memory) {
+    if (memory == null) {
+      return CompletableFuture.completedFuture(new Piece(text(changes), null));
+    }
+    memory.evictBy(null);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          byte[] text = text(changes);
+          memory.resize(text.length);
+          return new Piece(text, memory);
+        },
+        shared.services().system().executionContext());
+  }
+
+  private static byte[] text(Stream<KeyChange> changes) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    changes
+        .map(ChangeJson::of)
+        .forEach(json -> EventStreams.append(text, json.revision(), json.type(), Json.bytes(json)));
+    return text.toByteArray();
+  }
+
+  private static Piece compacted(WatchResponse response) {
+    long compacted = response.getCompactRevision() - 1;
+    long revision = response.getHeader().getRevision();
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    EventStreams.append(
+        text, null, "compacted", Json.bytes(Map.of("compacted", compacted, "revision", revision)));
+    return new Piece(text.toByteArray(), null);
+  }
+
+  /**
+   * Fails if the changes were compacted or can't be read. The client gets the reason when it
+   * reconnects.
+   */
+  @Override
+  public CompletionStage<Piece> again() {
+    return shared
+        .answers()
+        .reserve(ListHandler.PAGE_MEMORY)
+        .thenCompose(
+            memory ->
+                readAgain()
+                    .thenCompose(changes -> encode(changes.stream(), memory))
+                    .whenComplete(
+                        (piece, failure) -> {
+                          if (failure != null) {
+                            memory.release();
+                          }
+                        }));
+  }
+
+  private CompletionStage<List<KeyChange>> readAgain() {
+    Query query = new Query.ListChanges(prefix, pieceFrom, KvLimits.MAX_LIST_LIMIT);
+    return shared
+        .gateway()
+        .submit(principal(), new Operation.StaleRead(query, 0), null, timeout())
+        .thenApply(
+            outcome -> {
+              Query.ChangesAnswer page = Problems.answer(outcome, Query.ChangesAnswer.class);
+              if (pieceFrom <= page.compacted() || page.next() <= lastId) {
+                throw new IllegalStateException("the evicted changes can't be read again");
+              }
+              return page.changes().stream().filter(change -> change.revision() <= lastId).toList();
+            });
+  }
+
+  @Override
+  public void close() {
+    end();
+    cancelWatch();
+    shared.loop().vertx().cancelTimer(keepAliveTimer);
+    whenClosed.run();
+  }
+
+  // The watch
+
+  private void createWatch() {
+    KeyRange range = KeyRange.withPrefix(prefix);
+    WatchCreateRequest.Builder create =
+        WatchCreateRequest.newBuilder()
+            .setKey(Conversion.shared(range.key()))
+            .setRangeEnd(Conversion.shared(range.end()))
+            .setStartRevision(position + 1)
+            .setProgressNotify(true);
+    call =
+        new WatchCall(
+            watches,
+            shared.answers(),
+            revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
+            shared.services().status()::access,
+            this);
+    call.take(WatchRequest.newBuilder().setCreateRequest(create).build())
+        .exceptionally(
+            failure -> {
+              fail(failure);
+              return null;
+            });
+  }
+
+  /** Cancels the watch, and drops the queued responses. */
+  private void cancelWatch() {
+    if (call != null) {
+      call.close();
+      call = null;
+    }
+    while (!queue.isEmpty()) {
+      Queued dropped = queue.remove();
+      if (dropped.memory != null) {
+        dropped.memory.release();
+      }
+      dropped.taken.complete(null);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> send(WatchResponse response, MemoryBudget.Reservation memory) {
+    if (response.getCanceled()) {
+      end();
+    }
+    if (response.getEventsCount() == 0 && response.getCompactRevision() == 0) {
+      if (queue.isEmpty() && !response.getCanceled()) {
+        position = Math.max(position, response.getHeader().getRevision());
+      }
+      return Requests.DONE;
+    }
+    if (memory != null) {
+      memory.evictBy(this::cancelWatch);
+    }
+    Queued queued = new Queued(response, memory, new CompletableFuture<>());
+    queue.add(queued);
+    wakeUp.complete(null);
+    return queued.taken;
+  }
+
+  @Override
+  public void end(WatchResponse last, MemoryBudget.Reservation memory) {
+    send(last, memory);
+    end();
+  }
+
+  @Override
+  public void end() {
+    isOver = true;
+    wakeUp.complete(null);
+  }
+
+  /** Ends the stream. The client gets the reason when it reconnects. */
+  @Override
+  public void fail(Throwable failure) {
+    end();
+  }
+
+  @Override
+  public boolean isOver() {
+    return isOver;
+  }
+
+  @Override
+  public Principal principal() {
+    return request.principal();
+  }
+
+  @Override
+  public String client() {
+    return request.client();
+  }
+
+  @Override
+  public Duration timeout() {
+    return shared.services().config().timing().requestTimeout();
+  }
+}

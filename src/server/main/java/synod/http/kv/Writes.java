@@ -1,0 +1,81 @@
+package synod.http.kv;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.Problems;
+import synod.http.io.RequestOptions;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.service.ClientGateway;
+import synod.server.MemoryBudget;
+
+/** Submits the commands of HTTP clients to the gateway. Confined to the event loop. */
+public final class Writes {
+  private final ClientGateway gateway;
+  private final MemoryBudget previous;
+
+  /**
+   * @param previous the memory for the values that writes return. It is separate from the memory
+   *     for reads, because these values can't be evicted and read again
+   */
+  public Writes(ClientGateway gateway, MemoryBudget previous) {
+    this.gateway = gateway;
+    this.previous = previous;
+  }
+
+  /** The result of a command, and the slot in which the command was chosen. */
+  record Written<R>(R result, long slot) {
+    /** A JSON response whose headers report the slot and the store's revision after the write. */
+    HttpResponse response(int status, Object body, long revision) {
+      return Json.response(status, body)
+          .addHeader("Synod-Revision", revision)
+          .addHeader("Synod-Slot", slot);
+    }
+  }
+
+  /**
+   * Checks the limits of a command, and submits it on behalf of the request's sender.
+   *
+   * @param session null if the client has none
+   * @param success the type of result that means success; the stage fails with a {@link Problem}
+   *     for any other outcome
+   */
+  <R extends Result> CompletionStage<Written<R>> submit(
+      HttpRequest request,
+      Command command,
+      Request.Stamp session,
+      Duration timeout,
+      Class<R> success) {
+    RequestOptions.check(KvLimits.check(command));
+    return gateway
+        .submit(request.principal(), new Operation.Write(command), session, timeout)
+        .thenApply(outcome -> written(outcome, success));
+  }
+
+  static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
+    if (!(outcome instanceof Outcome.Written written)) {
+      throw Problems.of(outcome);
+    }
+    if (!success.isInstance(written.result())) {
+      throw Problems.of(written.result()).withHeader("Synod-Slot", Long.toString(written.slot()));
+    }
+    return new Written<>(success.cast(written.result()), written.slot());
+  }
+
+  /** Builds a response once there is memory for this many bytes of values that a write returns. */
+  CompletionStage<HttpResponse> reserving(
+      HttpRequest request,
+      long bytes,
+      Duration timeout,
+      Supplier<CompletionStage<HttpResponse>> response) {
+    return HttpResponse.within(previous, request, bytes, timeout, response);
+  }
+}

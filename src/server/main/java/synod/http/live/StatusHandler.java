@@ -1,0 +1,61 @@
+package synod.http.live;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.CompletionStage;
+import synod.http.io.Actors;
+import synod.http.io.Authorization;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
+import synod.node.message.LearnerMessage;
+import synod.node.service.NodeServices;
+
+/** Reports the state of this node: {@code /v1/status} and {@code /v1/digest}. */
+public final class StatusHandler {
+  private final NodeServices services;
+  private final Authorization authorization;
+  private final RecentSlots recent;
+  private final RequestOptions options;
+
+  public StatusHandler(
+      NodeServices services,
+      Authorization authorization,
+      RecentSlots recent,
+      RequestOptions options) {
+    this.services = services;
+    this.authorization = authorization;
+    this.recent = recent;
+    this.options = options;
+  }
+
+  public CompletionStage<HttpResponse> status(HttpRequest request, RequestTarget target) {
+    ObjectNode status = Json.mapper().valueToTree(StatusJson.of(services, recent.latest()));
+    ArrayNode permissions = status.putArray("permissions");
+    authorization.permissions(request).forEach(each -> permissions.add(each.label()));
+    return Json.response(200, status).now();
+  }
+
+  /**
+   * @param slot the last slot applied to the state
+   * @param sha256 the checksum in hexadecimal
+   */
+  record Digest(long slot, long revision, String sha256) {
+    static Digest of(LearnerMessage.StateDigest digest) {
+      return new Digest(
+          digest.slot(), digest.revision(), HexFormat.of().formatHex(digest.sha256()));
+    }
+  }
+
+  /** A checksum of this replica's state. Replicas that have applied the same slots agree on it. */
+  public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
+    Duration timeout = options.timeout(request, target);
+    return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(
+            services, "learner", services.learner(), timeout, LearnerMessage.DigestQuery::new)
+        .thenApply(digest -> Json.response(200, Digest.of(digest)));
+  }
+}
