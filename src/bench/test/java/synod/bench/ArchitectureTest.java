@@ -49,7 +49,7 @@ class ArchitectureTest {
 
   /** The checker judges the histories of any store, so it must not share code with this one. */
   @ArchTest
-  static final ArchRule theCheckerUsesOnlyTheJdk =
+  static final ArchRule theCheckerUsesOnlyTheJdkAndJackson =
       classes()
           .that()
           .resideInAnyPackage("synod.lab.check..", "synod.lab.history..", "synod.lab.search..")
@@ -58,7 +58,11 @@ class ArchitectureTest {
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "java..", "synod.lab.check..", "synod.lab.history..", "synod.lab.search..");
+              "java..",
+              "com.fasterxml.jackson..",
+              "synod.lab.check..",
+              "synod.lab.history..",
+              "synod.lab.search..");
 
   /** Time, randomness and stored data are inputs, so that a run can be repeated. */
   @ArchTest

@@ -5,44 +5,45 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import synod.lab.check.TextModel.Op;
 import synod.lab.history.Lines;
 import synod.lab.search.Interval;
-import synod.lab.search.Model;
 import synod.lab.search.Subject;
 
 /**
  * Base class for parsers of other checkers' logs. Each line is one event, in real-time order, and
  * each process has one operation in flight at a time. Times are line numbers.
  */
-abstract class EventLog<S, O> implements Lines.Parser {
-  private final Model<S, O> model;
-  private final Map<String, Started<O>> running = new LinkedHashMap<>();
-  private final Map<String, List<Interval<O>>> parts = new LinkedHashMap<>();
+abstract class EventLog implements Lines.Parser {
+  private final TextModel model;
+  private final Map<String, Started> running = new LinkedHashMap<>();
+  private final Map<String, List<Interval<Op>>> parts = new LinkedHashMap<>();
   private final Map<Integer, Subject.Line> lines = new HashMap<>();
 
   /**
    * @param what the operation without its outcome, as the log writes it
    * @param open the operation with an unknown outcome, null if it would constrain nothing
    */
-  private record Started<O>(String part, String what, O open, long line) {}
+  private record Started(String part, String what, Op open, long line) {}
 
-  EventLog(Model<S, O> model) {
-    this.model = model;
+  /** Starts an empty log in which every key has the given initial value. */
+  EventLog(String initial) {
+    this.model = new TextModel(initial);
   }
 
-  final void begin(String process, String part, String what, O open, long line) {
+  final void begin(String process, String part, String what, Op open, long line) {
     if (running.containsKey(process)) {
       throw new IllegalArgumentException(
           "process " + process + " starts an operation before it has finished " + what(process));
     }
-    running.put(process, new Started<>(part, what, open, line));
+    running.put(process, new Started(part, what, open, line));
   }
 
   /**
    * @param operation the operation with its outcome, null if it constrains nothing
    */
-  final void end(String process, String part, String what, O operation, long line) {
-    Started<O> started = started(process, part, what);
+  final void end(String process, String part, String what, Op operation, long line) {
+    Started started = started(process, part, what);
     running.remove(process);
     if (operation != null) {
       add(process, started, operation, line);
@@ -51,15 +52,15 @@ abstract class EventLog<S, O> implements Lines.Parser {
 
   /** Records that the outcome stays unknown; the process issues no further operations. */
   final void giveUp(String process, String part, String function) {
-    Started<O> started = running.get(process);
+    Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().startsWith(function)) {
       throw new IllegalArgumentException(
           "process " + process + " abandons an operation that it hasn't started");
     }
   }
 
-  private Started<O> started(String process, String part, String what) {
-    Started<O> started = running.get(process);
+  private Started started(String process, String part, String what) {
+    Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().equals(what)) {
       throw new IllegalArgumentException(
           "process " + process + " ends " + what + ", but was at " + what(process));
@@ -68,11 +69,11 @@ abstract class EventLog<S, O> implements Lines.Parser {
   }
 
   private String what(String process) {
-    Started<O> started = running.get(process);
+    Started started = running.get(process);
     return started == null ? "nothing" : started.what();
   }
 
-  private void add(String process, Started<O> started, O operation, long line) {
+  private void add(String process, Started started, Op operation, long line) {
     boolean open = model.open(operation);
     int end = open ? Interval.OPEN : (int) line;
     int source = lines.size();
@@ -89,7 +90,7 @@ abstract class EventLog<S, O> implements Lines.Parser {
    * Returns all operations read. An operation that never ends in the log may take effect at any
    * time.
    */
-  final Subject<S, O> subject() {
+  final Subject<String, Op> subject() {
     running.forEach(
         (process, started) -> {
           if (started.open() != null) {
@@ -97,7 +98,7 @@ abstract class EventLog<S, O> implements Lines.Parser {
           }
         });
     running.clear();
-    List<Subject.Part<O>> all = new ArrayList<>();
+    List<Subject.Part<Op>> all = new ArrayList<>();
     parts.forEach((part, operations) -> all.add(new Subject.Part<>(part, operations)));
     return new Subject<>(model, all, lines::get, "line");
   }

@@ -52,10 +52,9 @@ public final class HistoryFiles {
         "neither a history of Synod nor a register log of Jepsen nor a map log of porcupine");
   }
 
-  private static <S, O> Verdict check(EventLog<S, O> log, Path file, Budget budget)
-      throws IOException {
-    Optional<String> note = Lines.read(file, log::line);
-    return PartChecker.check(log.subject(), budget, note.map(List::of).orElse(List.of()));
+  private static Verdict check(EventLog log, Path file, Budget budget) throws IOException {
+    Optional<String> note = Lines.read(file, log);
+    return PartChecker.check(log.subject(), budget, List.of(), note.stream().toList());
   }
 
   private static String beginning(Path file) throws IOException {

@@ -46,13 +46,13 @@ final class HistoryTable {
         : String.format(Locale.ROOT, "%.6f", (nanos - origin) / 1e9);
   }
 
-  /** The table's line for an operation of a history. */
-  static Subject.Line line(OperationHistory.Entry entry, long origin) {
+  /** The table's line for an operation of a history, with a prefix before its text. */
+  static Subject.Line line(OperationHistory.Entry entry, long origin, String prefix) {
     return new Subject.Line(
         seconds(entry.invokedAt(), origin),
         seconds(entry.completedAt(), origin),
         entry.process(),
         entry.node(),
-        entry.operation() + " -> " + entry.outcome());
+        prefix + entry.operation() + " -> " + entry.outcome());
   }
 }

@@ -155,9 +155,9 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   @Override
   public boolean lost(KeyState state, Op op) {
     if (op.outcome() instanceof Response.Applied applied) {
-      return applied.revision() <= state.lowestRevision()
+      return applied.revision() <= state.lowest()
           || op.operation().condition() instanceof Condition.ModRevision expected
-              && expected.revision() < state.lowestRevision()
+              && expected.revision() < state.lowest()
           || applied.previous() != null && past(state, applied.previous().modRevision());
     }
     if (op.outcome() instanceof Response.Read read) {
@@ -169,8 +169,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   private static boolean past(KeyState state, long revision) {
     return revision > 0
-        && (revision < state.lowestRevision()
-            || state.absent() && revision == state.lowestRevision());
+        && (revision < state.lowest() || state.absent() && revision == state.lowest());
   }
 
   @Override
@@ -196,14 +195,14 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     }
     Bytes value = first.operation().operation() instanceof Invocation.Put put ? put.value() : null;
     KeyState state = KeyState.INITIAL.changedAt(applied.revision(), value);
-    List<Interval<Op>> behind =
+    List<Interval<Op>> later =
         operations.stream()
-            .filter(each -> each != first && isBehind(each, first, applied.revision()))
+            .filter(each -> each != first && isAfter(each, first, applied.revision()))
             .toList();
-    return Optional.of(new Continuation<>(state, behind));
+    return Optional.of(new Continuation<>(state, later));
   }
 
-  private static boolean isBehind(Interval<Op> each, Interval<Op> first, long revision) {
+  private static boolean isAfter(Interval<Op> each, Interval<Op> first, long revision) {
     Response outcome = each.operation().outcome();
     return outcome == null
         || each.call() > first.end()

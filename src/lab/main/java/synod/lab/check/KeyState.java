@@ -10,44 +10,22 @@ import synod.lab.history.Bytes;
  * saw the revision, the set contains only that revision. After a write of unknown outcome it
  * contains every revision from a lower bound on, except revisions that later failed conditions
  * ruled out. Methods that narrow the state return null if no state is left.
+ *
+ * @param value null if absent
+ * @param lowest the lower bound of the latest change's revision
+ * @param exact whether the lower bound is the only possible revision; false if absent, where it
+ *     makes no difference
+ * @param ruledOut excluded revisions above the lower bound, ascending; empty if exact or absent
  */
-final class KeyState {
+record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
   static final KeyState INITIAL = new KeyState(null, 0, false, List.of());
-
-  private final Bytes value;
-  private final long lowest;
-  private final boolean exact;
-  private final List<Long> ruledOut;
-
-  /**
-   * @param value null if absent
-   * @param lowest the lower bound of the latest change's revision
-   * @param exact whether the lower bound is the only possible revision; false if absent, where it
-   *     makes no difference
-   * @param ruledOut excluded revisions above the lower bound, ascending; empty if exact or absent
-   */
-  private KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
-    this.value = value;
-    this.lowest = lowest;
-    this.exact = exact;
-    this.ruledOut = ruledOut;
-  }
 
   boolean absent() {
     return value == null;
   }
 
-  /** The value; null if absent. */
-  Bytes value() {
-    return value;
-  }
-
   boolean holds(Bytes content) {
     return content.equals(value);
-  }
-
-  long lowestRevision() {
-    return lowest;
   }
 
   /** The state after a put or, if the value is null, a deletion at this revision. */
@@ -108,22 +86,6 @@ final class KeyState {
       return (other.exact || !exact) && mayBeAt(other.lowest);
     }
     return lowest <= other.lowest && ruledOut.stream().noneMatch(other::mayBeAt);
-  }
-
-  @Override
-  public boolean equals(Object object) {
-    return object instanceof KeyState that
-        && lowest == that.lowest
-        && exact == that.exact
-        && Objects.equals(value, that.value)
-        && ruledOut.equals(that.ruledOut);
-  }
-
-  @Override
-  public int hashCode() {
-    return (Objects.hashCode(value) * 31 + Long.hashCode(lowest)) * 31
-        + ruledOut.hashCode() * 2
-        + (exact ? 1 : 0);
   }
 
   @Override

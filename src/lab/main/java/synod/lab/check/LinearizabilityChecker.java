@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.OperationHistory;
@@ -39,13 +40,11 @@ public final class LinearizabilityChecker {
     List<OperationHistory.Entry> entries = SeenTransactions.applyTo(history.entries());
     List<OperationHistory.Event> events = OperationHistory.events(entries);
     long origin = events.isEmpty() ? 0 : events.get(0).entry().invokedAt();
-    PartChecker<KeyState, KeyModel.Op> parts =
-        new PartChecker<>(subject(entries, events, origin), budget);
-    parts.run();
+
     List<String> conflicts = new ArrayList<>();
     RevisionCheck.firstConflict(events).ifPresent(c -> conflicts.add(describe(c, origin)));
     PrefixCheck.firstConflict(entries).ifPresent(c -> conflicts.add(describe(c, origin)));
-    return parts.verdict(conflicts, history.notes());
+    return PartChecker.check(subject(entries, events, origin), budget, conflicts, history.notes());
   }
 
   private static Subject<KeyState, KeyModel.Op> subject(
@@ -69,7 +68,7 @@ public final class LinearizabilityChecker {
     List<Subject.Part<KeyModel.Op>> parts = new ArrayList<>();
     keys.forEach((key, operations) -> parts.add(new Subject.Part<>("key " + key, operations)));
     return new Subject<>(
-        new KeyModel(), parts, id -> HistoryTable.line(entries.get(id), origin), "s");
+        new KeyModel(), parts, id -> HistoryTable.line(entries.get(id), origin, ""), "s");
   }
 
   private static boolean constrains(OperationHistory.Entry entry) {
@@ -80,24 +79,12 @@ public final class LinearizabilityChecker {
   }
 
   private static String describe(RevisionCheck.Conflict conflict, long origin) {
-    List<OperationHistory.Entry> entries =
-        conflict.one().id() == conflict.other().id()
-            ? List.of(conflict.one())
-            : List.of(conflict.one(), conflict.other());
     List<Subject.Line> lines =
-        entries.stream()
+        Stream.of(conflict.one(), conflict.other())
+            .distinct()
             .sorted(Comparator.comparingLong(OperationHistory.Entry::invokedAt))
-            .map(entry -> withKey(HistoryTable.line(entry, origin), entry))
+            .map(entry -> HistoryTable.line(entry, origin, "key " + entry.operation().key() + ": "))
             .toList();
     return conflict.what() + "\n" + HistoryTable.of(lines, "s");
-  }
-
-  private static Subject.Line withKey(Subject.Line line, OperationHistory.Entry entry) {
-    return new Subject.Line(
-        line.from(),
-        line.to(),
-        line.process(),
-        line.node(),
-        "key " + entry.operation().key() + ": " + line.text());
   }
 }

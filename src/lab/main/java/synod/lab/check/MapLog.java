@@ -2,16 +2,15 @@ package synod.lab.check;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.lab.check.AppendModel.Append;
-import synod.lab.check.AppendModel.Get;
-import synod.lab.check.AppendModel.Op;
-import synod.lab.check.AppendModel.Put;
+import synod.lab.check.TextModel.Kind;
+import synod.lab.check.TextModel.Op;
+import synod.lab.history.Bytes;
 
 /**
  * porcupine's log of a map of strings: {@code {:process P, :type :invoke|:ok, :f :get|:put|:append,
  * :key "K", :value "V"}}. A key that was never written reads as the empty string.
  */
-final class MapLog extends EventLog<String, Op> {
+final class MapLog extends EventLog {
   private static final String TEXT = "\"((?:[^\"\\\\]|\\\\.)*)\"";
   private static final Pattern LINE =
       Pattern.compile(
@@ -22,7 +21,7 @@ final class MapLog extends EventLog<String, Op> {
               + ")}");
 
   MapLog() {
-    super(new AppendModel());
+    super("");
   }
 
   @Override
@@ -52,9 +51,10 @@ final class MapLog extends EventLog<String, Op> {
 
   private static Op operation(String function, String value, boolean open) {
     return switch (function) {
-      case "get" -> open ? null : new Get(value);
-      case "put" -> new Put(value, open);
-      case "append" -> new Append(value, open);
+      case "get" ->
+          open ? null : new Op(Kind.READ, value, null, false, "get -> " + Bytes.utf8(value));
+      case "put" -> new Op(Kind.WRITE, null, value, open, "put " + Bytes.utf8(value));
+      case "append" -> new Op(Kind.APPEND, null, value, open, "append " + Bytes.utf8(value));
       default -> throw new IllegalArgumentException("unknown function :" + function);
     };
   }

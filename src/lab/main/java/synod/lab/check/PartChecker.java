@@ -10,27 +10,21 @@ import synod.lab.search.Search;
 import synod.lab.search.Subject;
 
 /** Checks the parts of a history one by one, and explains the first one that isn't linearizable. */
-final class PartChecker<S, O> {
+final class PartChecker {
   private static final int SHOWN = 40;
 
-  private final Subject<S, O> subject;
-  private final Budget budget;
-  private final List<String> undecided = new ArrayList<>();
-  private String violation = "";
-  private long steps;
+  private PartChecker() {}
 
-  PartChecker(Subject<S, O> subject, Budget budget) {
-    this.subject = subject;
-    this.budget = budget;
-  }
-
-  static <S, O> Verdict check(Subject<S, O> subject, Budget budget, List<String> notes) {
-    PartChecker<S, O> checker = new PartChecker<>(subject, budget);
-    checker.run();
-    return checker.verdict(List.of(), notes);
-  }
-
-  void run() {
+  /**
+   * Returns the verdict on a whole history.
+   *
+   * @param conflicts violations found by other checks of the same history
+   */
+  static <S, O> Verdict check(
+      Subject<S, O> subject, Budget budget, List<String> conflicts, List<String> notes) {
+    List<String> violations = new ArrayList<>(conflicts);
+    List<String> undecided = new ArrayList<>();
+    long steps = 0;
     for (Subject.Part<O> part : subject.parts()) {
       Search<S, O> search = new Search<>(subject.model(), part.operations(), budget);
       Search.Answer answer = search.run();
@@ -38,36 +32,24 @@ final class PartChecker<S, O> {
       if (answer == Search.Answer.UNDECIDED) {
         undecided.add(part.name());
       } else if (answer == Search.Answer.VIOLATION) {
-        violation =
-            explain(part.name(), Minimizer.minimize(subject.model(), part.operations(), search));
-        return;
+        Minimizer.Core<O> core = Minimizer.minimize(subject.model(), part.operations(), search);
+        violations.add(0, explain(subject, part.name(), core));
+        break;
       }
     }
-  }
-
-  /**
-   * @param otherViolations violations found by other checks of the same history
-   */
-  Verdict verdict(List<String> otherViolations, List<String> notes) {
-    List<String> violations = new ArrayList<>(otherViolations);
-    if (!violation.isEmpty()) {
-      violations.add(0, violation);
-    }
     Verdict.Status status = Verdict.Status.OK;
-    String explanation = "";
+    String explanation = String.join("\n", violations);
     if (!violations.isEmpty()) {
       status = Verdict.Status.VIOLATION;
-      explanation = String.join("\n", violations);
     } else if (!undecided.isEmpty()) {
       status = Verdict.Status.UNDECIDED;
       explanation =
-          "neither an order nor its impossibility was found within "
-              + String.format(
-                  Locale.ROOT,
-                  "%,d steps and %,d configurations for ",
-                  budget.steps(),
-                  budget.configurations())
-              + String.join(", ", undecided);
+          String.format(
+              Locale.ROOT,
+              "neither an order nor its impossibility was found within %,d steps and %,d configurations for %s",
+              budget.steps(),
+              budget.configurations(),
+              String.join(", ", undecided));
     }
     return new Verdict(
         status,
@@ -79,7 +61,7 @@ final class PartChecker<S, O> {
         notes);
   }
 
-  private String explain(String part, Minimizer.Core<O> core) {
+  private static <O> String explain(Subject<?, O> subject, String part, Minimizer.Core<O> core) {
     List<Interval<O>> needed = core.needed();
     StringBuilder text = new StringBuilder(part).append(": no order explains ");
     text.append(needed.size() == 1 ? "this operation" : "these " + needed.size() + " operations");
@@ -87,10 +69,11 @@ final class PartChecker<S, O> {
       String others = core.free() == 1 ? "1 more write" : "each of " + core.free() + " more writes";
       text.append(", even if " + others + " took effect at any time after its call, or never");
     }
-    List<Subject.Line> lines = new ArrayList<>();
-    needed
-        .subList(Math.max(0, needed.size() - SHOWN), needed.size())
-        .forEach(each -> lines.add(subject.lines().apply(each.source())));
+    List<Subject.Line> lines =
+        needed.stream()
+            .skip(Math.max(0, needed.size() - SHOWN))
+            .map(each -> subject.lines().apply(each.source()))
+            .toList();
     text.append('\n').append(HistoryTable.of(lines, subject.timeUnit()));
     if (needed.size() > SHOWN) {
       text.append(

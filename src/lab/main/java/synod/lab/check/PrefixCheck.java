@@ -1,10 +1,13 @@
 package synod.lab.check;
 
+import static synod.lab.check.RevisionCheck.conflict;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import synod.lab.check.RevisionCheck.Conflict;
@@ -74,12 +77,9 @@ final class PrefixCheck {
   private static Optional<Conflict> learn(
       KeyHistory key, long revision, Bytes value, OperationHistory.Entry by) {
     Version known = key.versions.putIfAbsent(revision, new Version(value, by));
-    boolean same =
-        known == null || (value == null ? known.value() == null : value.equals(known.value()));
-    return same
+    return known == null || Objects.equals(value, known.value())
         ? Optional.empty()
-        : Optional.of(
-            new Conflict("two different changes at revision " + revision, known.by(), by));
+        : conflict("two different changes at revision " + revision, known.by(), by);
   }
 
   private Optional<Conflict> judge(OperationHistory.Entry entry) {
@@ -109,9 +109,9 @@ final class PrefixCheck {
       // The value itself was checked when the versions were collected.
       return begunBefore(maker, reader);
     }
-    boolean unsaid = seen.modRevision() == Response.UNREPORTED;
+    boolean unreported = seen.modRevision() == Response.UNREPORTED;
     return key.open.stream().anyMatch(open -> mayHaveWritten(open, seen.value(), reader))
-        || unsaid
+        || unreported
             && key.made.values().stream()
                 .anyMatch(made -> mayHaveWritten(made, seen.value(), reader));
   }
@@ -157,10 +157,5 @@ final class PrefixCheck {
     return write.invokedAt() < reader.completedAt()
         || write.invokedAt() == reader.completedAt()
             && write.invokeOrder() < reader.completeOrder();
-  }
-
-  private static Optional<Conflict> conflict(
-      String what, OperationHistory.Entry one, OperationHistory.Entry other) {
-    return Optional.of(new Conflict(what, one, other));
   }
 }

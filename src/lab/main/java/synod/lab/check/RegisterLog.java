@@ -2,18 +2,15 @@ package synod.lab.check;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.lab.check.RegisterModel.Cas;
-import synod.lab.check.RegisterModel.FailedCas;
-import synod.lab.check.RegisterModel.Op;
-import synod.lab.check.RegisterModel.Read;
-import synod.lab.check.RegisterModel.Write;
+import synod.lab.check.TextModel.Kind;
+import synod.lab.check.TextModel.Op;
 
 /**
  * Jepsen's log of one register: {@code INFO jepsen.util - PROCESS :TYPE :FUNCTION VALUE}. Type
  * {@code :fail} means no effect, so that a failed compare-and-set excludes a value; {@code :info}
  * means an unknown outcome.
  */
-final class RegisterLog extends EventLog<String, Op> {
+final class RegisterLog extends EventLog {
   private static final Pattern LINE =
       Pattern.compile("INFO\\s+jepsen\\.util\\s+-\\s+(\\S+)\\s+:(\\w+)\\s+:(\\w+)\\s+(.+)");
   private static final Pattern PAIR = Pattern.compile("\\[(\\w+) (\\w+)]");
@@ -21,7 +18,7 @@ final class RegisterLog extends EventLog<String, Op> {
   private static final String TIMED_OUT = ":timed-out";
 
   RegisterLog() {
-    super(new RegisterModel());
+    super("nil");
   }
 
   @Override
@@ -35,46 +32,36 @@ final class RegisterLog extends EventLog<String, Op> {
     String value = line.group(4);
     String what = function.equals("read") ? function : function + " " + value;
     switch (line.group(2)) {
-      case "invoke" -> begin(process, PART, what, open(function, value), number);
-      case "ok" -> end(process, PART, what, done(function, value), number);
+      case "invoke" -> begin(process, PART, what, operation(function, value, true), number);
+      case "ok" -> end(process, PART, what, operation(function, value, false), number);
       case "fail" -> {
         if (value.equals(TIMED_OUT) && !function.equals("read")) {
           throw new IllegalArgumentException("only a read can time out without effect");
         }
-        end(process, PART, what, failed(function, value), number);
+        Op failed = function.equals("cas") ? cas(Kind.FAILED_CAS, value, false) : null;
+        end(process, PART, what, failed, number);
       }
       case "info" -> giveUp(process, PART, function);
       default -> throw new IllegalArgumentException("unknown type :" + line.group(2));
     }
   }
 
-  private static Op open(String function, String value) {
+  private static Op operation(String function, String value, boolean open) {
     return switch (function) {
-      case "read" -> null;
-      case "write" -> new Write(value, true);
-      case "cas" -> new Cas(pair(value, 1), pair(value, 2), true);
+      case "read" -> open ? null : new Op(Kind.READ, value, null, false, "read -> " + value);
+      case "write" -> new Op(Kind.WRITE, null, value, open, "write " + value);
+      case "cas" -> cas(Kind.CAS, value, open);
       default -> throw new IllegalArgumentException("unknown function :" + function);
     };
   }
 
-  private static Op done(String function, String value) {
-    return switch (function) {
-      case "read" -> new Read(value);
-      case "write" -> new Write(value, false);
-      case "cas" -> new Cas(pair(value, 1), pair(value, 2), false);
-      default -> throw new IllegalArgumentException("unknown function :" + function);
-    };
-  }
-
-  private static Op failed(String function, String value) {
-    return function.equals("cas") ? new FailedCas(pair(value, 1), pair(value, 2)) : null;
-  }
-
-  private static String pair(String value, int which) {
+  private static Op cas(Kind kind, String value, boolean open) {
     Matcher pair = PAIR.matcher(value);
     if (!pair.matches()) {
       throw new IllegalArgumentException("not a pair: " + value);
     }
-    return pair.group(which);
+    String outcome = kind == Kind.FAILED_CAS ? " -> it was not " + pair.group(1) : "";
+    String text = "cas " + pair.group(1) + " by " + pair.group(2) + outcome;
+    return new Op(kind, pair.group(1), pair.group(2), open, text);
   }
 }

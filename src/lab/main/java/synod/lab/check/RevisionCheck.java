@@ -136,7 +136,7 @@ final class RevisionCheck {
     }
   }
 
-  private static Optional<Conflict> conflict(
+  static Optional<Conflict> conflict(
       String what, OperationHistory.Entry one, OperationHistory.Entry other) {
     return Optional.of(new Conflict(what, one, other));
   }

@@ -1,6 +1,15 @@
 package synod.lab.history;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -8,10 +17,40 @@ import java.util.Map;
  * reader. All methods throw IllegalArgumentException naming the field that is wrong.
  */
 final class Fields {
-  private final Map<String, Object> fields;
+  private static final JsonFactory JSON =
+      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
+  private final Map<String, Object> fields = new LinkedHashMap<>();
+
+  /** Parses one flat JSON object whose numbers are whole and fit into a long. */
   Fields(String line) {
-    fields = JsonLine.parse(line);
+    try (JsonParser json = JSON.createParser(line)) {
+      if (json.nextToken() != JsonToken.START_OBJECT) {
+        throw new JsonParseException(json, "not a JSON object");
+      }
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        fields.put(json.currentName(), value(json));
+      }
+      if (json.nextToken() != null) {
+        throw new JsonParseException(json, "trailing text after the object");
+      }
+    } catch (JsonProcessingException e) {
+      String where = e.getLocation() == null ? "" : ", at column " + e.getLocation().getColumnNr();
+      throw new IllegalArgumentException(e.getOriginalMessage() + where, e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Object value(JsonParser json) throws IOException {
+    return switch (json.nextToken()) {
+      case VALUE_STRING -> json.getText();
+      case VALUE_NUMBER_INT -> json.getLongValue();
+      case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+      case VALUE_NULL -> null;
+      default ->
+          throw new JsonParseException(json, "not a whole number or a string: " + json.getText());
+    };
   }
 
   boolean has(String name) {

@@ -1,10 +1,10 @@
 package synod.lab.history;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -17,7 +17,9 @@ import java.util.function.LongSupplier;
  * lose more, since the file isn't synced. The writer assigns the timestamps itself, so that the
  * file is in real-time order. Thread-safe.
  */
-public final class HistoryWriter implements AutoCloseable {
+public final class HistoryWriter implements Recorder, AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   private final FileChannel file;
   private final LongSupplier nanoClock;
   private final Map<Long, Invocation> pending = new HashMap<>();
@@ -60,16 +62,12 @@ public final class HistoryWriter implements AutoCloseable {
    * @throws IllegalStateException if the writer is closed
    * @throws UncheckedIOException if the file can't be written
    */
+  @Override
   public long invoke(String process, String node, Invocation operation) {
     return invoke(OperationHistory.ALONE, process, node, operation);
   }
 
-  /**
-   * Records another operation of a transaction, like {@link OperationHistory#invokeWith}. The
-   * process and node must be those of the first operation.
-   *
-   * @param first the id of the transaction's first operation
-   */
+  @Override
   public long invokeWith(long first, String process, String node, Invocation operation) {
     return invoke(first, process, node, operation);
   }
@@ -94,6 +92,7 @@ public final class HistoryWriter implements AutoCloseable {
    *     outcome
    * @throws UncheckedIOException if the file can't be written
    */
+  @Override
   public synchronized void complete(long id, Response outcome) {
     Invocation operation = pending.get(id);
     if (operation == null) {
@@ -115,8 +114,8 @@ public final class HistoryWriter implements AutoCloseable {
 
   private void write(Map<String, Object> fields) {
     try {
-      ByteBuffer line =
-          ByteBuffer.wrap((JsonLine.format(fields) + '\n').getBytes(StandardCharsets.UTF_8));
+      byte[] object = JSON.writeValueAsBytes(fields);
+      ByteBuffer line = ByteBuffer.allocate(object.length + 1).put(object).put((byte) '\n').flip();
       while (line.hasRemaining()) {
         file.write(line);
       }

@@ -39,7 +39,7 @@ public final class Lines {
       int next;
       while ((next = in.read()) >= 0) {
         if (next == '\n') {
-          Optional<String> problem = hand(line.toByteArray(), number, parser);
+          Optional<String> problem = parse(line.toByteArray(), number, parser);
           if (problem.isPresent()) {
             throw new HistoryFormatException(file, number, problem.get());
           }
@@ -50,12 +50,12 @@ public final class Lines {
         }
       }
       String where = file + ":" + number + ": ";
-      return hand(line.toByteArray(), number, parser)
+      return parse(line.toByteArray(), number, parser)
           .map(problem -> where + "the last line is truncated and was skipped (" + problem + ")");
     }
   }
 
-  private static Optional<String> hand(byte[] bytes, long number, Parser parser) {
+  private static Optional<String> parse(byte[] bytes, long number, Parser parser) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       if (!text.isBlank()) {

@@ -99,31 +99,18 @@ final class OpenEffects<S, O> {
       return List.of();
     }
     List<Step<S>> found = new ArrayList<>();
-    extend(new Chain(state, operation, what, limit, found), NO_CHAIN, List.of(state));
+    extend(new Chain<>(state, operation, what, limit, found), NO_CHAIN, List.of(state));
     return found;
   }
 
-  private final class Chain {
-    final S from;
-    final int operation;
-    final O what;
-    final int limit;
-    final List<Step<S>> found;
-
-    Chain(S from, int operation, O what, int limit, List<Step<S>> found) {
-      this.from = from;
-      this.operation = operation;
-      this.what = what;
-      this.limit = limit;
-      this.found = found;
-    }
-  }
+  /** The search for chains that lead from a state to one completed operation. */
+  private record Chain<S, O>(S from, int operation, O what, int limit, List<Step<S>> found) {}
 
   /**
    * Extends this chain by every possible link. The states are those along the chain, including the
    * first.
    */
-  private void extend(Chain search, int[] chain, List<S> states) {
+  private void extend(Chain<S, O> search, int[] chain, List<S> states) {
     S here = states.get(states.size() - 1);
     for (int link = 0; link < open.size() && open.get(link).call() < search.limit; link++) {
       if (stepper.exhausted()) {
@@ -175,7 +162,7 @@ final class OpenEffects<S, O> {
     return false;
   }
 
-  private void end(Chain search, int[] chain, S reached) {
+  private void end(Chain<S, O> search, int[] chain, S reached) {
     S after = stepper.step(reached, search.what);
     if (after == null) {
       return;

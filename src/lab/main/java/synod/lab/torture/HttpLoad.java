@@ -16,7 +16,6 @@ import synod.lab.workload.Availability;
 import synod.lab.workload.DiskAudit;
 import synod.lab.workload.Failover;
 import synod.lab.workload.Pace;
-import synod.lab.workload.Recorder;
 import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 
@@ -82,7 +81,7 @@ final class HttpLoad implements TortureLoad {
         new StoreClient(
             name,
             lab.http(MARGIN),
-            Recorder.of(history),
+            history,
             acknowledged,
             number % LONG_TIMEOUTS_ONE_IN == 0 ? LONG_TIMEOUTS : SHORT_TIMEOUTS,
             random);

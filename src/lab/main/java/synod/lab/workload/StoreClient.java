@@ -16,6 +16,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
+import synod.lab.history.Recorder;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.workload.Failover.Timeouts;

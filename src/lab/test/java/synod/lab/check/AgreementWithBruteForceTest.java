@@ -10,6 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
+import synod.lab.check.TextModel.Kind;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
@@ -46,8 +47,8 @@ class AgreementWithBruteForceTest {
   @Property(tries = 20_000)
   void onArbitraryHistoriesOfARegister(
       @ForAll Random random, @ForAll @IntRange(min = 1, max = 6) int operations) {
-    RegisterModel model = new RegisterModel();
-    List<Interval<RegisterModel.Op>> intervals = new ArrayList<>();
+    TextModel model = new TextModel("nil");
+    List<Interval<TextModel.Op>> intervals = new ArrayList<>();
     for (int i = 0; i < operations; i++) {
       intervals.add(interval(model, registerOperation(random), random, i));
     }
@@ -58,8 +59,8 @@ class AgreementWithBruteForceTest {
   @Property(tries = 10_000)
   void onArbitraryHistoriesOfATextThatIsAppendedTo(
       @ForAll Random random, @ForAll @IntRange(min = 1, max = 6) int operations) {
-    AppendModel model = new AppendModel();
-    List<Interval<AppendModel.Op>> intervals = new ArrayList<>();
+    TextModel model = new TextModel("");
+    List<Interval<TextModel.Op>> intervals = new ArrayList<>();
     for (int i = 0; i < operations; i++) {
       intervals.add(interval(model, appendOperation(random), random, i));
     }
@@ -222,27 +223,33 @@ class AgreementWithBruteForceTest {
         operation, 2 * call, model.open(operation) ? Interval.OPEN : 2 * end + 1, index);
   }
 
-  private static RegisterModel.Op registerOperation(Random random) {
+  private static TextModel.Op registerOperation(Random random) {
     String a = "" + random.nextInt(3);
     String b = "" + random.nextInt(3);
     return switch (random.nextInt(8)) {
-      case 0 -> new RegisterModel.Write(a, false);
-      case 1, 2 -> new RegisterModel.Write(a, true);
-      case 3 -> new RegisterModel.Cas(a, b, false);
-      case 4, 5 -> new RegisterModel.Cas(a, b, true);
-      case 6 -> new RegisterModel.FailedCas(a, b);
-      default -> new RegisterModel.Read(random.nextInt(5) == 0 ? RegisterModel.NIL : a);
+      case 0 -> operation(Kind.WRITE, null, a, false);
+      case 1, 2 -> operation(Kind.WRITE, null, a, true);
+      case 3 -> operation(Kind.CAS, a, b, false);
+      case 4, 5 -> operation(Kind.CAS, a, b, true);
+      case 6 -> operation(Kind.FAILED_CAS, a, b, false);
+      default -> operation(Kind.READ, random.nextInt(5) == 0 ? "nil" : a, null, false);
     };
   }
 
-  private static AppendModel.Op appendOperation(Random random) {
+  private static TextModel.Op appendOperation(Random random) {
     String a = "" + random.nextInt(2);
     return switch (random.nextInt(6)) {
-      case 0 -> new AppendModel.Put(a, false);
-      case 1 -> new AppendModel.Put(a, true);
-      case 2 -> new AppendModel.Append(a, false);
-      case 3 -> new AppendModel.Append(a, true);
-      default -> new AppendModel.Get(Integer.toBinaryString(random.nextInt(16)).substring(1));
+      case 0 -> operation(Kind.WRITE, null, a, false);
+      case 1 -> operation(Kind.WRITE, null, a, true);
+      case 2 -> operation(Kind.APPEND, null, a, false);
+      case 3 -> operation(Kind.APPEND, null, a, true);
+      default ->
+          operation(
+              Kind.READ, Integer.toBinaryString(random.nextInt(16)).substring(1), null, false);
     };
+  }
+
+  private static TextModel.Op operation(Kind kind, String expected, String value, boolean open) {
+    return new TextModel.Op(kind, expected, value, open, kind + " " + expected + " " + value);
   }
 }

@@ -133,14 +133,15 @@ class HistoryFilesTest {
       delimiter = '|',
       quoteCharacter = '\'',
       value = {
-        "nonsense | '{' expected",
+        "nonsense | Unrecognized token 'nonsense'",
+        "[] | not a JSON object",
         "{} | \"event\" must be a string",
         "{\"event\":\"invoke\",\"id\":1,\"time\":1,\"process\":\"p\",\"node\":\"\",\"op\":\"get\"}"
             + " | \"key\" must be a string",
         "{\"event\":\"invoke\",\"id\":1,\"time\":1,\"process\":\"p\",\"node\":\"\",\"op\":\"fly\","
             + "\"key\":\"k\"} | unknown op \"fly\"",
-        "{\"event\":\"invoke\",\"id\":1,\"time\":1.5,\"process\":\"p\"} | not a whole number: 1.5",
-        "{\"event\":\"invoke\",\"id\":1,\"id\":2} | \"id\" for the second time",
+        "{\"event\":\"invoke\",\"id\":1,\"time\":1.5,\"process\":\"p\"} | not a whole number or a string: 1.5, at column",
+        "{\"event\":\"invoke\",\"id\":1,\"id\":2} | Duplicate field 'id'",
         "{\"event\":\"invoke\",\"id\":1,\"time\":1,\"process\":\"p\",\"node\":\"\",\"op\":\"get\","
             + "\"key\":\"k\",\"ttl\":3} | unknown field \"ttl\"",
         "{\"event\":\"invoke\",\"id\":1,\"time\":1,\"process\":\"p\",\"node\":\"\",\"op\":\"get\","
@@ -153,10 +154,11 @@ class HistoryFilesTest {
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"not-found\"} | can't end as",
         "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"found\",\"value\":\"v\","
             + "\"modRevision\":0} | a value at revision 0",
-        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"absent\"}} | after the object",
-        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"abs | an unterminated string",
-        "{\"event\":\"complete\",\"id\":0,\"time\":99999999999999999999} | beyond 64 bits",
-        "{\"event\":\"comp\\lete\"} | not an escape"
+        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"absent\"}} | Unexpected close marker",
+        "{} {} | after the object",
+        "{\"event\":\"complete\",\"id\":0,\"time\":9,\"result\":\"abs | was expecting closing quote",
+        "{\"event\":\"complete\",\"id\":0,\"time\":99999999999999999999} | out of range of long",
+        "{\"event\":\"comp\\lete\"} | Unrecognized character escape"
       })
   void aDamagedLineIsReportedWithTheReason(String line, String complaint) throws IOException {
     String before =

@@ -26,6 +26,7 @@ import synod.cli.local.NodeLauncher;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.OperationHistory;
+import synod.lab.history.Recorder;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.node.config.Ports;

@@ -1,21 +1,20 @@
-package synod.lab.workload;
-
-import synod.lab.history.HistoryWriter;
-import synod.lab.history.Invocation;
-import synod.lab.history.OperationHistory;
-import synod.lab.history.Response;
+package synod.lab.history;
 
 /** Records the clients' operations and outcomes, in memory or in a file. Thread-safe. */
 public interface Recorder {
   /** Records a call, before the request is sent, and returns the operation's id. */
   long invoke(String process, String node, Invocation operation);
 
-  /** Records another operation of a transaction; see {@link OperationHistory#invokeWith}. */
+  /**
+   * Records another operation of a transaction, with the process and node of its first operation;
+   * see {@link OperationHistory#invokeWith}.
+   */
   long invokeWith(long first, String process, String node, Invocation operation);
 
   /** Records the outcome, after the response has arrived. */
   void complete(long id, Response outcome);
 
+  /** Records in memory, with times from {@link System#nanoTime()}. */
   static Recorder of(OperationHistory history) {
     return new Recorder() {
       @Override
@@ -31,25 +30,6 @@ public interface Recorder {
       @Override
       public void complete(long id, Response outcome) {
         history.complete(id, outcome, System.nanoTime());
-      }
-    };
-  }
-
-  static Recorder of(HistoryWriter file) {
-    return new Recorder() {
-      @Override
-      public long invoke(String process, String node, Invocation operation) {
-        return file.invoke(process, node, operation);
-      }
-
-      @Override
-      public long invokeWith(long first, String process, String node, Invocation operation) {
-        return file.invokeWith(first, process, node, operation);
-      }
-
-      @Override
-      public void complete(long id, Response outcome) {
-        file.complete(id, outcome);
       }
     };
   }
