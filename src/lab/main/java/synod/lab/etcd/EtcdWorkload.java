@@ -24,12 +24,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
 import synod.lab.workload.Pace;
+import synod.lab.workload.Poll;
 import synod.lab.workload.Tally;
 
 /**
@@ -38,7 +38,7 @@ import synod.lab.workload.Tally;
  * declaration.
  */
 public final class EtcdWorkload {
-  private static final Duration HASTY = Duration.ofSeconds(2);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
   /** Longer than the pause of a leader, so that some clients get answers when it resumes. */
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(12);
@@ -105,7 +105,8 @@ public final class EtcdWorkload {
     shared =
         new RecordingClient.Shared(
             nodes, credentials, this::record, () -> System.nanoTime() - start);
-    reference = new Thread(repeat(EtcdChecker.REFERENCE, HASTY, () -> !ended, this::watchAll));
+    reference =
+        new Thread(repeat(EtcdChecker.REFERENCE, SHORT_TIMEOUT, () -> !ended, this::watchAll));
     reference.setDaemon(true);
     reference.start();
   }
@@ -150,13 +151,14 @@ public final class EtcdWorkload {
             pace.await();
           };
       clients.add(
-          repeat("c" + i, i % LONG_TIMEOUT_ONE_IN == 0 ? LONG_TIMEOUT : HASTY, working, step));
+          repeat(
+              "c" + i, i % LONG_TIMEOUT_ONE_IN == 0 ? LONG_TIMEOUT : SHORT_TIMEOUT, working, step));
     }
     for (int i = 1; i <= LEASE_HOLDERS; i++) {
-      clients.add(repeat("holder" + i, HASTY, working, this::holdLease));
+      clients.add(repeat("holder" + i, SHORT_TIMEOUT, working, this::holdLease));
     }
     for (int i = 1; i <= WATCHERS; i++) {
-      clients.add(repeat("watcher" + i, HASTY, working, EtcdWorkload::watchAndResume));
+      clients.add(repeat("watcher" + i, SHORT_TIMEOUT, working, EtcdWorkload::watchAndResume));
     }
     clients.add(repeat("large", LONG_TIMEOUT, working, EtcdWorkload::writeLargeKeys));
     clients.add(repeat("lister", LONG_TIMEOUT, working, EtcdWorkload::listThenWatch));
@@ -164,7 +166,7 @@ public final class EtcdWorkload {
     clients.add(
         repeat(
             "compactor",
-            HASTY,
+            SHORT_TIMEOUT,
             working,
             (client, requests, random) -> compact(client, random, compacted)));
     return clients;
@@ -210,7 +212,7 @@ public final class EtcdWorkload {
       // Other clients attach the small keys too, but overwrite most of them before the lease ends.
       ByteString key = RandomRequests.text("t/leased/" + random.nextInt(64));
       client.call(KVGrpc.getPutMethod(), requests.put(0).setKey(key).setLease(id).build());
-      pause(random.nextInt(1_500));
+      Poll.pause(random.nextInt(1_500));
       client.call(
           LeaseGrpc.getLeaseKeepAliveMethod(),
           LeaseKeepAliveRequest.newBuilder().setID(id).build());
@@ -237,7 +239,7 @@ public final class EtcdWorkload {
     for (int left = 3; left > 0; left--) {
       client.watch(
           watch.build(), Duration.ofMillis(random.nextInt(200, 2_000)), watch::setStartRevision);
-      pause(random.nextInt(500));
+      Poll.pause(random.nextInt(500));
     }
   }
 
@@ -265,7 +267,7 @@ public final class EtcdWorkload {
       number++;
     }
     if (number == LARGE_KEYS) {
-      pause(1_000);
+      Poll.pause(1_000);
       number = random.nextInt(LARGE_KEYS);
       if (random.nextInt(20) == 0) {
         client.call(
@@ -307,17 +309,13 @@ public final class EtcdWorkload {
   }
 
   private void compact(RecordingClient client, Random random, AtomicLong compacted) {
-    pause(random.nextInt(1_000, 6_000));
+    Poll.pause(random.nextInt(1_000, 6_000));
     long target = referencePosition.get() - 1 - (random.nextBoolean() ? 0 : random.nextInt(300));
     if (target > compacted.get()) {
       compacted.set(target);
       client.call(
           KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(target).build());
     }
-  }
-
-  private static void pause(int millis) {
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   /**
@@ -328,16 +326,18 @@ public final class EtcdWorkload {
   public void readEverywhere() {
     try (RecordingClient client = new RecordingClient("final", shared, seeds, LONG_TIMEOUT)) {
       RangeRequest all = listFrom(RandomRequests.PREFIX).build();
-      await(
-          "all leases expire",
+      Poll.require(
+          END_TIMEOUT,
+          () -> "all leases expire",
           () -> {
             RangeResponse keys =
                 client.call(KVGrpc.getRangeMethod(), all.toBuilder().setKeysOnly(true).build());
             return keys != null && keys.getKvsList().stream().allMatch(kv -> kv.getLease() == 0);
           });
       for (InetSocketAddress node : shared.nodes().get()) {
-        await(
-            node + " lists all keys",
+        Poll.require(
+            END_TIMEOUT,
+            () -> node + " lists all keys",
             () -> client.call(node, KVGrpc.getRangeMethod(), all) != null);
       }
     }
@@ -351,22 +351,14 @@ public final class EtcdWorkload {
   public void finish() throws IOException, InterruptedException {
     try (log) {
       try {
-        await(
-            "a watch reaches revision " + revision, () -> referencePosition.get() > revision.get());
+        Poll.require(
+            END_TIMEOUT,
+            () -> "a watch reaches revision " + revision,
+            () -> referencePosition.get() > revision.get());
       } finally {
         ended = true;
         reference.join();
       }
-    }
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > END_TIMEOUT.toNanos()) {
-        throw new CommandFailedException("not within " + END_TIMEOUT.toSeconds() + " s: " + what);
-      }
-      pause(200);
     }
   }
 

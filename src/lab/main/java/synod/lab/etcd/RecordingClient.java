@@ -28,11 +28,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import synod.lab.workload.Poll;
 
 /**
  * One client with a gRPC connection to each node. It records every response, and never repeats a
@@ -42,7 +42,6 @@ final class RecordingClient implements AutoCloseable {
   /** Clients avoid a node for this long after a failure, so that one node cannot block them all. */
   private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final WatchRequest PROGRESS =
       WatchRequest.newBuilder()
@@ -190,7 +189,7 @@ final class RecordingClient implements AutoCloseable {
 
   private void avoid(InetSocketAddress node) {
     avoidedUntil.put(node, now() + AVOID_NANOS);
-    LockSupport.parkNanos(PAUSE_NANOS);
+    Poll.pause(Poll.INTERVAL_MILLIS);
   }
 
   private InetSocketAddress nextNode() {

@@ -1,87 +1,113 @@
 package synod.lab.fault;
 
+import static synod.lab.machine.FaultKind.CLOCK;
+import static synod.lab.machine.FaultKind.DISK_FULL;
+import static synod.lab.machine.FaultKind.FILE_TABLE;
+import static synod.lab.machine.FaultKind.HOSTILE;
+import static synod.lab.machine.FaultKind.KILL;
+import static synod.lab.machine.FaultKind.LOSS;
+import static synod.lab.machine.FaultKind.MEMBERS;
+import static synod.lab.machine.FaultKind.PARTITION;
+import static synod.lab.machine.FaultKind.PAUSE;
+import static synod.lab.machine.FaultKind.POWER_LOSS;
+import static synod.lab.machine.FaultKind.ROLLING_RESTART;
+import static synod.lab.machine.FaultKind.SLOW_READERS;
+import static synod.lab.machine.FaultKind.TURNOVER;
+import static synod.lab.machine.FaultKind.TURNOVER_KILL;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import synod.lab.fault.DiskFault.Depth;
+import java.util.function.Function;
+import synod.lab.fault.DiskFaults.Depth;
+import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
+import synod.lab.machine.Machines;
 import synod.lab.machine.Network;
 import synod.lab.machine.Shell;
 
 /** All faults that this lab supports. */
 public final class Faults {
+  private final List<Fault> all = new ArrayList<>();
+
   private Faults() {}
 
   /**
+   * Returns the faults of the wanted kinds, always in the same order.
+   *
    * @param missing receives unsupported kinds, with reasons
    */
   public static List<Fault> of(Lab lab, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
-    List<Fault> faults = new ArrayList<>();
-    faults.add(new KillFault(lab, "one node", 1));
-    faults.add(new KillFault(lab, "two nodes", 2));
-    faults.add(new KillFault(lab, "all nodes", lab.size()));
-    faults.add(new RestartFault(lab));
-    faults.add(new PauseFault(lab));
-    lab.network().ifPresent(network -> faults.addAll(ofNetwork(lab, network, wanted, missing)));
-    lab.disks()
-        .ifPresent(
-            disks -> {
-              faults.add(new PowerFault(lab, disks, "one node", 1));
-              if (lab.size() / 2 > 1) {
-                faults.add(new PowerFault(lab, disks, "a minority", lab.size() / 2));
-              }
-              faults.add(new PowerFault(lab, disks, "all nodes", lab.size()));
-              faults.add(new DiskFault(lab, disks, "one nearly", 1, Depth.NEARLY));
-              faults.add(new DiskFault(lab, disks, "three nearly", 3, Depth.NEARLY));
-              faults.add(new DiskFault(lab, disks, "one to the last byte", 1, Depth.FULL));
-              faults.add(new DiskFault(lab, disks, "one started on it", 1, Depth.STARTED_ON));
-            });
-    if (Shell.find(FileTableFault.TOOL).isPresent()) {
-      faults.add(new FileTableFault(lab));
-    } else if (wanted.contains(FaultKind.FILE_TABLE)) {
-      missing.put(FaultKind.FILE_TABLE, FileTableFault.TOOL + " is not installed");
+    Faults faults = new Faults();
+    faults.add(KILL, "one node", fault -> ProcessFaults.kill(fault, 1));
+    faults.add(KILL, "two nodes", fault -> ProcessFaults.kill(fault, 2));
+    faults.add(KILL, "all nodes", fault -> ProcessFaults.kill(fault, lab.size()));
+    faults.add(ROLLING_RESTART, "", ProcessFaults::rollingRestart);
+    faults.add(PAUSE, "leader", ProcessFaults::pause);
+    Machines machines = lab.machines();
+    machines.network().ifPresent(network -> faults.addNetwork(lab, network, wanted, missing));
+    machines.disks().ifPresent(disks -> faults.addDisks(new DiskFaults(lab, disks), lab.size()));
+    faults.add(FILE_TABLE, "", ProcessFaults::exhaustFileTable);
+    if (wanted.contains(FILE_TABLE) && Shell.find(ProcessFaults.PRLIMIT).isEmpty()) {
+      missing.put(FILE_TABLE, ProcessFaults.PRLIMIT + " is not installed");
     }
-    faults.add(new SlowReadersFault(lab));
-    for (HostileFault.Attack attack : HostileFault.Attack.values()) {
-      faults.add(new HostileFault(lab, attack));
-    }
-    for (MembersFault.Plan plan : MembersFault.Plan.values()) {
-      faults.add(new MembersFault(lab, plan, false));
-      faults.add(new MembersFault(lab, plan, true));
-    }
-    lab.clocks()
-        .ifPresent(
-            clocks -> {
-              faults.add(new ClockFault(lab, clocks));
-              faults.add(new ClockAheadFault(lab, clocks));
-            });
-    return faults.stream()
+    faults.add(SLOW_READERS, "", fault -> new SlowReadersFault().apply(fault));
+    faults.add(HOSTILE, "nested fields", HostileFaults::nestedFields);
+    faults.add(HOSTILE, "unfinished streams", HostileFaults::unfinishedStreams);
+    faults.addMembers("replace", MemberFaults::replaceOne);
+    faults.addMembers("grow and shrink", MemberFaults::growAndShrink);
+    faults.add(TURNOVER, "", fault -> new MemberFaults(fault, false).turnOver());
+    faults.add(TURNOVER_KILL, "", fault -> new MemberFaults(fault, true).turnOver());
+    machines.clocks().ifPresent(clocks -> faults.addClocks(new ClockFaults(lab, clocks)));
+    return faults.all.stream()
         .filter(fault -> wanted.contains(fault.kind()) && !missing.containsKey(fault.kind()))
         .toList();
   }
 
-  private static List<Fault> ofNetwork(
+  private void add(FaultKind kind, String variant, Function<Injection, Effect> action) {
+    all.add(new Fault(kind, variant, action));
+  }
+
+  private void addNetwork(
       Lab lab, Network network, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
-    List<Fault> faults = new ArrayList<>();
-    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "halves", Cuts::halves));
-    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "one way", Cuts::oneWay));
-    // In a ring of three, every node reaches both others.
+    add(PARTITION, "halves", fault -> new DropFaults(fault, network).halves());
+    add(PARTITION, "one way", fault -> new DropFaults(fault, network).oneWay());
+    // In a ring of three, every node reaches both other nodes.
     if (lab.size() > 3) {
-      faults.add(new DropFault(lab, network, FaultKind.PARTITION, "ring", Cuts::ring));
+      add(PARTITION, "ring", fault -> new DropFaults(fault, network).ring());
     }
-    faults.add(new DropFault(lab, network, FaultKind.PARTITION, "clients", Cuts::clients));
-    faults.add(new DropFault(lab, network, FaultKind.LOSS, "", Cuts::loss));
-    for (ShapeFault shape :
-        List.of(ShapeFault.bandwidth(lab, network), ShapeFault.latency(lab, network))) {
-      String whyNot = wanted.contains(shape.kind()) ? shape.whyNot() : "";
-      if (whyNot.isEmpty()) {
-        faults.add(shape);
-      } else {
-        missing.put(shape.kind(), whyNot);
+    add(PARTITION, "clients", fault -> new DropFaults(fault, network).clients());
+    add(LOSS, "", fault -> new DropFaults(fault, network).loss());
+    String probed = lab.nodes().get(0).name();
+    for (ShapeFault shape : List.of(ShapeFault.BANDWIDTH, ShapeFault.LATENCY)) {
+      if (wanted.contains(shape.kind())) {
+        add(shape.kind(), "", fault -> shape.apply(fault, network));
+        shape.whyUnsupported(network, probed).ifPresent(why -> missing.put(shape.kind(), why));
       }
     }
-    return faults;
+  }
+
+  private void addDisks(DiskFaults disks, int nodes) {
+    add(POWER_LOSS, "one node", fault -> disks.cutPower(fault, 1));
+    if (nodes / 2 > 1) {
+      add(POWER_LOSS, "a minority", fault -> disks.cutPower(fault, nodes / 2));
+    }
+    add(POWER_LOSS, "all nodes", fault -> disks.cutPower(fault, nodes));
+    add(DISK_FULL, "one nearly", fault -> disks.fill(fault, 1, Depth.NEARLY));
+    add(DISK_FULL, "three nearly", fault -> disks.fill(fault, 3, Depth.NEARLY));
+    add(DISK_FULL, "one to the last byte", fault -> disks.fill(fault, 1, Depth.FULL));
+    add(DISK_FULL, "one started on it", fault -> disks.fill(fault, 1, Depth.STARTED_ON));
+  }
+
+  private void addMembers(String variant, Function<MemberFaults, Effect> change) {
+    add(MEMBERS, variant, fault -> change.apply(new MemberFaults(fault, false)));
+    add(MEMBERS, variant + " with a kill", fault -> change.apply(new MemberFaults(fault, true)));
+  }
+
+  private void addClocks(ClockFaults clocks) {
+    add(CLOCK, "two for a while", clocks::jump);
+    add(CLOCK, "one stays ahead", clocks::stayAhead);
   }
 }

@@ -3,17 +3,19 @@ package synod.lab.fault;
 import java.io.IOException;
 import java.net.http.HttpTimeoutException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
+import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
 import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.Poll;
 
 /**
  * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed
@@ -21,7 +23,6 @@ import synod.lab.workload.NodeStatuses;
  */
 public final class Nemesis {
 
-  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int SHORTEST_REST_MILLIS = 1_000;
   private static final int LONGEST_REST_MILLIS = 2_500;
 
@@ -29,18 +30,18 @@ public final class Nemesis {
   private final FaultSchedule schedule;
   private final Random random;
   private final long kinds;
-  private final Narration narration;
+  private final Consumer<String> narration;
   private final Availability availability;
   private final List<Event> events = new ArrayList<>();
-  private final RoleStops stops = new RoleStops();
-
-  /** Receives progress messages, one line each. */
-  public interface Narration {
-    void line(String text);
-  }
+  private final Map<String, Long> lastStops = new HashMap<>();
+  private long roleStops;
 
   public Nemesis(
-      Lab lab, List<Fault> faults, long seed, Availability availability, Narration narration) {
+      Lab lab,
+      List<Fault> faults,
+      long seed,
+      Availability availability,
+      Consumer<String> narration) {
     this.lab = lab;
     this.availability = availability;
     this.random = new Random(seed);
@@ -64,20 +65,13 @@ public final class Nemesis {
 
   private void apply(Fault fault, Random draws) {
     long start = System.nanoTime();
-    Fault.Strike strike = fault.strike(draws);
-    narration.line(fault.label() + ": " + strike.what());
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(strike.millis());
-    while (System.nanoTime() - end < 0) {
-      strike.watch();
-      LockSupport.parkNanos(Math.min(WATCH_NANOS, Math.max(1, end - System.nanoTime())));
-    }
-    strike.heal();
+    Consumer<String> announce = what -> narration.accept(fault.label() + ": " + what);
+    Effect effect = fault.action().apply(new Injection(lab, draws, announce));
     long healed = System.nanoTime();
-    Fault.Effect effect = strike.effect();
     awaitHealthy(fault.label());
-    Event event = new Event(fault, strike.what(), effect, start, healed, System.nanoTime());
+    Event event = new Event(fault, effect, start, healed, System.nanoTime());
     events.add(event);
-    narration.line(
+    narration.accept(
         String.format(
             Locale.ROOT,
             "  %s: %s; no writes for %.1f s, all nodes back after %.1f s",
@@ -89,14 +83,14 @@ public final class Nemesis {
 
   private void awaitHealthy(String after) {
     try {
-      lab.cluster().awaitServing(lab.nodes(), Lab.RECOVERY_TIMEOUT, waiting -> {});
+      lab.awaitServing(lab.nodes());
     } catch (CommandFailedException e) {
       throw new CommandFailedException("after " + after + ": " + e.getMessage(), e);
     }
     for (LocalNode node : lab.nodes()) {
       requireLive(node, after);
     }
-    stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
+    countRoleStops();
   }
 
   private void requireLive(LocalNode node, String after) {
@@ -121,22 +115,19 @@ public final class Nemesis {
   }
 
   private void rest(int millis) {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    while (System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(end - System.nanoTime());
-    }
+    Poll.pause(millis);
     // The next fault might restart a node, which would hide that it had exited.
     for (LocalNode node : lab.nodes()) {
       if (!node.isAlive()) {
         throw new CommandFailedException(node.name() + " exited between two faults");
       }
     }
-    stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
+    countRoleStops();
   }
 
   /** Switches role chaos off; roles that are down restart by themselves. */
-  public void calm() {
-    stops.look(NodeStatuses.read(lab.nodes(), lab.http()));
+  public void stopRoleChaos() {
+    countRoleStops();
     for (LocalNode node : lab.nodes()) {
       try {
         lab.http().put(node, "/v1/chaos", Map.of("roles", List.of()));
@@ -150,7 +141,21 @@ public final class Nemesis {
     return List.copyOf(events);
   }
 
+  /** How often chaos has stopped a role. */
   public long roleStops() {
-    return stops.total();
+    return roleStops;
+  }
+
+  /**
+   * Adds up the nodes' counters, which a restart resets. Stops between the last reading and the end
+   * of a process are missed.
+   */
+  private void countRoleStops() {
+    for (Map.Entry<String, Long> role :
+        NodeStatuses.read(lab.nodes(), lab.http()).stops().entrySet()) {
+      long before = lastStops.getOrDefault(role.getKey(), 0L);
+      roleStops += role.getValue() >= before ? role.getValue() - before : role.getValue();
+      lastStops.put(role.getKey(), role.getValue());
+    }
   }
 }

@@ -47,10 +47,10 @@ public final class Clocks {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be made: " + e, e);
+      throw new CommandFailedException(directory + " can't be created: " + e, e);
     }
     nodes.forEach(node -> clocks.set(node, 0));
-    clocks.requireThatIntervalsStay();
+    clocks.requireUnchangedWaits();
     return clocks;
   }
 
@@ -109,7 +109,7 @@ public final class Clocks {
    * Checks that a changed clock doesn't alter a JVM's waits; otherwise the test would prove nothing
    * about Synod.
    */
-  private void requireThatIntervalsStay() {
+  private void requireUnchangedWaits() {
     String probe = "probe";
     set(probe, ClockProbe.SECONDS_AHEAD);
     List<String> java =
@@ -120,13 +120,13 @@ public final class Clocks {
             System.getProperty("java.class.path"),
             ClockProbe.class.getName(),
             Long.toString(System.currentTimeMillis()));
-    Map<Boolean, List<String>> said =
+    Map<Boolean, List<String>> output =
         Shell.run(Stream.concat(commandPrefix(probe).stream(), java.stream()).toList())
             .lines()
             .collect(Collectors.partitioningBy(ClockProbe.FINE::equals));
-    if (said.get(true).isEmpty()) {
+    if (output.get(true).isEmpty()) {
       throw new CommandFailedException(
-          "libfaketime doesn't work here: " + String.join("; ", said.get(false)));
+          "libfaketime doesn't work here: " + String.join("; ", output.get(false)));
     }
   }
 }

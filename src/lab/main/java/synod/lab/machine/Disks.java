@@ -58,14 +58,13 @@ public final class Disks implements AutoCloseable {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be made: " + e, e);
+      throw new CommandFailedException(directory + " can't be created: " + e, e);
     }
     if (ext4) {
       loops.put(node, new LoopDisk(directory, bytes));
     } else {
       Shell.run(
-          List.of(
-              "mount", "-t", "tmpfs", "-o", "mode=0700,size=" + bytes, name, directory.toString()));
+          "mount", "-t", "tmpfs", "-o", "mode=0700,size=" + bytes, name, directory.toString());
     }
     mounted.put(node, directory);
   }
@@ -75,7 +74,7 @@ public final class Disks implements AutoCloseable {
     if (ext4) {
       loops.remove(node).remove();
     } else {
-      Shell.run(List.of("umount", "--lazy", mounted.get(node).toString()));
+      Shell.run("umount", "--lazy", mounted.get(node).toString());
     }
     mounted.remove(node);
   }
@@ -124,8 +123,7 @@ public final class Disks implements AutoCloseable {
       // Reserving the blocks is immediate, and keeps the disk's image sparse.
       long most = usable(node) - left - 16L * BLOCK;
       if (ext4 && most > 0) {
-        Shell.run(
-            List.of("fallocate", "-l", Long.toString(Files.size(file) + most), file.toString()));
+        Shell.run("fallocate", "-l", Long.toString(Files.size(file) + most), file.toString());
       }
       while (left == 0 || usable(node) > left) {
         filler.write(block);
@@ -151,9 +149,7 @@ public final class Disks implements AutoCloseable {
     for (Map.Entry<String, Path> disk : mounted.entrySet()) {
       free(disk.getKey());
       Files.createDirectories(target);
-      Shell.run(
-          List.of(
-              "cp", "-a", disk.getValue().toString(), target.resolve(disk.getKey()).toString()));
+      Shell.run("cp", "-a", disk.getValue().toString(), target.resolve(disk.getKey()).toString());
     }
   }
 

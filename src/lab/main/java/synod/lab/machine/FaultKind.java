@@ -31,10 +31,6 @@ public enum FaultKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  static Set<FaultKind> all() {
-    return EnumSet.allOf(FaultKind.class);
-  }
-
   /**
    * @param list comma-separated labels
    * @throws IllegalArgumentException if a label is unknown; the message names it
@@ -49,7 +45,10 @@ public enum FaultKind {
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(
-                          "unknown fault \"" + word + "\": there are " + labels(all()))));
+                          "unknown fault \""
+                              + word
+                              + "\": there are "
+                              + labels(EnumSet.allOf(FaultKind.class)))));
     }
     return kinds;
   }

@@ -8,19 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.LocalMembers;
@@ -30,7 +22,7 @@ import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
 import synod.lab.workload.NodeHttp;
-import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.Poll;
 import synod.node.config.Hosts;
 import synod.node.config.Ports;
 
@@ -53,179 +45,77 @@ public final class Lab implements AutoCloseable {
 
   private static final long DISK_BYTES = 128L << 20;
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
-  private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
-  private static final Duration LOOK_MARGIN = Duration.ofSeconds(2);
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** Flags for short-lived nodes, as in the demo. */
-  private static final List<String> JVM_FLAGS = List.of("-XX:TieredStopAtLevel=1");
+  private static final Duration STATUS_MARGIN = Duration.ofSeconds(2);
 
   private final Path directory;
-  private final boolean tls;
   private final int size;
-  private final long extraDiskBytes;
-  private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
-
-  /** The command prefix of each node. */
-  private final Map<String, List<String>> wrappers = new HashMap<>();
+  private final boolean roleChaos;
+  private final Machines machines;
 
   /** All nodes that were ever started, including former members. */
   private final Set<LocalNode> started = new LinkedHashSet<>();
 
   private NodeHttp http;
-  private Network network;
-  private Disks disks;
-  private Clocks clocks;
-  private CertificateAuthority authority;
   private volatile LocalCluster cluster;
-  private int machines;
+
+  /** The number in the name of the newest node. */
+  private int lastNumber;
+
   private boolean closed;
 
   /**
    * @param directory the directory of this run; must exist
-   * @param tls whether all connections to nodes and between them are encrypted
    * @param size the number of nodes
-   * @param extraDiskBytes space on each disk in addition to what small values need
+   * @param wanted the kinds of faults to prepare for
    */
-  public Lab(Path directory, boolean tls, int size, long extraDiskBytes) {
-    this.size = size;
-    this.machines = size;
-    this.extraDiskBytes = extraDiskBytes;
+  public Lab(Path directory, int size, Set<FaultKind> wanted) {
     this.directory = directory;
-    this.tls = tls;
+    this.size = size;
+    this.lastNumber = size;
+    this.roleChaos = wanted.contains(FaultKind.ROLES);
+    this.machines = new Machines(wanted);
   }
 
   /**
-   * Prepares everything needed for these kinds of faults, as far as possible; starts nothing.
+   * Prepares everything that the faults need, as far as possible; starts nothing.
    *
+   * @param tls whether all connections to nodes and between them are encrypted
    * @param duration how long clients will write
+   * @param extraDiskBytes space on each disk in addition to what small values need
    */
-  public synchronized void make(Set<FaultKind> wanted, Duration duration, long seed) {
+  public synchronized void prepare(boolean tls, Duration duration, long extraDiskBytes, long seed) {
     requireOpen();
-    String name = "synod-" + ProcessHandle.current().pid();
     List<String> names = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
-    network =
-        tryFor(
-            "network namespaces",
-            wanted,
-            EnumSet.of(
-                FaultKind.PARTITION,
-                FaultKind.LATENCY,
-                FaultKind.LOSS,
-                FaultKind.BANDWIDTH,
-                FaultKind.TURNOVER,
-                FaultKind.TURNOVER_KILL),
-            () -> Network.create(name, names));
-    clocks =
-        tryFor(
-            "clocks that can be set",
-            wanted,
-            EnumSet.of(FaultKind.CLOCK),
-            () -> Clocks.create(directory.resolve("clocks"), names));
-    cluster = create(names, seed, wanted.contains(FaultKind.ROLES));
-    http = http(LOOK_MARGIN);
-    Map<String, Path> data =
-        cluster.nodes().stream()
-            .collect(Collectors.toMap(LocalNode::name, LocalNode::dataDirectory));
-    long bytes = DISK_BYTES + extraDiskBytes + duration.toSeconds() * DISK_BYTES_PER_SECOND;
-    disks =
-        tryFor(
-            "loop devices",
-            wanted,
-            EnumSet.of(FaultKind.POWER_LOSS),
-            () -> Disks.mount(name, data, bytes, true));
-    if (disks == null) {
-      disks =
-          tryFor(
-              "disks of memory",
-              wanted,
-              EnumSet.of(FaultKind.DISK_FULL),
-              () -> Disks.mount(name, data, bytes, false));
-    }
-  }
-
-  private <T> T tryFor(
-      String what, Set<FaultKind> wanted, Set<FaultKind> uses, Supplier<T> making) {
-    Set<FaultKind> needed = EnumSet.copyOf(uses);
-    needed.retainAll(wanted);
-    if (needed.isEmpty()) {
-      return null;
-    }
-    try {
-      return making.get();
-    } catch (CommandFailedException e) {
-      needed.forEach(kind -> missing.put(kind, "no " + what + " here: " + e.getMessage()));
-      return null;
-    }
-  }
-
-  private LocalCluster create(List<String> names, long seed, boolean chaos) {
-    names.forEach(this::wrap);
-    if (tls) {
-      authority =
-          CertificateAuthority.create(
-              directory.resolve("certs"),
-              names.stream().map(node -> node + "=" + host(node)).toList(),
-              clocks());
-    }
-    List<Ports> ports =
-        network == null ? Ports.free(size) : names.stream().map(node -> PORTS).toList();
-    return LocalCluster.create(
-        directory.resolve("cluster"),
-        names.stream().map(this::host).toList(),
-        ports,
-        settings(seed, chaos) + (tls ? authority.settings() : ""),
-        launcher());
-  }
-
-  private void wrap(String node) {
-    List<String> words = new ArrayList<>();
-    if (network != null) {
-      words.addAll(network.enter(node));
-    }
-    if (clocks != null) {
-      words.addAll(clocks.commandPrefix(node));
-    }
-    wrappers.put(node, words);
-  }
-
-  private String host(String node) {
-    return network == null ? "127.0.0.1" : network.address(node);
+    machines.create(directory, names, tls);
+    cluster =
+        LocalCluster.create(
+            directory.resolve("cluster"),
+            names.stream().map(machines::host).toList(),
+            machines.ports(size),
+            settings(seed, roleChaos)
+                + machines.ca().map(CertificateAuthority::settings).orElse(""),
+            launcher());
+    http = http(STATUS_MARGIN);
+    machines.mountDisks(
+        nodes(), DISK_BYTES + extraDiskBytes + duration.toSeconds() * DISK_BYTES_PER_SECOND);
   }
 
   private synchronized NodeLauncher launcher() {
-    return new NodeLauncher(NodeLauncher.REAL.mainClass(), JVM_FLAGS, wrappers);
+    return machines.launcher();
   }
 
-  /**
-   * Sets up a new machine and adds its node as a non-voting member. The node isn't started.
-   *
-   * @return the node's name
-   */
-  public String admitNew() {
+  /** Sets up a new machine and adds its node as a non-voting member. The node isn't started. */
+  public LocalNode admitNew() {
     String name = newMachine();
-    Ports ports = network == null ? Ports.free(1).get(0) : PORTS;
-    change(members -> members.admit(name, host(name), ports));
-    return name;
+    Ports ports = machines.ports(1).get(0);
+    change(members -> members.admit(name, machines.host(name), ports));
+    return cluster.node(name);
   }
 
   private synchronized String newMachine() {
     requireOpen();
-    String name = "n" + ++machines;
-    if (network != null) {
-      network.add(name);
-    }
-    if (clocks != null) {
-      clocks.set(name, 0);
-    }
-    if (disks != null) {
-      disks.mount(name, nodes().get(0).dataDirectory().resolveSibling(name));
-    }
-    if (tls) {
-      authority.certify(name + "=" + host(name));
-    }
-    wrap(name);
+    String name = "n" + ++lastNumber;
+    machines.add(name, nodes().get(0).dataDirectory().resolveSibling(name));
     return name;
   }
 
@@ -247,7 +137,7 @@ public final class Lab implements AutoCloseable {
         if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
           throw e;
         }
-        LockSupport.parkNanos(PAUSE_NANOS);
+        Poll.pause(Poll.INTERVAL_MILLIS);
       }
     }
     cluster = LocalCluster.open(cluster.directory(), launcher());
@@ -274,22 +164,17 @@ public final class Lab implements AutoCloseable {
   /** Permanently removes a former member's process, disk and address. */
   public synchronized void scrap(LocalNode former) {
     former.kill();
-    if (disks != null) {
-      disks.unmount(former.name());
-    }
-    if (network != null) {
-      network.remove(former.name());
-    }
+    machines.remove(former.name());
   }
 
   private static String settings(long seed, boolean chaos) {
     return """
-    # The machines are this lab's own, and nobody else is in their network.
+    # The nodes are on a private network.
     synod.security.allow-insecure = on
     synod.limits.low-space-bytes = %d
-    # One every few seconds.
+    # A snapshot every few seconds.
     synod.snapshots.after-bytes = 128 KiB
-    # What was acknowledged is looked for in there afterwards.
+    # The final audit looks for every acknowledged write in the history.
     synod.history.max-revisions = 1000000000
     synod.history.max-bytes = 1 TiB
     synod.chaos {
@@ -303,9 +188,8 @@ public final class Lab implements AutoCloseable {
         .formatted(LOW_SPACE_BYTES, chaos ? "acceptor, proposer, learner, gateway" : "", seed);
   }
 
-  /** Selected kinds of faults that this machine doesn't support, with reasons. */
-  public Map<FaultKind, String> missing() {
-    return Map.copyOf(missing);
+  public Machines machines() {
+    return machines;
   }
 
   public LocalCluster cluster() {
@@ -327,7 +211,7 @@ public final class Lab implements AutoCloseable {
 
   /** The file with the CA's certificate; empty without TLS. */
   public Optional<Path> ca() {
-    return Optional.ofNullable(authority).map(CertificateAuthority::certificate);
+    return machines.ca().map(CertificateAuthority::certificate);
   }
 
   /**
@@ -357,7 +241,7 @@ public final class Lab implements AutoCloseable {
 
   /** A client with its own connections; see {@link NodeHttp}. */
   public NodeHttp http(Duration margin) {
-    return new NodeHttp(margin, Optional.ofNullable(authority).map(CertificateAuthority::trust));
+    return new NodeHttp(margin, machines.ca().map(CertificateAuthority::trust));
   }
 
   /**
@@ -369,9 +253,7 @@ public final class Lab implements AutoCloseable {
     for (LocalNode node : nodes()) {
       settings.address(Hosts.withPort(node.config().host(), node.config().httpPort()));
     }
-    if (tls) {
-      settings.tls(authority.trust());
-    }
+    machines.ca().ifPresent(ca -> settings.tls(ca.trust()));
     return settings.build();
   }
 
@@ -387,98 +269,11 @@ public final class Lab implements AutoCloseable {
   public Socket request(Socket socket, LocalNode node, String target, int millis)
       throws IOException {
     Socket client =
-        connect(
+        machines.connect(
             socket, new InetSocketAddress(node.config().host(), node.config().httpPort()), millis);
     String request = "GET " + target + " HTTP/1.1\r\nHost: " + node.name() + "\r\n\r\n";
     client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return client;
-  }
-
-  /**
-   * Connects a socket, and returns the socket to use, which with TLS is a wrapper around it.
-   *
-   * @param protocols the application protocols to offer with TLS, if any
-   */
-  Socket connect(Socket socket, InetSocketAddress address, int millis, String... protocols)
-      throws IOException {
-    socket.connect(address, millis);
-    socket.setSoTimeout(millis);
-    return tls ? authority.encrypted(socket, protocols) : socket;
-  }
-
-  public Optional<Network> network() {
-    return Optional.ofNullable(network);
-  }
-
-  public Optional<Disks> disks() {
-    return Optional.ofNullable(disks);
-  }
-
-  public Optional<Clocks> clocks() {
-    return Optional.ofNullable(clocks);
-  }
-
-  /** A request to a node. */
-  public interface Question<T> {
-    /**
-     * @return the result, or null to retry
-     */
-    T ask(LocalNode node) throws IOException;
-  }
-
-  /**
-   * Tries the nodes in turn until one returns a result, because a required role may be stopped.
-   *
-   * @param what the expected outcome, for the error message
-   * @throws CommandFailedException if there is no result within {@link #RECOVERY_TIMEOUT}
-   */
-  public <T> T ask(String what, List<LocalNode> nodes, Question<T> question) {
-    long start = System.nanoTime();
-    String last = "";
-    while (System.nanoTime() - start < RECOVERY_TIMEOUT.toNanos()) {
-      for (LocalNode node : nodes) {
-        try {
-          T answer = question.ask(node);
-          if (answer != null) {
-            return answer;
-          }
-        } catch (IOException e) {
-          last = "; " + node.name() + ": " + e;
-        }
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
-    throw new CommandFailedException(
-        "not within %d s: %s%s".formatted(RECOVERY_TIMEOUT.toSeconds(), what, last));
-  }
-
-  /** Moves leadership to a node. */
-  public void makeLead(LocalNode node) {
-    ask(
-        node.name() + " leads",
-        nodes(),
-        asked ->
-            http.post(asked, "/v1/leader?node=" + node.name(), Map.of())
-                ? leader().filter(node::equals).orElse(null)
-                : null);
-  }
-
-  /** The node that reports itself as leader, at the highest ballot; empty if none does. */
-  public Optional<LocalNode> leader() {
-    return NodeStatuses.read(nodes(), http).leader().map(cluster::node);
-  }
-
-  /**
-   * Like {@link #leader}, but waits for an election in progress. For faults that target the leader.
-   */
-  public Optional<LocalNode> awaitLeader() {
-    long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
-    Optional<LocalNode> leader = leader();
-    while (leader.isEmpty() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(PAUSE_NANOS);
-      leader = leader();
-    }
-    return leader;
   }
 
   /**
@@ -494,9 +289,9 @@ public final class Lab implements AutoCloseable {
 
   /** Stops all nodes, and copies their disks' contents to a directory that outlives the lab. */
   public synchronized void rescue(Path target) throws IOException {
-    if (disks != null) {
+    if (machines.disks().isPresent()) {
       started.forEach(LocalNode::kill);
-      disks.rescue(target);
+      machines.disks().get().rescue(target);
     }
   }
 
@@ -504,6 +299,15 @@ public final class Lab implements AutoCloseable {
   public void startAll(Duration timeout, Consumer<String> progress) {
     nodes().forEach(this::start);
     cluster.awaitServing(nodes(), timeout, progress);
+  }
+
+  /**
+   * Waits until these nodes are available.
+   *
+   * @throws CommandFailedException if that takes longer than {@link #RECOVERY_TIMEOUT}
+   */
+  public void awaitServing(List<LocalNode> nodes) {
+    cluster.awaitServing(nodes, RECOVERY_TIMEOUT, waiting -> {});
   }
 
   private void requireOpen() {
@@ -517,12 +321,8 @@ public final class Lab implements AutoCloseable {
     closed = true;
     List<String> problems = new ArrayList<>();
     started.forEach(node -> attempt(node::kill, problems));
-    if (disks != null) {
-      attempt(disks::close, problems);
-    }
-    if (network != null) {
-      attempt(network::close, problems);
-    }
+    machines.disks().ifPresent(disks -> attempt(disks::close, problems));
+    machines.network().ifPresent(network -> attempt(network::close, problems));
     if (!problems.isEmpty()) {
       throw new CommandFailedException(String.join("; ", problems));
     }

@@ -2,7 +2,6 @@ package synod.lab.machine;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import synod.cli.io.CommandFailedException;
 
 /**
@@ -60,21 +59,13 @@ final class LoopDisk {
       throw new CommandFailedException(directory + " can't be prepared: " + e, e);
     }
     try {
-      Shell.run(List.of("perl", "-e", "1"));
+      Shell.run("perl", "-e", "1");
       Shell.run(
-          List.of(
-              "mkfs.ext4",
-              "-q",
-              "-m",
-              "0",
-              "-b",
-              "4096",
-              image,
-              (bytes + OVERHEAD_BYTES) / 1024 + "k"));
+          "mkfs.ext4", "-q", "-m", "0", "-b", "4096", image, (bytes + OVERHEAD_BYTES) / 1024 + "k");
       mount();
-      Shell.run(List.of("rmdir", this.directory + "/lost+found"));
-      Shell.run(List.of("chmod", "700", this.directory));
-      Shell.run(List.of("sync", "--file-system", this.directory));
+      Shell.run("rmdir", this.directory + "/lost+found");
+      Shell.run("chmod", "700", this.directory);
+      Shell.run("sync", "--file-system", this.directory);
     } catch (CommandFailedException e) {
       remove();
       throw e;
@@ -82,12 +73,12 @@ final class LoopDisk {
   }
 
   private void mount() {
-    Shell.run(List.of("mount", "-o", "loop,discard", image, directory));
+    Shell.run("mount", "-o", "loop,discard", image, directory);
   }
 
   /** Stops the file system without writing its journal or dirty pages. All access then fails. */
   void cutPower() {
-    Shell.run(List.of("perl", "-e", SHUT_DOWN, directory));
+    Shell.run("perl", "-e", SHUT_DOWN, directory);
   }
 
   /**
@@ -95,9 +86,9 @@ final class LoopDisk {
    * another mount namespace may keep the stopped file system of the original alive.
    */
   void restorePower() {
-    Shell.run(List.of("cp", "--sparse=always", image, image + ".new"));
-    Shell.run(List.of("umount", "--lazy", directory));
-    Shell.run(List.of("mv", image + ".new", image));
+    Shell.run("cp", "--sparse=always", image, image + ".new");
+    Shell.run("umount", "--lazy", directory);
+    Shell.run("mv", image + ".new", image);
     mount();
   }
 

@@ -36,8 +36,8 @@ public final class Network implements AutoCloseable {
   private static final String BRIDGE = "br0";
   private static final int CLIENTS = 254;
   private static final int TRIES = 50;
-  private static final int NOBODY_LISTENS = 9;
-  private static final int KNOCK_MILLIS = 200;
+  private static final int CLOSED_PORT = 9;
+  private static final int CONNECT_MILLIS = 200;
   private static final long REACHED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Pattern COUNTER = Pattern.compile("^\\[(\\d+):\\d+] -A INPUT (.*)");
 
@@ -116,9 +116,9 @@ public final class Network implements AutoCloseable {
   }
 
   private void make(List<String> all) {
-    ip("netns", "add", middle());
-    ip("-n", middle(), "link", "add", BRIDGE, "type", "bridge");
-    ip("-n", middle(), "link", "set", BRIDGE, "up");
+    ip("netns", "add", bridgeNamespace());
+    ip("-n", bridgeNamespace(), "link", "add", BRIDGE, "type", "bridge");
+    ip("-n", bridgeNamespace(), "link", "set", BRIDGE, "up");
     all.forEach(this::plug);
     plug("host", hostInterface());
     ip("addr", "add", clients() + "/24", "dev", hostInterface());
@@ -142,14 +142,14 @@ public final class Network implements AutoCloseable {
     while (!isReached(node)) {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException(
-            "the network namespace of " + node + " isn't reached at " + address(node));
+            "the network namespace of " + node + " is not reachable at " + address(node));
       }
     }
   }
 
   private boolean isReached(String node) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address(node), NOBODY_LISTENS), KNOCK_MILLIS);
+      socket.connect(new InetSocketAddress(address(node), CLOSED_PORT), CONNECT_MILLIS);
       return true;
     } catch (ConnectException e) {
       // A refusal proves that the node's address is reachable.
@@ -165,10 +165,11 @@ public final class Network implements AutoCloseable {
   private void plug(String end, String... other) {
     ip(
         Stream.concat(
-                Stream.of("link", "add", end, "netns", middle(), "type", "veth", "peer", "name"),
+                Stream.of(
+                    "link", "add", end, "netns", bridgeNamespace(), "type", "veth", "peer", "name"),
                 Arrays.stream(other))
             .toArray(String[]::new));
-    ip("-n", middle(), "link", "set", end, "master", BRIDGE, "up");
+    ip("-n", bridgeNamespace(), "link", "set", end, "master", BRIDGE, "up");
   }
 
   private static String unusedSubnet() {
@@ -184,7 +185,7 @@ public final class Network implements AutoCloseable {
     throw new CommandFailedException("no private subnet is free");
   }
 
-  private String middle() {
+  private String bridgeNamespace() {
     return name + "-bridge";
   }
 
@@ -295,12 +296,12 @@ public final class Network implements AutoCloseable {
 
   /** Disconnects a node from the network completely, as if its cable were unplugged. */
   public void unplug(String node) {
-    ip("-n", middle(), "link", "set", node, "down");
+    ip("-n", bridgeNamespace(), "link", "set", node, "down");
   }
 
   /** Undoes {@link #unplug}. */
   public void replug(String node) {
-    ip("-n", middle(), "link", "set", node, "up");
+    ip("-n", bridgeNamespace(), "link", "set", node, "up");
   }
 
   /** Removes all rules and disciplines. */
@@ -317,7 +318,7 @@ public final class Network implements AutoCloseable {
     }
     List<String> there =
         ip("netns", "list").lines().map(line -> line.strip().split(" ")[0]).toList();
-    Stream.concat(nodes().stream().map(this::namespace), Stream.of(middle()))
+    Stream.concat(nodes().stream().map(this::namespace), Stream.of(bridgeNamespace()))
         .filter(there::contains)
         .forEach(machine -> ip("netns", "del", machine));
   }

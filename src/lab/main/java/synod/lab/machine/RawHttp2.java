@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import synod.cli.local.LocalNode;
 
 /**
- * The part of HTTP/2 that {@code HostileFault} needs, since libraries do not send such requests.
+ * The part of HTTP/2 that {@code HostileFaults} needs, since libraries do not send such requests.
  * One thread sends, and any thread may close the connection.
  */
 public final class RawHttp2 {
@@ -42,7 +42,7 @@ public final class RawHttp2 {
 
   /** Connects to etcd's port, and gives the node no window in which to send a response's body. */
   public void connect(Lab lab, LocalNode node, int millis) throws IOException {
-    Socket client = lab.connect(socket, Lab.etcdAddress(node), millis, "h2");
+    Socket client = lab.machines().connect(socket, Lab.etcdAddress(node), millis, "h2");
     in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
     out = new DataOutputStream(new BufferedOutputStream(client.getOutputStream()));
     out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");

@@ -24,7 +24,14 @@ public final class Shell {
         .findFirst();
   }
 
+  /** Like {@link #run(List)}. */
+  public static String run(String... command) {
+    return run(List.of(command));
+  }
+
   /**
+   * Runs a command, and returns its standard output and error.
+   *
    * @throws CommandFailedException with the command's error output, if it fails or isn't installed
    */
   public static String run(List<String> command) {
@@ -40,16 +47,16 @@ public final class Shell {
       try (var stdin = process.getOutputStream()) {
         stdin.write(input.getBytes(StandardCharsets.UTF_8));
       }
-      String said =
+      String output =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       if (process.waitFor() != 0) {
         throw new CommandFailedException(
             "\""
                 + String.join(" ", command)
                 + "\" failed: "
-                + said.lines().findFirst().orElse("it says nothing"));
+                + output.lines().findFirst().orElse("no output"));
       }
-      return said;
+      return output;
     } catch (IOException e) {
       throw new CommandFailedException(
           "\"" + String.join(" ", command) + "\" can't be run: " + e.getMessage(), e);

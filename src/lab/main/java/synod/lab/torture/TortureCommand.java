@@ -149,7 +149,7 @@ public final class TortureCommand implements AddedCommand {
     say(
         "seed %d, %d s, %d clients, faults: %s; in %s",
         chosenSeed, duration.toSeconds(), clients, FaultKind.labels(wanted), directory);
-    Lab lab = new Lab(directory, tls, nodes, isEtcd() ? EtcdLoad.DISK_BYTES : 0);
+    Lab lab = new Lab(directory, nodes, wanted);
     TortureLoad.Factory load =
         isEtcd()
             ? EtcdLoad.factory(lab, directory, chosenSeed)
@@ -159,6 +159,7 @@ public final class TortureCommand implements AddedCommand {
     Runtime.getRuntime().addShutdownHook(interrupted);
     boolean fine = false;
     try {
+      lab.prepare(tls, duration, isEtcd() ? EtcdLoad.DISK_BYTES : 0, chosenSeed);
       TortureReport report =
           new TortureRun(lab, load, wanted, chosenSeed, duration, clients, rate, this::say).play();
       report.requireRate(least);

@@ -71,16 +71,16 @@ final class TortureRun {
   }
 
   TortureReport play() throws IOException, InterruptedException {
-    lab.make(wanted, duration, seed);
+
     Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
-    missing.putAll(lab.missing());
+    missing.putAll(lab.machines().missing());
     List<Fault> faults = Faults.of(lab, wanted, missing);
     Map<String, Set<FaultKind>> without = new TreeMap<>();
     missing.forEach(
         (kind, why) ->
             without.computeIfAbsent(why, w -> EnumSet.noneOf(FaultKind.class)).add(kind));
     without.forEach((why, kinds) -> progress.say("WITHOUT %s: %s", FaultKind.labels(kinds), why));
-    if (lab.network().isEmpty()) {
+    if (lab.machines().network().isEmpty()) {
       progress.say("no network namespaces: all nodes are on the loopback interface");
     }
     if (faults.isEmpty()) {
@@ -121,7 +121,7 @@ final class TortureRun {
       load.clients(clients, rate, working::get)
           .forEach(client -> crowd.add(threads.submit(client)));
       nemesis.run(start + duration.toNanos());
-      nemesis.calm();
+      nemesis.stopRoleChaos();
     } catch (CommandFailedException e) {
       progress.say("%s", e.getMessage());
       report.problem(e.getMessage());

@@ -13,21 +13,23 @@ import synod.lab.machine.FaultKind;
 
 /** Tests the order of faults. */
 class FaultScheduleTest {
-  private record Named(FaultKind kind, String variant) implements Fault {
-    @Override
-    public Strike strike(Random random) {
-      throw new UnsupportedOperationException();
-    }
+  private static Fault named(FaultKind kind, String variant) {
+    return new Fault(
+        kind,
+        variant,
+        fault -> {
+          throw new UnsupportedOperationException();
+        });
   }
 
   private static final List<Fault> FAULTS =
       List.of(
-          new Named(FaultKind.KILL, "one"),
-          new Named(FaultKind.KILL, "two"),
-          new Named(FaultKind.KILL, "all"),
-          new Named(FaultKind.PARTITION, "halves"),
-          new Named(FaultKind.PARTITION, "ring"),
-          new Named(FaultKind.PAUSE, ""));
+          named(FaultKind.KILL, "one"),
+          named(FaultKind.KILL, "two"),
+          named(FaultKind.KILL, "all"),
+          named(FaultKind.PARTITION, "halves"),
+          named(FaultKind.PARTITION, "ring"),
+          named(FaultKind.PAUSE, ""));
 
   private static List<Fault> take(int count, long seed) {
     FaultSchedule schedule = new FaultSchedule(FAULTS, new Random(seed));

@@ -26,7 +26,7 @@ class DisksTest {
     try {
       disks = Disks.mount("synod-test", Map.of("n1", directory.resolve("n1")), BYTES, false);
     } catch (CommandFailedException e) {
-      abort("no disks of memory here: " + e.getMessage());
+      abort("no RAM disks here: " + e.getMessage());
     }
   }
 

@@ -1,0 +1,148 @@
+package synod.lab.fault;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalNode;
+import synod.lab.fault.Fault.Effect;
+import synod.lab.machine.Clocks;
+import synod.lab.machine.Lab;
+
+/** Faults that change the nodes' wall clocks. */
+record ClockFaults(Lab lab, Clocks clocks) {
+  private static final int SHORTEST_MILLIS = 3_500;
+  private static final int LONGEST_MILLIS = 6_000;
+  private static final long DAY_SECONDS = 86_400;
+  private static final List<Long> JUMPS = List.of(-86_400L, -3_600L, -60L, 60L, 3_600L, 86_400L);
+
+  /**
+   * A session TTL longer than the fault can last. An entry advances log time by at most 10 s, so a
+   * wrong clock would expire such a session only after several writes.
+   */
+  private static final Duration LONG_TTL = Duration.ofMinutes(5);
+
+  private static final Duration SHORT_TTL = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * The clocks of the leader and another node jump, and finally return to their earlier offsets.
+   */
+  Effect jump(Injection fault) {
+    int millis = fault.random().nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+    Set<LocalNode> victims = new LinkedHashSet<>();
+    fault.awaitLeader().ifPresent(victims::add);
+    victims.add(fault.anyNode());
+    Map<LocalNode, Long> jumps = new LinkedHashMap<>();
+    Map<LocalNode, Long> before = new HashMap<>();
+    for (LocalNode node : victims) {
+      before.put(node, clocks.secondsAhead(node.name()));
+      jumps.put(node, JUMPS.get(fault.random().nextInt(JUMPS.size())));
+      clocks.set(node.name(), jumps.get(node));
+    }
+    Map<LocalNode, Long> seen = new LinkedHashMap<>();
+    fault.hold(
+        describe(jumps, "%s by %+d s"),
+        millis,
+        () ->
+            victims.forEach(
+                node -> seen.compute(node, (same, old) -> secondsAhead(node).orElse(null))));
+    before.forEach((node, seconds) -> clocks.set(node.name(), seconds));
+    Predicate<LocalNode> jumped =
+        node ->
+            Math.abs(seen.getOrDefault(node, 0L) - jumps.get(node)) < Math.abs(jumps.get(node)) / 2;
+    return new Effect(victims.stream().allMatch(jumped), describe(seen, "%s was seen %+d s off"));
+  }
+
+  private static String describe(Map<LocalNode, Long> offsets, String format) {
+    return offsets.entrySet().stream()
+        .map(offset -> format.formatted(offset.getKey().name(), offset.getValue()))
+        .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Moves one node's clock days ahead while the node leads, and leaves it there for the rest of the
+   * run. No session may expire early, and sessions must still expire once another node leads.
+   */
+  Effect stayAhead(Injection fault) {
+    int millis = fault.random().nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+    int days = fault.random().nextInt(2, 60);
+    // The victim is always the same node, so that the other nodes' clocks stay correct.
+    LocalNode victim =
+        lab.nodes().stream()
+            .filter(node -> clocks.secondsAhead(node.name()) != 0)
+            .findAny()
+            .orElse(fault.anyNode());
+    fault.makeLead(victim);
+    String longSession = openSession(LONG_TTL);
+    long target = clocks.secondsAhead(victim.name()) + days * DAY_SECONDS;
+    clocks.set(victim.name(), target);
+
+    AtomicLong seen = new AtomicLong();
+    BooleanSupplier ledAhead = () -> Math.abs(seen.get() - target) < DAY_SECONDS;
+    fault.hold(
+        "%s by %d more days".formatted(victim.name(), days),
+        millis,
+        () -> {
+          if (!ledAhead.getAsBoolean()) {
+            // The victim may have lost leadership before its clock moved.
+            fault.makeLead(victim);
+            secondsAhead(victim).ifPresent(seen::set);
+          }
+        });
+
+    List<LocalNode> others = fault.nodesExcept(victim);
+    fault.makeLead(others.get(0));
+    String shortSession = openSession(SHORT_TTL);
+    Injection.ask(
+        "an idle session of %d s expires".formatted(SHORT_TTL.toSeconds()),
+        others,
+        node -> {
+          Set<String> open = lab.http().sessions(node);
+          if (!open.contains(longSession)) {
+            throw new CommandFailedException(
+                "a session expired early while the clock of " + victim.name() + " was ahead");
+          }
+          return open.contains(shortSession) ? null : node;
+        });
+    long seenDays = Math.round((double) seen.get() / DAY_SECONDS);
+    return new Effect(
+        ledAhead.getAsBoolean(),
+        "%s led with a clock %d days ahead".formatted(victim.name(), seenDays));
+  }
+
+  private String openSession(Duration ttl) {
+    return Injection.ask(
+        "a session is opened", lab.nodes(), node -> lab.http().openSession(node, ttl, TIMEOUT));
+  }
+
+  /**
+   * The node's clock offset according to its {@code Date} response header; empty if unavailable.
+   */
+  private Optional<Long> secondsAhead(LocalNode node) {
+    try {
+      return lab.http()
+          .get(node, "/health/live")
+          .headers()
+          .firstValue("Date")
+          .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant())
+          .map(theirs -> Duration.between(Instant.now(), theirs).toSeconds());
+    } catch (IOException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+}

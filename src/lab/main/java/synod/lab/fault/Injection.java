@@ -1,0 +1,131 @@
+package synod.lab.fault;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalNode;
+import synod.lab.machine.Lab;
+import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.Poll;
+
+/**
+ * One occurrence of a fault: its random choices, its duration, and its requests to the cluster.
+ * Used by one thread.
+ *
+ * @param narration receives the fault's description when it has started
+ */
+record Injection(Lab lab, Random random, Consumer<String> narration) {
+  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A request to a node. */
+  interface Question<T> {
+    /** Returns the result, or null to retry. */
+    T ask(LocalNode node) throws IOException;
+  }
+
+  /** Announces the fault, and leaves it in place for the given time. */
+  void hold(String what, long millis) {
+    hold(what, millis, () -> {});
+  }
+
+  /**
+   * Announces the fault, and leaves it in place for the given time.
+   *
+   * @param what the affected nodes, and the fault's strength
+   * @param watch observes the fault's effect; called a few times a second
+   */
+  void hold(String what, long millis, Runnable watch) {
+    narration.accept(what);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    while (System.nanoTime() - end < 0) {
+      watch.run();
+      LockSupport.parkNanos(Math.min(WATCH_NANOS, Math.max(1, end - System.nanoTime())));
+    }
+  }
+
+  LocalNode anyNode() {
+    return lab.nodes().get(random.nextInt(lab.size()));
+  }
+
+  /** A new list of all nodes, in random order. */
+  List<LocalNode> shuffledNodes() {
+    List<LocalNode> nodes = new ArrayList<>(lab.nodes());
+    Collections.shuffle(nodes, random);
+    return nodes;
+  }
+
+  List<LocalNode> nodesExcept(LocalNode excluded) {
+    return lab.nodes().stream().filter(node -> node != excluded).toList();
+  }
+
+  static String names(Collection<LocalNode> nodes) {
+    return nodes.stream().map(LocalNode::name).sorted().collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Tries the nodes in turn until one returns a result, because a required role may be stopped.
+   *
+   * @param what the expected outcome, for the error message
+   * @throws CommandFailedException if there is no result within {@link Lab#RECOVERY_TIMEOUT}
+   */
+  static <T> T ask(String what, List<LocalNode> nodes, Question<T> question) {
+    long start = System.nanoTime();
+    String last = "";
+    while (System.nanoTime() - start < Lab.RECOVERY_TIMEOUT.toNanos()) {
+      for (LocalNode node : nodes) {
+        try {
+          T answer = question.ask(node);
+          if (answer != null) {
+            return answer;
+          }
+        } catch (IOException e) {
+          last = "; " + node.name() + ": " + e;
+        }
+        Poll.pause(Poll.INTERVAL_MILLIS);
+      }
+    }
+    throw new CommandFailedException(
+        "not within %d s: %s%s".formatted(Lab.RECOVERY_TIMEOUT.toSeconds(), what, last));
+  }
+
+  /** Moves leadership to a node. */
+  void makeLead(LocalNode node) {
+    ask(
+        node.name() + " leads",
+        lab.nodes(),
+        asked ->
+            lab.http().post(asked, "/v1/leader?node=" + node.name(), Map.of())
+                ? leader().filter(node::equals).orElse(null)
+                : null);
+  }
+
+  /** The node that reports itself as leader, at the highest ballot; empty if none does. */
+  Optional<LocalNode> leader() {
+    return NodeStatuses.read(lab.nodes(), lab.http()).leader().map(lab.cluster()::node);
+  }
+
+  /** Like {@link #leader}, but waits for an election in progress. */
+  Optional<LocalNode> awaitLeader() {
+    AtomicReference<LocalNode> found = new AtomicReference<>();
+    Poll.until(
+        ELECTION_TIMEOUT,
+        () -> {
+          leader().ifPresent(found::set);
+          return found.get() != null;
+        });
+    return Optional.ofNullable(found.get());
+  }
+}

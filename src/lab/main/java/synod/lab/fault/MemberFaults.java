@@ -1,0 +1,202 @@
+package synod.lab.fault;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import synod.cli.LocalMembers;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalNode;
+import synod.lab.fault.Fault.Effect;
+import synod.lab.machine.Lab;
+import synod.lab.workload.Poll;
+
+/**
+ * Changes the membership under load. Each fault lasts until the new members are available.
+ * Afterwards the cluster has its original size, and removed nodes must reject all requests.
+ */
+final class MemberFaults {
+  private static final int FEW = 2;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final int LATEST_KILL_MILLIS = 150;
+  private static final int SHORTEST_ABSENCE_MILLIS = 300;
+  private static final int LONGEST_ABSENCE_MILLIS = 1_500;
+
+  private final Injection fault;
+  private final Lab lab;
+  private final boolean kills;
+  private int killed;
+  private int changes;
+
+  /**
+   * Prepares one fault, which one of the methods then applies.
+   *
+   * @param kills whether a random process is killed in the middle of each change
+   */
+  MemberFaults(Injection fault, boolean kills) {
+    this.fault = fault;
+    this.lab = fault.lab();
+    this.kills = kills;
+  }
+
+  /** A machine fails permanently and is replaced. It may come back afterwards. */
+  Effect replaceOne() {
+    LocalNode old = fault.shuffledNodes().get(0);
+    boolean comesBack = fault.random().nextBoolean();
+    old.kill();
+    LocalNode former = lab.keepFiles(old);
+    fault.hold(old.name() + " fails permanently" + (comesBack ? "" : ", with its disk"), 0);
+    if (!comesBack) {
+      lab.scrap(old);
+      replace(old);
+      return effect(List.of(old), "");
+    }
+    replace(old);
+    lab.start(former);
+    requireRefusals(former);
+    lab.scrap(former);
+    return effect(List.of(old), "; " + old.name() + " came back and rejected all requests");
+  }
+
+  /** The cluster grows and shrinks again, or the reverse. */
+  Effect growAndShrink() {
+    List<LocalNode> leaving = fault.shuffledNodes().subList(0, FEW);
+    boolean growsFirst = fault.random().nextBoolean() || !mayShrink();
+    int between = lab.size() + (growsFirst ? FEW : -FEW);
+    String names = Injection.names(leaving);
+    fault.hold("%d, %d, %d nodes, without %s".formatted(lab.size(), between, lab.size(), names), 0);
+    resize(leaving, growsFirst);
+    return effect(leaving, "; " + names + " rejected all requests afterwards");
+  }
+
+  /**
+   * Replaces every original machine, switches each one off as early as allowed, and then resizes.
+   */
+  Effect turnOver() {
+    List<LocalNode> first = fault.shuffledNodes();
+    int between = lab.size() + (mayShrink() ? -FEW : FEW);
+    fault.hold(
+        "%s are replaced, then %d and %d nodes"
+            .formatted(Injection.names(first), between, lab.size()),
+        0);
+    for (LocalNode old : first) {
+      replace(old);
+      lab.scrap(old);
+    }
+    resize(lab.nodes().subList(0, FEW), !mayShrink());
+    return effect(first, "");
+  }
+
+  /** A cluster of three grows first, because one node cannot tolerate a failure. */
+  private boolean mayShrink() {
+    return lab.size() > FEW + 1;
+  }
+
+  private void replace(LocalNode old) {
+    String successor = join(1).get(0).name();
+    change(members -> members.replace(old.name(), successor), List.of(old.name()));
+  }
+
+  private void resize(List<LocalNode> leaving, boolean growsFirst) {
+    if (growsFirst) {
+      grow();
+      shrink(leaving);
+    } else {
+      shrink(leaving);
+      grow();
+    }
+  }
+
+  private void grow() {
+    List<String> names = join(FEW).stream().map(LocalNode::name).toList();
+    change(members -> members.promote(names), names);
+  }
+
+  private void shrink(List<LocalNode> leaving) {
+    List<String> names = leaving.stream().map(LocalNode::name).toList();
+    change(members -> members.dismiss(names), names);
+    leaving.forEach(this::requireRefusals);
+    leaving.forEach(lab::scrap);
+  }
+
+  /** Starts new nodes as non-voting members. */
+  private List<LocalNode> join(int count) {
+    List<LocalNode> joined = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      LocalNode node = lab.admitNew();
+      // Start it now: cluster.conf gives it all roles only until the next node is admitted.
+      lab.start(node);
+      joined.add(node);
+    }
+    lab.awaitServing(joined);
+    return joined;
+  }
+
+  /** Performs a membership change and, if configured, kills another node during it. */
+  private void change(Consumer<LocalMembers> change, List<String> spared) {
+    changes++;
+    if (!kills) {
+      lab.change(change);
+      return;
+    }
+    List<LocalNode> staying =
+        lab.nodes().stream().filter(node -> !spared.contains(node.name())).toList();
+    // Otherwise the kill could leave too few of the new members up for the change.
+    lab.awaitServing(staying);
+    LocalNode victim = staying.get(fault.random().nextInt(staying.size()));
+    int delay = fault.random().nextInt(LATEST_KILL_MILLIS);
+    int absence = fault.random().nextInt(SHORTEST_ABSENCE_MILLIS, LONGEST_ABSENCE_MILLIS);
+    CompletableFuture<Long> killedAt =
+        CompletableFuture.supplyAsync(
+            () -> {
+              Poll.pause(delay);
+              long now = System.nanoTime();
+              victim.kill();
+              Poll.pause(absence);
+              lab.start(victim);
+              return now;
+            });
+    lab.change(change);
+    long done = System.nanoTime();
+    killed += killedAt.join() - done < 0 ? 1 : 0;
+  }
+
+  /** Waits until a running node knows that it was removed, and checks that it rejects requests. */
+  private void requireRefusals(LocalNode former) {
+    Injection.ask(
+        former.name() + " knows that it is no longer a member",
+        List.of(former),
+        node ->
+            lab.http().status(node).at("/cluster/membership").asText().equals("removed")
+                ? node
+                : null);
+    requireRefusal(former, "PUT", "/v1/kv/former");
+    requireRefusal(former, "GET", "/v1/kv/former");
+    requireRefusal(former, "GET", "/v1/kv/former?consistency=stale");
+  }
+
+  private void requireRefusal(LocalNode former, String method, String path) {
+    try {
+      int status = lab.http().send(former, method, path, new byte[0], TIMEOUT).statusCode();
+      if (status < 500) {
+        throw new CommandFailedException(
+            "%s is no longer a member and answered %s %s with %d"
+                .formatted(former.name(), method, path, status));
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(former.name() + " doesn't answer: " + e, e);
+    }
+  }
+
+  private Effect effect(List<LocalNode> removed, String evidence) {
+    List<String> now = lab.nodes().stream().map(LocalNode::name).toList();
+    boolean changed =
+        now.size() == lab.size() && removed.stream().map(LocalNode::name).noneMatch(now::contains);
+    String killing = "; killed in the middle of %d of %d changes".formatted(killed, changes);
+    return new Effect(
+        changed && (!kills || killed > 0),
+        "now " + String.join(" ", now) + evidence + (kills ? killing : ""));
+  }
+}

@@ -1,0 +1,172 @@
+package synod.lab.machine;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.Ports;
+
+/**
+ * The surroundings of the nodes: network namespaces, clocks, disks and certificates. Each part
+ * exists only if the run needs it and the user's permissions allow it. Methods that change the
+ * machines are called only under the lock of the {@link Lab}.
+ */
+public final class Machines {
+  private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
+
+  /** Flags for short-lived nodes, as in the demo. */
+  private static final List<String> JVM_FLAGS = List.of("-XX:TieredStopAtLevel=1");
+
+  private final String runName = "synod-" + ProcessHandle.current().pid();
+  private final Set<FaultKind> wanted;
+  private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
+
+  /** The command prefix of each node. */
+  private final Map<String, List<String>> wrappers = new HashMap<>();
+
+  private Network network;
+  private Disks disks;
+  private Clocks clocks;
+  private CertificateAuthority ca;
+
+  Machines(Set<FaultKind> wanted) {
+    this.wanted = wanted;
+  }
+
+  /** Creates everything but the disks for the first nodes. */
+  void create(Path directory, List<String> nodes, boolean tls) {
+    Set<FaultKind> onNetwork =
+        EnumSet.of(
+            FaultKind.PARTITION,
+            FaultKind.LATENCY,
+            FaultKind.LOSS,
+            FaultKind.BANDWIDTH,
+            FaultKind.TURNOVER,
+            FaultKind.TURNOVER_KILL);
+    network = tryFor("network namespaces", onNetwork, () -> Network.create(runName, nodes));
+    clocks =
+        tryFor(
+            "clocks that can be set",
+            Set.of(FaultKind.CLOCK),
+            () -> Clocks.create(directory.resolve("clocks"), nodes));
+    nodes.forEach(this::wrap);
+    if (tls) {
+      List<String> subjects = nodes.stream().map(node -> node + "=" + host(node)).toList();
+      ca = CertificateAuthority.create(directory.resolve("certs"), subjects, clocks());
+    }
+  }
+
+  /** Mounts a disk of this size on the data directory of each node. */
+  void mountDisks(List<LocalNode> nodes, long bytes) {
+    Map<String, Path> data =
+        nodes.stream().collect(Collectors.toMap(LocalNode::name, LocalNode::dataDirectory));
+    disks =
+        tryFor(
+            "loop devices",
+            Set.of(FaultKind.POWER_LOSS),
+            () -> Disks.mount(runName, data, bytes, true));
+    if (disks == null) {
+      disks =
+          tryFor(
+              "RAM disks",
+              Set.of(FaultKind.DISK_FULL),
+              () -> Disks.mount(runName, data, bytes, false));
+    }
+  }
+
+  /**
+   * Creates a part that these kinds of faults use; null if none is wanted or the creation fails.
+   */
+  private <T> T tryFor(String what, Set<FaultKind> uses, Supplier<T> creation) {
+    List<FaultKind> needed = uses.stream().filter(wanted::contains).toList();
+    try {
+      return needed.isEmpty() ? null : creation.get();
+    } catch (CommandFailedException e) {
+      needed.forEach(kind -> missing.put(kind, "no " + what + " here: " + e.getMessage()));
+      return null;
+    }
+  }
+
+  /** Sets up the machine of one more node. */
+  void add(String node, Path dataDirectory) {
+    network().ifPresent(all -> all.add(node));
+    clocks().ifPresent(all -> all.set(node, 0));
+    disks().ifPresent(all -> all.mount(node, dataDirectory));
+    ca().ifPresent(issuer -> issuer.certify(node + "=" + host(node)));
+    wrap(node);
+  }
+
+  /** Removes the disk and the address of a node that is not running. */
+  void remove(String node) {
+    disks().ifPresent(all -> all.unmount(node));
+    network().ifPresent(all -> all.remove(node));
+  }
+
+  private void wrap(String node) {
+    List<String> words = new ArrayList<>();
+    network().ifPresent(all -> words.addAll(all.enter(node)));
+    clocks().ifPresent(all -> words.addAll(all.commandPrefix(node)));
+    wrappers.put(node, words);
+  }
+
+  /** Starts each node on its machine. */
+  NodeLauncher launcher() {
+    return new NodeLauncher(NodeLauncher.REAL.mainClass(), JVM_FLAGS, wrappers);
+  }
+
+  String host(String node) {
+    return network == null ? "127.0.0.1" : network.address(node);
+  }
+
+  /** Ports for this many new nodes. */
+  List<Ports> ports(int count) {
+    return network == null ? Ports.free(count) : Collections.nCopies(count, PORTS);
+  }
+
+  /**
+   * Connects a socket, and returns the socket to use, which with TLS is a wrapper around it.
+   *
+   * @param protocols the application protocols to offer with TLS, if any
+   */
+  Socket connect(Socket socket, InetSocketAddress address, int millis, String... protocols)
+      throws IOException {
+    socket.connect(address, millis);
+    socket.setSoTimeout(millis);
+    return ca == null ? socket : ca.encrypted(socket, protocols);
+  }
+
+  /** Selected kinds of faults that this machine doesn't support, with reasons. */
+  public Map<FaultKind, String> missing() {
+    return Map.copyOf(missing);
+  }
+
+  public Optional<Network> network() {
+    return Optional.ofNullable(network);
+  }
+
+  public Optional<Disks> disks() {
+    return Optional.ofNullable(disks);
+  }
+
+  public Optional<Clocks> clocks() {
+    return Optional.ofNullable(clocks);
+  }
+
+  Optional<CertificateAuthority> ca() {
+    return Optional.ofNullable(ca);
+  }
+}
