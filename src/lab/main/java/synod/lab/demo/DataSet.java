@@ -27,9 +27,4 @@ final class DataSet {
           new Item("capital/sweden", "Stockholm"));
 
   private DataSet() {}
-
-  /** A value unique to this write. */
-  static String visit(Item item, String client, long number) {
-    return item.value() + ", visit " + number + " of " + client;
-  }
 }

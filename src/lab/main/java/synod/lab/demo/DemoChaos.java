@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
-import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
@@ -45,7 +45,7 @@ final class DemoChaos {
   private final boolean isShared;
   private final List<? extends HttpNode> nodes;
   private final Quorums quorums;
-  private final NodeHttp http;
+  private final Http http;
   private final Random random;
   private final Deque<Shot> plan = new ConcurrentLinkedDeque<>();
   private long intervalNanos;
@@ -71,7 +71,7 @@ final class DemoChaos {
       boolean isShared,
       List<? extends HttpNode> nodes,
       Quorums quorums,
-      NodeHttp http,
+      Http http,
       long seed) {
     this.mode = mode;
     this.isShared = isShared;
@@ -133,23 +133,18 @@ final class DemoChaos {
   }
 
   private void schedule(List<String> roles) throws IOException {
+    Map<String, Object> schedule =
+        Map.of(
+            "roles",
+            roles,
+            "meanTimeBetweenFailures",
+            mode == Mode.ALL ? "15s" : "6s",
+            "downtimeMin",
+            SHORTEST_MILLIS + "ms",
+            "downtimeMax",
+            LONGEST_MILLIS + "ms");
     for (HttpNode node : nodes) {
-      boolean done =
-          http.put(
-              node,
-              "/v1/chaos",
-              Map.of(
-                  "roles",
-                  roles,
-                  "meanTimeBetweenFailures",
-                  mode == Mode.ALL ? "15s" : "6s",
-                  "downtimeMin",
-                  SHORTEST_MILLIS + "ms",
-                  "downtimeMax",
-                  LONGEST_MILLIS + "ms"));
-      if (!done) {
-        throw new IOException(node.name() + " refused the chaos schedule");
-      }
+      http.ask(Http.request("PUT", node.url() + "/v1/chaos", schedule)).requireOk();
     }
   }
 
@@ -216,7 +211,8 @@ final class DemoChaos {
 
   private boolean kill(HttpNode node, String role, String downtime) {
     try {
-      return http.post(node, "/v1/chaos/kill", Map.of("role", role, "downtime", downtime));
+      Map<String, String> order = Map.of("role", role, "downtime", downtime);
+      return http.ask(Http.request("POST", node.url() + "/v1/chaos/kill", order)).isOk();
     } catch (IOException e) {
       return false; // the node is unreachable
     }

@@ -5,25 +5,21 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.Durations;
+import synod.cli.io.Http;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
-import synod.lab.workload.DiskAudit;
-import synod.lab.workload.NodeHttp;
+import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.RunReport;
 import synod.node.config.Ports;
+import synod.storage.file.DurableFiles;
 
 /**
  * {@code synod demo}: a cluster of real processes serves concurrent clients while roles fail and
@@ -46,24 +42,24 @@ public final class DemoCommand implements AddedCommand {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration MARGIN = Duration.ofSeconds(2);
 
-  @Spec private CommandSpec spec;
-
-  @Option(names = "--nodes", defaultValue = "5", description = "number of nodes (${DEFAULT-VALUE})")
+  @Option(
+      names = "--nodes",
+      defaultValue = "5",
+      description = "Number of nodes (${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
       names = "--chaos",
       defaultValue = "acceptors",
-      description = "roles to stop: acceptors, all or off (${DEFAULT-VALUE})")
+      description = "Roles to stop: acceptors, all or off (${DEFAULT-VALUE}).")
   private String chaosMode;
 
   @Mixin private DemoOptions options = new DemoOptions(32, 600);
 
   @Option(
       names = "--keep",
-      description = "keep the cluster's directory: data, logs and configuration")
+      description = "Keep the cluster's directory: data, logs and configuration.")
   private boolean keep;
 
   private final PrintStream out = System.out;
@@ -72,9 +68,7 @@ public final class DemoCommand implements AddedCommand {
   public Integer call() throws Exception {
     DemoChaos.Mode mode = mode();
     options.check();
-    if (nodes < 1) {
-      throw new ParameterException(spec.commandLine(), "--nodes must be at least 1");
-    }
+    options.require(nodes >= 1, "--nodes must be at least 1");
     Path directory = Files.createTempDirectory("synod-demo-");
     out.printf(
         "%d nodes, %d clients, %s, chaos: %s, seed %d%n",
@@ -93,42 +87,35 @@ public final class DemoCommand implements AddedCommand {
     Runtime.getRuntime().addShutdownHook(cleanUp);
     try {
       cluster.start(START_TIMEOUT, line -> out.println("  " + line));
-      return options.publish(play(cluster, mode));
+      return play(cluster, mode);
     } finally {
       Runtime.getRuntime().removeShutdownHook(cleanUp);
       cleanUp(cluster, directory);
     }
   }
 
-  private DemoReport play(LocalCluster cluster, DemoChaos.Mode mode)
+  private int play(LocalCluster cluster, DemoChaos.Mode mode)
       throws IOException, InterruptedException {
-    NodeHttp http = new NodeHttp(MARGIN);
+    Http http = new Http(DemoRun.HTTP_TIMEOUT);
     DemoRun run = new DemoRun(options, "", cluster.nodes(), http);
     DemoChaos chaos =
         new DemoChaos(mode, false, cluster.nodes(), run.quorums(), http, options.seed());
     run.play(chaos);
-    Map<String, Long> stops = run.stops(run.await(statuses -> statuses.atRest(nodes)));
-    run.readEverywhere();
-    run.await(statuses -> statuses.atRest(nodes));
+    run.finish(statuses -> statuses.atRest(nodes));
+    NodeStatuses.await(cluster.nodes(), http, statuses -> statuses.atRest(nodes));
     List<String> killed = cluster.stop(STOP_TIMEOUT);
-    DemoReport report = run.report(stops);
-    int acknowledged = run.acknowledged().size();
-    List<DiskAudit> audits = DiskAudit.of(cluster.nodes(), run.acknowledged());
-    report.replicas(
-        acknowledged, audits, audits.stream().map(audit -> audit.line(acknowledged)).toList());
-    DiskAudit.problems(audits).forEach(report::problem);
-    chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
+
+    RunReport report = run.report(chaos);
+    report.auditDisks(cluster.nodes(), run.acknowledged());
     killed.forEach(name -> report.problem(name + " did not stop when asked to"));
-    report.judge();
-    return report;
+    return run.publish(report);
   }
 
   private DemoChaos.Mode mode() {
     try {
       return DemoChaos.Mode.valueOf(chaosMode.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(
-          spec.commandLine(), "--chaos: acceptors, all or off, not " + chaosMode, e);
+      throw options.invalid("--chaos: acceptors, all or off, not " + chaosMode);
     }
   }
 
@@ -138,10 +125,8 @@ public final class DemoCommand implements AddedCommand {
       out.println("kept: " + directory);
       return;
     }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      DurableFiles.deleteTree(directory);
     } catch (IOException e) {
       out.println("could not completely delete " + directory + ": " + e);
     }

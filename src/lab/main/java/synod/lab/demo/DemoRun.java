@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -13,18 +14,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.lab.check.LinearizabilityChecker;
 import synod.lab.history.OperationHistory;
 import synod.lab.history.Recorder;
 import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Failover;
-import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.Pace;
+import synod.lab.workload.Poll;
+import synod.lab.workload.RunReport;
 import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
@@ -35,22 +39,24 @@ import synod.paxos.Quorums;
  * exercise.
  */
 final class DemoRun {
-  private static final Duration REST_TIMEOUT = Duration.ofSeconds(30);
+  /** Timeout of administrative requests, and the margin of the clients' requests. */
+  static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final double WANTED_SUCCESS = 0.95;
+  private static final long WANTED_GAP_MILLIS = 4_000;
 
   /** Chaos stops roles, not nodes, so a node may answer again right after a timeout. */
   static final Failover.Timeouts CLIENT_TIMEOUTS =
-      new Failover.Timeouts(Duration.ofMillis(1_500), Duration.ofSeconds(8), Duration.ZERO);
-
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+      new Failover.Timeouts(
+          Duration.ofMillis(1_500), HTTP_TIMEOUT, Duration.ofSeconds(8), Duration.ZERO);
 
   private final PrintStream out = System.out;
   private final DemoOptions options;
   private final String prefix;
   private final List<? extends HttpNode> nodes;
   private final List<? extends HttpNode> gateways;
-  private final NodeHttp http;
+  private final Http http;
   private final Quorums quorums;
-  private final Map<String, Long> stopsBefore;
   private final ExecutorService threads;
 
   private final OperationHistory history = new OperationHistory();
@@ -59,12 +65,15 @@ final class DemoRun {
   private final Explanation explanation;
   private double perSecond;
 
+  /** How often chaos has stopped each role during this run; valid after {@link #finish}. */
+  private final Map<String, Long> stops = new TreeMap<>();
+
   /**
    * @param prefix the prefix of all keys used
    * @param nodes all nodes of the cluster, which must be available
    * @throws CommandFailedException if no node responds
    */
-  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, NodeHttp http) {
+  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, Http http) {
     this.options = options;
     this.prefix = prefix;
     this.nodes = nodes;
@@ -72,7 +81,7 @@ final class DemoRun {
     NodeStatuses begin = NodeStatuses.read(nodes, http);
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
-    this.stopsBefore = begin.stops();
+    begin.stops().forEach((role, before) -> stops.put(role, -before));
     this.explanation = new Explanation(quorums);
     this.threads = Executors.newFixedThreadPool(options.clients());
   }
@@ -92,8 +101,7 @@ final class DemoRun {
 
   /** Populates the store, then runs the clients and chaos for the configured duration. */
   void play(DemoChaos chaos) throws IOException, InterruptedException {
-    DemoClient populating = client("setup", new Tally(), 0, () -> false);
-    DataSet.ITEMS.forEach(populating::populate);
+    DataSet.ITEMS.forEach(client("setup", new Tally(), 0)::populate);
     out.printf(
         "filled the store with %d capitals; first: %s%s = %s%n",
         DataSet.ITEMS.size(), prefix, DataSet.ITEMS.get(0).key(), DataSet.ITEMS.get(0).value());
@@ -101,17 +109,21 @@ final class DemoRun {
     long end = start + options.duration().toNanos();
     // A stop may have to wait until other roles are back, so the plan can outlast a short duration.
     BooleanSupplier goesOn =
-        () -> System.nanoTime() - end < (chaos.isDone() ? 0 : REST_TIMEOUT.toNanos());
+        () ->
+            System.nanoTime() - end < (chaos.isDone() ? 0 : NodeStatuses.HEALTH_TIMEOUT.toNanos());
     tally.start(start);
     chaos.start(start, options.duration().toNanos());
-    Narrator narrator =
-        new Narrator(out, System.console() != null, quorums, start, options.duration().toNanos());
+    Narrator narrator = new Narrator(quorums, start, options.duration().toNanos());
     List<Future<?>> working = new ArrayList<>();
     for (int i = 1; i <= options.clients(); i++) {
-      working.add(threads.submit(client("c" + i, tally, i, goesOn)));
+      DemoClient client = client("c" + i, tally, i);
+      working.add(
+          threads.submit(
+              () -> client.run(new Pace(options.intervalNanos()), goesOn, narrator::offer)));
     }
     try {
       watch(working, chaos, narrator);
+      perSecond = tally.total() * 1e9 / (System.nanoTime() - start);
     } finally {
       end();
       narrator.clearBar();
@@ -135,11 +147,9 @@ final class DemoRun {
       narrator.observe(statuses, tally, now);
       explanation.observe(statuses);
       chaos.proceed(now, statuses);
-      LockSupport.parkNanos(LOOK_NANOS);
+      Poll.pause(Poll.INTERVAL_MILLIS);
     }
-    long now = System.nanoTime();
-    tally.stop(now);
-    perSecond = tally.perSecond(now);
+    tally.stop(System.nanoTime());
     for (Future<?> client : working) {
       try {
         client.get();
@@ -159,72 +169,63 @@ final class DemoRun {
     }
   }
 
-  private DemoClient client(String name, Tally counting, int number, BooleanSupplier goesOn) {
+  private DemoClient client(String name, Tally counting, int number) {
     Random random = new Random(options.seed() + number);
     StoreClient client =
-        new StoreClient(name, http, Recorder.of(history), acknowledged, CLIENT_TIMEOUTS, random);
-    return new DemoClient(
-        name,
-        prefix,
-        gateways,
-        client,
-        counting,
-        random,
-        number == 0 ? 0 : options.pauseNanos(),
-        goesOn);
+        new StoreClient(
+            name, http, Recorder.of(history), acknowledged, counting, CLIENT_TIMEOUTS, random);
+    return new DemoClient(name, prefix, gateways, client, random);
   }
 
-  /** Reads every key through every node, for the history. */
-  void readEverywhere() {
-    DemoClient reading = client("reader", new Tally(), 0, () -> false);
-    DataSet.ITEMS.forEach(reading::readEverywhere);
+  /** Waits until the cluster has recovered from chaos, then reads every key through every node. */
+  void finish(Predicate<NodeStatuses> recovered) {
+    NodeStatuses.await(nodes, http, recovered)
+        .stops()
+        .forEach((role, count) -> stops.merge(role, count, Long::sum));
+    DataSet.ITEMS.forEach(client("reader", new Tally(), 0)::readEverywhere);
   }
 
-  /**
-   * Waits until the cluster has recovered from chaos.
-   *
-   * @throws CommandFailedException if that takes too long
-   */
-  NodeStatuses await(Predicate<NodeStatuses> wanted) {
-    long deadline = System.nanoTime() + REST_TIMEOUT.toNanos();
-    while (true) {
-      NodeStatuses statuses = NodeStatuses.read(nodes, http);
-      if (wanted.test(statuses)) {
-        return statuses;
-      }
-      if (System.nanoTime() > deadline) {
-        throw new CommandFailedException(
-            "the cluster didn't become healthy within "
-                + REST_TIMEOUT.toSeconds()
-                + " s after chaos ended; down: "
-                + statuses.down().keySet()
-                + ", answering: "
-                + statuses.nodes().keySet());
-      }
-      LockSupport.parkNanos(LOOK_NANOS);
+  /** Checks the clients' success, the history, and that chaos performed all planned stops. */
+  RunReport report(DemoChaos chaos) {
+    RunReport report = new RunReport(options);
+    long gap = tally.longestGapWithQuorumMillis();
+    report.operations(tally, perSecond);
+    report.line(
+        "%.0f operations per second; longest time without a success: %d ms; with a quorum of acceptors up: %d ms",
+        perSecond, tally.longestGapMillis(), gap);
+    report.field("longestGapMillis", tally.longestGapMillis());
+    report.field("longestGapWithQuorumMillis", gap);
+    if (tally.succeeded() < WANTED_SUCCESS * tally.total()) {
+      double percent = 100.0 * tally.succeeded() / tally.total();
+      report.problem(
+          String.format(Locale.ROOT, "only %.1f %% of the operations succeeded", percent));
     }
+    if (gap > WANTED_GAP_MILLIS) {
+      report.problem(
+          "for " + gap + " ms no operation succeeded although a quorum of acceptors was up");
+    }
+    report.line("stopped by chaos: " + describeStops());
+    report.field("stops", stops);
+    chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
+    report.field("recordedOperations", history.size());
+    report.verdict(LinearizabilityChecker.check(history));
+    return report;
   }
 
-  /** How often chaos has stopped each role since the beginning. */
-  Map<String, Long> stops(NodeStatuses end) {
-    Map<String, Long> stops = new TreeMap<>(end.stops());
-    stopsBefore.forEach((role, before) -> stops.merge(role, -before, Long::sum));
-    return stops;
+  private String describeStops() {
+    long total = stops.values().stream().mapToLong(Long::longValue).sum();
+    String each =
+        stops.entrySet().stream()
+            .filter(role -> role.getValue() > 0)
+            .map(role -> role.getKey() + " " + role.getValue())
+            .collect(Collectors.joining(", "));
+    return total == 0 ? "nothing" : total + " times (" + each + ")";
   }
 
-  /**
-   * Checks the history.
-   *
-   * @param stops how often chaos has stopped each role
-   */
-  DemoReport report(Map<String, Long> stops) {
-    return new DemoReport(
-        options.seed(),
-        tally,
-        perSecond,
-        stops,
-        history.size(),
-        LinearizabilityChecker.check(history),
-        explanation);
+  /** Prints the report, with the explanation if nothing was lost, and returns the exit code. */
+  int publish(RunReport report) throws IOException {
+    return report.publish(
+        out::println,
+        "%n%s%n%nOK: nothing was lost".formatted(String.join("\n", explanation.lines())));
   }
 }

@@ -1,32 +1,28 @@
 package synod.lab.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
 import synod.lab.workload.Failover;
 import synod.lab.workload.HistoryAudit;
-import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.RunReport;
 import synod.paxos.Quorums;
 
 /** {@code synod exercise}: runs the demo's workload against an existing cluster. */
@@ -40,14 +36,10 @@ import synod.paxos.Quorums;
       "Exit code 0 only if every replica has every acknowledged write, the history is linearizable and every acceptor was stopped."
     })
 public final class ExerciseCommand implements AddedCommand {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration MARGIN = Duration.ofSeconds(2);
   private static final Duration AUDIT_TIMEOUT = Duration.ofSeconds(30);
 
-  private final ObjectMapper json = new ObjectMapper();
   private final PrintStream out = System.out;
 
-  @Spec private CommandSpec spec;
   @Mixin private DemoOptions options = new DemoOptions(8, 200);
   @Mixin private ClusterAccess access = new ClusterAccess();
 
@@ -60,13 +52,13 @@ public final class ExerciseCommand implements AddedCommand {
   public Integer call() throws Exception {
     options.check();
     try {
-      return exercise(new NodeHttp(MARGIN, access.http(CONNECT_TIMEOUT)));
+      return exercise(access.http(DemoRun.HTTP_TIMEOUT));
     } catch (UsageException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw options.invalid(e.getMessage());
     }
   }
 
-  private int exercise(NodeHttp http) throws IOException, InterruptedException {
+  private int exercise(Http http) throws IOException, InterruptedException {
     List<Member> nodes = new ArrayList<>();
     for (HttpNode given : access.endpoints()) {
       nodes.add(new Member(ask(given, "/v1/status", http).path("node").asText(), given.url()));
@@ -81,21 +73,20 @@ public final class ExerciseCommand implements AddedCommand {
     // Cleans up after Ctrl-C. After a normal exit the hook has nothing to do.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, prefix, http)));
     try {
-      return options.publish(play(run, prefix, nodes, http));
+      return play(run, prefix, nodes, http);
     } finally {
       cleanUp(run, prefix, http);
     }
   }
 
-  /** Sends a GET request and returns the response body. Fails unless the status is 200. */
-  private JsonNode ask(HttpNode node, String path, NodeHttp http) {
+  /** Sends a GET request and returns the response body. Fails unless it succeeds. */
+  private JsonNode ask(HttpNode node, String path, Http http) {
     try {
-      HttpResponse<byte[]> answer = http.get(node, path);
-      JsonNode body = json.readTree(answer.body());
-      if (answer.statusCode() != 200) {
-        throw new CommandFailedException(node.name() + ": " + body.path("detail").asText());
+      HttpAnswer answer = http.get(node.url() + path);
+      if (!answer.isOk()) {
+        throw new CommandFailedException(node.name() + ": " + answer.problem());
       }
-      return body;
+      return answer.json();
     } catch (IOException e) {
       throw new CommandFailedException(
           "%s (%s) doesn't answer: the exercise begins only when all nodes are up"
@@ -140,46 +131,39 @@ public final class ExerciseCommand implements AddedCommand {
     out.printf("seed %d%n%n", options.seed());
   }
 
-  private DemoReport play(DemoRun run, String prefix, List<Member> nodes, NodeHttp http)
+  private int play(DemoRun run, String prefix, List<Member> nodes, Http http)
       throws IOException, InterruptedException {
     DemoChaos chaos =
         new DemoChaos(DemoChaos.Mode.ACCEPTORS, true, nodes, run.quorums(), http, options.seed());
     run.play(chaos);
-    Map<String, Long> stops = run.stops(run.await(statuses -> statuses.isWhole(nodes.size())));
-    run.readEverywhere();
+    run.finish(statuses -> statuses.isWhole(nodes.size()));
     List<HistoryAudit> audits = new ArrayList<>();
     for (HttpNode node : run.gateways()) {
       audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_TIMEOUT));
     }
-    DemoReport report = run.report(stops);
-    report.replicas(
-        run.acknowledged().size(), audits, audits.stream().map(HistoryAudit::line).toList());
+
+    RunReport report = run.report(chaos);
+    report.field("acknowledgedWrites", run.acknowledged().size());
+    report.field("replicas", audits);
     for (HistoryAudit audit : audits) {
+      report.line(audit.line());
       if (audit.missing() > 0) {
         report.problem(
             audit.missing() + " acknowledged writes are missing in the replica of " + audit.node());
       }
     }
-    chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
-    report.judge();
-    return report;
+    return run.publish(report);
   }
 
-  private synchronized void cleanUp(DemoRun run, String prefix, NodeHttp http) {
+  private synchronized void cleanUp(DemoRun run, String prefix, Http http) {
     if (isCleanedUp) {
       return;
     }
     isCleanedUp = true;
     run.end();
-    String path = "/v1/kv?prefix=" + prefix;
-    Failover.Answer answer =
-        new Failover(DemoRun.CLIENT_TIMEOUTS, new Random())
-            .ask(
-                run.gateways(),
-                node ->
-                    http.send(
-                        node, "DELETE", path, new byte[0], DemoRun.CLIENT_TIMEOUTS.attempt()));
-    boolean deleted = answer.response() != null && answer.response().statusCode() == 200;
+    Failover failover = new Failover(http, DemoRun.CLIENT_TIMEOUTS, new Random());
+    boolean deleted =
+        failover.send(run.gateways(), "DELETE", "/v1/kv?prefix=" + prefix, "").status() == 200;
     out.printf(
         deleted
             ? "Deleted the keys with the prefix %s.%n"

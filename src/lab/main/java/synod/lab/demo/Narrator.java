@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import synod.lab.history.Response;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
 
@@ -18,22 +21,26 @@ import synod.paxos.Quorums;
 final class Narrator {
   private static final int BAR = 30;
 
-  private final PrintStream out;
-  private final boolean terminal;
+  private final PrintStream out = System.out;
+  private final boolean terminal = System.console() != null;
   private final long startNanos;
   private final long durationNanos;
   private final Quorums quorums;
   private String leader = "";
   private Map<String, Long> down = Map.of();
   private long nextSummaryAt;
+  private final AtomicReference<DemoClient.Sample> latestSample = new AtomicReference<>();
 
-  Narrator(
-      PrintStream out, boolean terminal, Quorums quorums, long startNanos, long durationNanos) {
-    this.out = out;
-    this.terminal = terminal;
+  Narrator(Quorums quorums, long startNanos, long durationNanos) {
+
     this.quorums = quorums;
     this.startNanos = startNanos;
     this.durationNanos = durationNanos;
+  }
+
+  /** Offers an operation for the next summary. Thread-safe. */
+  void offer(DemoClient.Sample sample) {
+    latestSample.set(sample);
   }
 
   void observe(NodeStatuses statuses, Tally tally, long now) {
@@ -41,7 +48,7 @@ final class Narrator {
     reportStops(statuses, now);
     if (now >= nextSummaryAt) {
       nextSummaryAt = now + 1_000_000_000L;
-      reportProgress(statuses, tally, now);
+      reportProgress(statuses, now);
     }
     bar(tally, now);
   }
@@ -69,15 +76,12 @@ final class Narrator {
     if (!gone.isEmpty()) {
       line(
           now,
-          "STOPPED "
-              + String.join(", ", gone)
-              + "; "
-              + statuses.upAcceptors().size()
-              + " of "
-              + quorums.size()
-              + " acceptors are up, "
-              + Math.max(quorums.phase1(), quorums.phase2())
-              + " make a quorum");
+          "STOPPED %s; %s of %s acceptors are up, %s make a quorum"
+              .formatted(
+                  String.join(", ", gone),
+                  statuses.upAcceptors().size(),
+                  quorums.size(),
+                  Math.max(quorums.phase1(), quorums.phase2())));
     }
     if (!returned.isEmpty()) {
       line(now, "BACK    " + String.join(", ", returned));
@@ -85,23 +89,30 @@ final class Narrator {
     down = current;
   }
 
-  private void reportProgress(NodeStatuses statuses, Tally tally, long now) {
+  private void reportProgress(NodeStatuses statuses, long now) {
     statuses.latestSlot().ifPresent(slot -> line(now, vote(slot)));
-    Tally.Sample sample = tally.takeSample();
-    if (sample != null) {
-      line(
-          now,
-          String.format(
-              Locale.ROOT,
-              "%s %s %s -> %s: %s%s, %.1f ms",
-              sample.client(),
-              sample.kind(),
-              sample.key(),
-              sample.node(),
-              sample.result(),
-              sample.slot().isEmpty() ? "" : ", slot " + sample.slot(),
-              sample.micros() / 1e3));
+    Optional.ofNullable(latestSample.getAndSet(null))
+        .ifPresent(sample -> line(now, describe(sample)));
+  }
+
+  private static String describe(DemoClient.Sample sample) {
+    StoreClient.Done done = sample.done();
+    Object result = done.outcome();
+    if (result instanceof Response.Applied applied) {
+      result = "revision " + applied.revision();
+    } else if (result instanceof Response.Read read) {
+      result = read.seen();
     }
+    return String.format(
+        Locale.ROOT,
+        "%s %s %s -> %s: %s%s, %.1f ms",
+        sample.client(),
+        done.kind(),
+        sample.key(),
+        done.node(),
+        result,
+        done.slot().isEmpty() ? "" : ", slot " + done.slot(),
+        (done.endNanos() - done.startNanos()) / 1e6);
   }
 
   private static String vote(JsonNode slot) {
@@ -112,7 +123,7 @@ final class Narrator {
         "slot %s chosen at ballot %s by the votes of %s in %.1f ms",
         slot.path("slot").asText(),
         slot.path("ballot").asText(),
-        voters.stream().collect(Collectors.joining(" ")),
+        String.join(" ", voters),
         slot.path("micros").asLong() / 1e3);
   }
 
@@ -132,7 +143,7 @@ final class Narrator {
           ".".repeat(BAR - full),
           100 * share,
           tally.total(),
-          tally.perSecond(now));
+          tally.total() * 1e9 / Math.max(1, now - startNanos));
       out.flush();
     }
   }

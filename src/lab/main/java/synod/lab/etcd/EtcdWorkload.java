@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -125,10 +124,8 @@ public final class EtcdWorkload {
     if (kind != null && call.hasUnknownOutcome()) {
       tally.failed(kind);
     } else if (kind != null) {
-      long micros = (call.end() - call.start()) / 1_000;
-      tally.succeeded(
-          new Tally.Sample(call.client(), kind, "", call.node(), "", "", micros),
-          System.nanoTime());
+      long now = System.nanoTime();
+      tally.succeeded(kind, now - (call.end() - call.start()), now);
     }
     if (call.response() instanceof PutResponse) {
       acknowledged.accept(System.nanoTime());
@@ -138,13 +135,13 @@ public final class EtcdWorkload {
   /**
    * The clients, each of which needs a thread.
    *
-   * @param count the number of clients that use the small keys; nine others are added
-   * @param rate the target for those clients together, in operations per second
+   * @param count the number of clients that use the small keys; nine more clients are added
+   * @param intervalNanos the time between the starts of two operations of such a client
    */
-  public List<Runnable> clients(int count, int rate, BooleanSupplier working) {
+  public List<Runnable> clients(int count, long intervalNanos, BooleanSupplier working) {
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
-      Pace pace = new Pace(TimeUnit.SECONDS.toNanos(count) / rate);
+      Pace pace = new Pace(intervalNanos);
       Step step =
           (client, requests, random) -> {
             useSmallKeys(client, requests, random);

@@ -1,5 +1,6 @@
 package synod.lab.fault;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Clocks;
@@ -88,7 +91,7 @@ record ClockFaults(Lab lab, Clocks clocks) {
             .findAny()
             .orElse(fault.anyNode());
     fault.makeLead(victim);
-    String longSession = openSession(LONG_TTL);
+    String longSession = openSession(fault, LONG_TTL);
     long target = clocks.secondsAhead(victim.name()) + days * DAY_SECONDS;
     clocks.set(victim.name(), target);
 
@@ -107,12 +110,12 @@ record ClockFaults(Lab lab, Clocks clocks) {
 
     List<LocalNode> others = fault.nodesExcept(victim);
     fault.makeLead(others.get(0));
-    String shortSession = openSession(SHORT_TTL);
+    String shortSession = openSession(fault, SHORT_TTL);
     Injection.ask(
         "an idle session of %d s expires".formatted(SHORT_TTL.toSeconds()),
         others,
         node -> {
-          Set<String> open = lab.http().sessions(node);
+          Set<String> open = sessions(node);
           if (!open.contains(longSession)) {
             throw new CommandFailedException(
                 "a session expired early while the clock of " + victim.name() + " was ahead");
@@ -125,9 +128,27 @@ record ClockFaults(Lab lab, Clocks clocks) {
         "%s led with a clock %d days ahead".formatted(victim.name(), seenDays));
   }
 
-  private String openSession(Duration ttl) {
-    return Injection.ask(
-        "a session is opened", lab.nodes(), node -> lab.http().openSession(node, ttl, TIMEOUT));
+  private String openSession(Injection fault, Duration ttl) {
+    String path = "/v1/sessions?ttl=" + ttl.toMillis() + "ms";
+    HttpAnswer opened =
+        Injection.ask(
+            "a session is opened",
+            lab.nodes(),
+            node -> fault.send(node, "POST", path, TIMEOUT).requireOk());
+    return opened.json().path("session").asText();
+  }
+
+  /** The ids of all open sessions. */
+  private Set<String> sessions(LocalNode node) throws IOException {
+    Set<String> open = new HashSet<>();
+    String after = "";
+    JsonNode page;
+    do {
+      page = lab.http().get(node.url() + "/v1/sessions?limit=1000" + after).requireOk().json();
+      page.path("sessions").forEach(session -> open.add(session.path("session").asText()));
+      after = "&after=" + page.path("next").asText();
+    } while (page.path("more").asBoolean());
+    return open;
   }
 
   /**
@@ -136,7 +157,7 @@ record ClockFaults(Lab lab, Clocks clocks) {
   private Optional<Long> secondsAhead(LocalNode node) {
     try {
       return lab.http()
-          .get(node, "/health/live")
+          .get(node.url() + "/health/live")
           .headers()
           .firstValue("Date")
           .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant())

@@ -12,6 +12,7 @@ import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Disks;
 import synod.lab.machine.Lab;
+import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.Poll;
 
 /** Faults that cut the power of the nodes' disks or fill them up. */
@@ -105,7 +106,7 @@ record DiskFaults(Lab lab, Disks disks) {
       return true;
     }
     try {
-      JsonNode status = lab.http().status(node);
+      JsonNode status = NodeStatuses.status(node, lab.http());
       if (status.path("lowSpace").asBoolean()) {
         refusing.add(node);
       }

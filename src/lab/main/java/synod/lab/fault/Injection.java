@@ -15,6 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Lab;
 import synod.lab.workload.NodeStatuses;
@@ -101,13 +103,20 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
         "not within %d s: %s%s".formatted(Lab.RECOVERY_TIMEOUT.toSeconds(), what, last));
   }
 
+  /** Sends a request without a body, which the node may work on until the timeout. */
+  HttpAnswer send(LocalNode node, String method, String path, Duration timeout) throws IOException {
+    String url = Http.withTimeout(node.url() + path, timeout);
+    return lab.http().ask(Http.request(method, url, null).timeout(timeout.plus(Lab.HTTP_TIMEOUT)));
+  }
+
   /** Moves leadership to a node. */
   void makeLead(LocalNode node) {
+    String path = "/v1/leader?node=" + node.name();
     ask(
         node.name() + " leads",
         lab.nodes(),
         asked ->
-            lab.http().post(asked, "/v1/leader?node=" + node.name(), Map.of())
+            lab.http().ask(Http.request("POST", asked.url() + path, Map.of())).isOk()
                 ? leader().filter(node::equals).orElse(null)
                 : null);
   }

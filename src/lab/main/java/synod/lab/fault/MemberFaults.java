@@ -11,6 +11,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
+import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.Poll;
 
 /**
@@ -168,18 +169,19 @@ final class MemberFaults {
     Injection.ask(
         former.name() + " knows that it is no longer a member",
         List.of(former),
-        node ->
-            lab.http().status(node).at("/cluster/membership").asText().equals("removed")
-                ? node
-                : null);
+        node -> membership(node).equals("removed") ? node : null);
     requireRefusal(former, "PUT", "/v1/kv/former");
     requireRefusal(former, "GET", "/v1/kv/former");
     requireRefusal(former, "GET", "/v1/kv/former?consistency=stale");
   }
 
+  private String membership(LocalNode node) throws IOException {
+    return NodeStatuses.status(node, lab.http()).at("/cluster/membership").asText();
+  }
+
   private void requireRefusal(LocalNode former, String method, String path) {
     try {
-      int status = lab.http().send(former, method, path, new byte[0], TIMEOUT).statusCode();
+      int status = fault.send(former, method, path, TIMEOUT).status();
       if (status < 500) {
         throw new CommandFailedException(
             "%s is no longer a member and answered %s %s with %d"

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
@@ -97,13 +99,12 @@ public final class Nemesis {
     long end = System.nanoTime() + Lab.RECOVERY_TIMEOUT.toNanos();
     while (true) {
       try {
-        var answer = lab.http().get(node, "/health/live");
-        if (answer.statusCode() == 200) {
+        HttpAnswer answer = lab.http().get(node.url() + "/health/live");
+        if (answer.status() == 200) {
           return;
         }
         throw new CommandFailedException(
-            "after %s: %s needs an operator: %s"
-                .formatted(after, node.name(), new String(answer.body())));
+            "after %s: %s needs an operator: %s".formatted(after, node.name(), answer.text()));
       } catch (IOException e) {
         // Five JVMs that have just started on a small machine may answer slowly.
         if (!(e instanceof HttpTimeoutException) || System.nanoTime() - end >= 0) {
@@ -130,7 +131,7 @@ public final class Nemesis {
     countRoleStops();
     for (LocalNode node : lab.nodes()) {
       try {
-        lab.http().put(node, "/v1/chaos", Map.of("roles", List.of()));
+        lab.http().ask(Http.request("PUT", node.url() + "/v1/chaos", Map.of("roles", List.of())));
       } catch (IOException e) {
         throw new CommandFailedException(node.name() + " doesn't answer: " + e, e);
       }

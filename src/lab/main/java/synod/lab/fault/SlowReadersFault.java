@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import synod.cli.io.Http;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
-import synod.lab.workload.NodeHttp;
 
 /**
  * Clients ask a node for all changes, a list and a large value, but never read the responses. The
@@ -46,7 +46,7 @@ final class SlowReadersFault {
   Effect apply(Injection fault) {
     int millis = fault.random().nextInt(4_000, 8_000);
     LocalNode victim = fault.anyNode();
-    NodeHttp http = fault.lab().http(TIMEOUT);
+    Http http = fault.lab().http(TIMEOUT);
     put(http, fault.lab().nodes(), LARGE, "x".repeat(VALUE_BYTES));
     try {
       for (int i = 0; i < READERS; i++) {
@@ -57,7 +57,7 @@ final class SlowReadersFault {
       Injection.ask(
           victim.name() + " serves other clients while some don't read",
           List.of(victim),
-          node -> http.get(node, LARGE).body().length >= VALUE_BYTES ? node : null);
+          node -> http.get(node.url() + LARGE).body().length >= VALUE_BYTES ? node : null);
       watch();
     } finally {
       readers.forEach(SlowReadersFault::close);
@@ -67,11 +67,11 @@ final class SlowReadersFault {
         "%d of %d clients were answered and read nothing".formatted(answered.size(), READERS));
   }
 
-  private static void put(NodeHttp http, List<LocalNode> nodes, String path, String value) {
+  private static void put(Http http, List<LocalNode> nodes, String path, String value) {
     Injection.ask(
         "a value of %d bytes is written".formatted(value.length()),
         nodes,
-        node -> http.put(node, path, value) ? node : null);
+        node -> http.ask(Http.request("PUT", node.url() + path, value)).requireOk());
   }
 
   private void request(Lab lab, LocalNode victim, String target) {

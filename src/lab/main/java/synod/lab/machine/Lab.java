@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
-import synod.lab.workload.NodeHttp;
 import synod.lab.workload.Poll;
 import synod.node.config.Hosts;
 import synod.node.config.Ports;
@@ -45,7 +45,9 @@ public final class Lab implements AutoCloseable {
 
   private static final long DISK_BYTES = 128L << 20;
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
-  private static final Duration STATUS_MARGIN = Duration.ofSeconds(2);
+
+  /** Timeout of administrative requests. */
+  public static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Path directory;
   private final int size;
@@ -55,7 +57,7 @@ public final class Lab implements AutoCloseable {
   /** All nodes that were ever started, including former members. */
   private final Set<LocalNode> started = new LinkedHashSet<>();
 
-  private NodeHttp http;
+  private Http http;
   private volatile LocalCluster cluster;
 
   /** The number in the name of the newest node. */
@@ -95,7 +97,7 @@ public final class Lab implements AutoCloseable {
             settings(seed, roleChaos)
                 + machines.ca().map(CertificateAuthority::settings).orElse(""),
             launcher());
-    http = http(STATUS_MARGIN);
+    http = http(HTTP_TIMEOUT);
     machines.mountDisks(
         nodes(), DISK_BYTES + extraDiskBytes + duration.toSeconds() * DISK_BYTES_PER_SECOND);
   }
@@ -235,13 +237,14 @@ public final class Lab implements AutoCloseable {
     return crashes;
   }
 
-  public NodeHttp http() {
+  /** The client for administrative requests. */
+  public Http http() {
     return http;
   }
 
-  /** A client with its own connections; see {@link NodeHttp}. */
-  public NodeHttp http(Duration margin) {
-    return new NodeHttp(margin, machines.ca().map(CertificateAuthority::trust));
+  /** A client with its own connections; the timeout is as in {@link Http}. */
+  public Http http(Duration timeout) {
+    return new Http(timeout, Optional.empty(), machines.ca().map(CertificateAuthority::trust));
   }
 
   /**

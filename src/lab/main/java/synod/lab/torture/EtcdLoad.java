@@ -1,35 +1,35 @@
 package synod.lab.torture;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import synod.lab.etcd.EtcdWorkload;
+import synod.lab.etcd.Findings;
 import synod.lab.machine.Lab;
 import synod.lab.workload.Acknowledged;
-import synod.lab.workload.DiskAudit;
+import synod.lab.workload.RunReport;
 
 /** Clients of etcd's gRPC API. */
-record EtcdLoad(Lab lab, EtcdWorkload workload) implements TortureLoad {
+record EtcdLoad(Shared shared, EtcdWorkload workload) implements TortureLoad {
   /** Additional space on each disk, for the large values and their copies in logs and snapshots. */
   static final long DISK_BYTES = 384L << 20;
 
-  static Factory factory(Lab lab, Path directory, long seed) {
-    return (tally, availability) ->
-        new EtcdLoad(
-            lab,
-            new EtcdWorkload(
-                () -> lab.nodes().stream().map(Lab::etcdAddress).toList(),
-                lab.ca(),
-                directory.resolve("history.bin"),
-                seed,
-                tally,
-                availability::acknowledged));
+  static EtcdLoad start(Shared shared, Path directory, long seed) throws IOException {
+    Lab lab = shared.lab();
+    Supplier<List<InetSocketAddress>> nodes =
+        () -> lab.nodes().stream().map(Lab::etcdAddress).toList();
+    Path history = directory.resolve("history.bin");
+    return new EtcdLoad(
+        shared,
+        new EtcdWorkload(
+            nodes, lab.ca(), history, seed, shared.tally(), shared.availability()::acknowledged));
   }
 
   @Override
-  public List<Runnable> clients(int count, int rate, BooleanSupplier working) {
-    return workload.clients(count, rate, working);
+  public List<Runnable> clients(int count, long intervalNanos) {
+    return workload.clients(count, intervalNanos, shared.working());
   }
 
   @Override
@@ -43,9 +43,16 @@ record EtcdLoad(Lab lab, EtcdWorkload workload) implements TortureLoad {
   }
 
   @Override
-  public void check(TortureReport report) throws IOException {
-    report.findings(workload.check());
+  public void check(RunReport report) throws IOException {
+    Findings findings = workload.check();
+    findings.checked().forEach((what, count) -> report.line("checked %8d %s", count, what));
+    findings
+        .known()
+        .forEach((what, count) -> report.line("KNOWN FAILURE (%d times): %s", count, what));
+    report.field("checked", findings.checked());
+    report.field("knownFailures", findings.known());
+    findings.problems().forEach(report::problem);
     // The history on disk is compacted, so the final range reads replace a search for each write.
-    report.audits(DiskAudit.of(lab.nodes(), new Acknowledged()), 0);
+    report.auditDisks(shared.lab().nodes(), new Acknowledged());
   }
 }

@@ -6,18 +6,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import synod.cli.io.Http;
 import synod.lab.check.HistoryFiles;
+import synod.lab.check.Verdict;
 import synod.lab.history.HistoryWriter;
-import synod.lab.machine.Lab;
-import synod.lab.workload.Acknowledged;
-import synod.lab.workload.Availability;
-import synod.lab.workload.DiskAudit;
 import synod.lab.workload.Failover;
 import synod.lab.workload.Pace;
+import synod.lab.workload.RunReport;
 import synod.lab.workload.StoreClient;
-import synod.lab.workload.Tally;
 
 /** Clients of Synod's own HTTP interface, lease holders, and Java clients that share a lock. */
 final class HttpLoad implements TortureLoad {
@@ -28,81 +24,77 @@ final class HttpLoad implements TortureLoad {
   private static final Duration MARGIN = Duration.ofMillis(300);
 
   private static final Failover.Timeouts SHORT_TIMEOUTS =
-      new Failover.Timeouts(Duration.ofMillis(700), Duration.ofSeconds(15), Duration.ofSeconds(3));
+      new Failover.Timeouts(
+          Duration.ofMillis(700), MARGIN, Duration.ofSeconds(15), Duration.ofSeconds(3));
 
   /**
    * Longer than the pause of a leader, so that some clients get answers from it after it resumes.
    */
   private static final Failover.Timeouts LONG_TIMEOUTS =
-      new Failover.Timeouts(Duration.ofSeconds(12), Duration.ofSeconds(25), Duration.ZERO);
+      new Failover.Timeouts(Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);
 
+  private static final Failover.Timeouts LEASE_TIMEOUTS =
+      new Failover.Timeouts(
+          Duration.ofMillis(700), MARGIN, Duration.ofSeconds(12), Duration.ofSeconds(3));
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final int LONG_TIMEOUTS_ONE_IN = 8;
   private static final int LEASE_HOLDERS = 8;
   private static final int LOCK_HOLDERS = 4;
 
-  private final Lab lab;
+  private final Shared shared;
+  private final Registers registers = new Registers();
   private final Path historyFile;
   private final long seed;
   private final HistoryWriter history;
-  private final TortureClient.Common common;
-  private final Acknowledged acknowledged = new Acknowledged();
   private final LeaseTally leases = new LeaseTally();
   private final LockTally lock = new LockTally();
 
-  HttpLoad(Lab lab, Path directory, long seed, Tally tally, Availability availability)
-      throws IOException {
-    this.lab = lab;
+  HttpLoad(Shared shared, Path directory, long seed) throws IOException {
+    this.shared = shared;
     this.seed = seed;
     historyFile = directory.resolve("history.jsonl");
     history = HistoryWriter.create(historyFile);
-    common = new TortureClient.Common(lab::nodes, new Registers(), tally, availability);
   }
 
   @Override
-  public List<Runnable> clients(int count, int rate, BooleanSupplier working) {
+  public List<Runnable> clients(int count, long intervalNanos) {
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
-      clients.add(client(i, TimeUnit.SECONDS.toNanos(count) / rate, working));
+      TortureClient client = client(i);
+      clients.add(() -> client.run(new Pace(intervalNanos)));
     }
     for (int i = 1; i <= LEASE_HOLDERS; i++) {
-      clients.add(leaseHolder(i, working));
+      Random random = new Random(seed - i);
+      Failover failover = new Failover(newHttp(), LEASE_TIMEOUTS, random);
+      clients.add(new LeaseHolder("h" + i, failover, shared, leases, random));
     }
     for (int i = 1; i <= LOCK_HOLDERS; i++) {
       Random random = new Random(seed - LEASE_HOLDERS - i);
-      clients.add(new LockHolder("l" + i, lab.clientSettings(), lock, random, working));
+      clients.add(
+          new LockHolder("l" + i, shared.lab().clientSettings(), lock, random, shared.working()));
     }
     return clients;
   }
 
-  private TortureClient client(int number, long intervalNanos, BooleanSupplier working) {
+  private TortureClient client(int number) {
     String name = "c" + number;
     Random random = new Random(seed + number);
+    Failover.Timeouts timeouts =
+        number % LONG_TIMEOUTS_ONE_IN == 0 ? LONG_TIMEOUTS : SHORT_TIMEOUTS;
     StoreClient client =
         new StoreClient(
-            name,
-            lab.http(MARGIN),
-            history,
-            acknowledged,
-            number % LONG_TIMEOUTS_ONE_IN == 0 ? LONG_TIMEOUTS : SHORT_TIMEOUTS,
-            random);
-    return new TortureClient(name, client, common, random, new Pace(intervalNanos), working);
+            name, newHttp(), history, shared.acknowledged(), shared.tally(), timeouts, random);
+    return new TortureClient(name, client, shared, registers, random);
   }
 
-  private LeaseHolder leaseHolder(int number, BooleanSupplier working) {
-    return new LeaseHolder(
-        "h" + number,
-        lab.http(MARGIN),
-        lab::nodes,
-        acknowledged,
-        common.availability(),
-        leases,
-        new Random(seed - number),
-        working);
+  /** Each client has its own connections. */
+  private Http newHttp() {
+    return shared.lab().http(CONNECT_TIMEOUT);
   }
 
   @Override
   public void readEverywhere() {
-    client(0, 0, () -> false).readEverywhere();
+    client(0).readEverywhere();
   }
 
   @Override
@@ -111,10 +103,12 @@ final class HttpLoad implements TortureLoad {
   }
 
   @Override
-  public void check(TortureReport report) throws IOException {
-    report.leases(leases);
-    report.lock(lock);
-    report.verdict(HistoryFiles.check(historyFile));
-    report.audits(DiskAudit.of(lab.nodes(), acknowledged), acknowledged.size());
+  public void check(RunReport report) throws IOException {
+    leases.addTo(report);
+    lock.addTo(report);
+    Verdict verdict = HistoryFiles.check(historyFile);
+    report.verdict(verdict);
+    report.field("recordedOperations", verdict.operations());
+    report.auditDisks(shared.lab().nodes(), shared.acknowledged());
   }
 }

@@ -1,26 +1,15 @@
 package synod.lab.torture;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import synod.cli.local.LocalNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
-import synod.lab.workload.Acknowledged;
-import synod.lab.workload.Availability;
 import synod.lab.workload.Failover;
-import synod.lab.workload.NodeHttp;
+import synod.lab.workload.Failover.Answer;
+import synod.lab.workload.Poll;
 
 /**
  * A client that holds a series of leases, each with a few keys. It renews each lease for a while,
@@ -31,113 +20,49 @@ final class LeaseHolder implements Runnable {
   /** Maximum delay between the end of a lease's TTL and its expiry. */
   private static final long MAX_LATE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final Failover.Timeouts TIMEOUTS =
-      new Failover.Timeouts(Duration.ofMillis(700), Duration.ofSeconds(12), Duration.ofSeconds(3));
-
   private static final int SHORTEST_MILLIS = 2_000;
   private static final int LONGEST_MILLIS = 6_000;
   private static final int MOST_RENEWALS = 12;
   private static final int MOST_KEYS = 3;
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long POLL_MILLIS = 250;
 
-  private final ObjectMapper json = new ObjectMapper();
   private final String name;
-  private final NodeHttp http;
-  private final Supplier<List<LocalNode>> nodes;
-  private final Acknowledged acknowledged;
-  private final Availability availability;
+  private final TortureLoad.Shared shared;
   private final LeaseTally tally;
   private final Random random;
-  private final BooleanSupplier working;
   private final Failover failover;
   private long leases;
 
-  /**
-   * @param working whether to continue
-   */
   LeaseHolder(
-      String name,
-      NodeHttp http,
-      Supplier<List<LocalNode>> nodes,
-      Acknowledged acknowledged,
-      Availability availability,
-      LeaseTally tally,
-      Random random,
-      BooleanSupplier working) {
+      String name, Failover failover, TortureLoad.Shared shared, LeaseTally tally, Random random) {
     this.name = name;
-    this.http = http;
-    this.nodes = nodes;
-    this.acknowledged = acknowledged;
-    this.availability = availability;
+    this.failover = failover;
+    this.shared = shared;
     this.tally = tally;
     this.random = random;
-    this.working = working;
-    this.failover = new Failover(TIMEOUTS, random);
   }
 
   @Override
   public void run() {
-    while (working.getAsBoolean()) {
+    while (shared.working().getAsBoolean()) {
       long ttlMillis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
-      Reply granted = ask("POST", "/v1/leases?ttl=" + ttlMillis + "ms", "", 201);
+      Answer granted = ask("POST", "/v1/leases?ttl=" + ttlMillis + "ms", "", 201);
       if (granted.isDefinite()) {
         tally.granted();
-        new Held(text(granted, "lease"), ttlMillis, granted).live();
+        new Held(granted.response().json().path("lease").asText(), ttlMillis, granted).live();
       }
     }
   }
 
-  /**
-   * A node's response.
-   *
-   * @param status the HTTP status; 0 if no response arrived in time
-   * @param lost whether an earlier attempt may still take effect
-   */
-  private record Reply(
-      int status,
-      HttpResponse<byte[]> response,
-      String node,
-      long sentNanos,
-      long answeredNanos,
-      boolean lost) {
-    boolean isDefinite() {
-      return status != 0;
-    }
-  }
-
-  /**
-   * @param expected the acceptable status codes
-   */
-  private Reply ask(String method, String path, String body, Integer... expected) {
-    byte[] content = body.getBytes(StandardCharsets.UTF_8);
-    Failover.Answer answer =
-        failover.ask(
-            nodes.get(), node -> http.send(node, method, path, content, TIMEOUTS.attempt()));
-    int status = answer.response() == null ? 0 : answer.response().statusCode();
-    if (status != 0 && !Arrays.asList(expected).contains(status)) {
+  /** Sends a request, and fails if the response has none of the expected status codes. */
+  private Answer ask(String method, String path, String body, Integer... expected) {
+    Answer answer = failover.send(shared.lab().nodes(), method, path, body);
+    if (answer.isDefinite() && !List.of(expected).contains(answer.status())) {
       throw new IllegalStateException(
           "%s %s was answered %d: %s"
-              .formatted(
-                  method,
-                  path,
-                  status,
-                  new String(answer.response().body(), StandardCharsets.UTF_8)));
+              .formatted(method, path, answer.status(), answer.response().text()));
     }
-    return new Reply(
-        status,
-        answer.response(),
-        answer.node().name(),
-        answer.sentNanos(),
-        System.nanoTime(),
-        answer.lost());
-  }
-
-  private String text(Reply reply, String field) {
-    try {
-      return json.readTree(reply.response().body()).path(field).asText();
-    } catch (IOException e) {
-      throw new IllegalStateException("not JSON: " + e, e);
-    }
+    return answer;
   }
 
   /** One lease, from its grant to its expiry or revocation. */
@@ -148,7 +73,7 @@ final class LeaseHolder implements Runnable {
     private final String prefix = "leased/" + name + "/" + ++leases + "/";
     private final List<String> keys = new ArrayList<>();
 
-    Held(String id, long ttlMillis, Reply granted) {
+    Held(String id, long ttlMillis, Answer granted) {
       this.id = id;
       this.ttlMillis = ttlMillis;
       this.lease =
@@ -167,8 +92,8 @@ final class LeaseHolder implements Runnable {
         return;
       }
       int renewals = random.nextInt(MOST_RENEWALS + 1);
-      for (int i = 0; i < renewals && working.getAsBoolean(); i++) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ttlMillis / 3));
+      for (int i = 0; i < renewals && shared.working().getAsBoolean(); i++) {
+        Poll.pause(ttlMillis / 3);
         if (!renew() || !isOpen()) {
           return;
         }
@@ -183,14 +108,16 @@ final class LeaseHolder implements Runnable {
     private boolean put(int count) {
       for (int i = 0; i < count; i++) {
         String key = prefix + i;
-        Reply put = ask("PUT", path(key) + "?lease=" + id, id, 200, 201, 404);
+        Answer put = ask("PUT", path(key) + "?lease=" + id, id, 200, 201, 404);
         if (!isOpenBy(put, "a put")) {
           return false;
         }
         keys.add(key);
-        acknowledged.add(
-            put.response().headers().firstValueAsLong("Synod-Revision").orElseThrow(),
-            new Invocation.Put(Bytes.utf8(key), Bytes.utf8(id), Invocation.Condition.NONE));
+        shared
+            .acknowledged()
+            .add(
+                put.response().headers().firstValueAsLong("Synod-Revision").orElseThrow(),
+                new Invocation.Put(Bytes.utf8(key), Bytes.utf8(id), Invocation.Condition.NONE));
       }
       return true;
     }
@@ -200,7 +127,7 @@ final class LeaseHolder implements Runnable {
     }
 
     private boolean renew() {
-      Reply renewed = ask("POST", "/v1/leases/" + id + "/keep-alive", "", 200, 404);
+      Answer renewed = ask("POST", "/v1/leases/" + id + "/keep-alive", "", 200, 404);
       if (renewed.lost()) {
         lease.renewalLost();
       }
@@ -216,19 +143,20 @@ final class LeaseHolder implements Runnable {
       return isOpenBy(get(keys.get(random.nextInt(keys.size()))), "a get");
     }
 
-    private Reply get(String key) {
+    private Answer get(String key) {
       return ask("GET", path(key), "", 200, 404);
     }
 
     /**
      * Whether this reply shows that the lease is alive. If it expired, checks that it wasn't early.
      */
-    private boolean isOpenBy(Reply reply, String what) {
+    private boolean isOpenBy(Answer reply, String what) {
       if (reply.status() == 404) {
         long early = lease.earlyNanos(reply.answeredNanos());
         if (early > 0) {
           problem(
-              "had expired according to %s at %s, %.3f s early", what, reply.node(), early / 1e9);
+              "had expired according to %s at %s, %.3f s early",
+              what, reply.node().name(), early / 1e9);
         } else {
           tally.lapsed();
         }
@@ -237,7 +165,7 @@ final class LeaseHolder implements Runnable {
     }
 
     private void revoke() {
-      Reply revoked = ask("DELETE", "/v1/leases/" + id, "", 200, 404);
+      Answer revoked = ask("DELETE", "/v1/leases/" + id, "", 200, 404);
       // If a response was lost, that earlier attempt may already have revoked the lease.
       if (revoked.lost() && revoked.isDefinite() || isOpenBy(revoked, "its revocation")) {
         tally.revoked();
@@ -249,8 +177,8 @@ final class LeaseHolder implements Runnable {
     private void leave() {
       String key = keys.get(0);
       while (true) {
-        long written = availability.latest();
-        Reply seen = get(key);
+        long written = shared.availability().latest();
+        Answer seen = get(key);
         if (!seen.isDefinite()) {
           return;
         }
@@ -258,25 +186,27 @@ final class LeaseHolder implements Runnable {
         if (seen.status() == 404) {
           long early = lease.earlyNanos(seen.answeredNanos());
           if (early > 0) {
-            problem("had expired according to a get at %s, %.3f s early", seen.node(), early / 1e9);
+            problem(
+                "had expired according to a get at %s, %.3f s early",
+                seen.node().name(), early / 1e9);
           }
           tally.ended(late);
           requireGone("had expired");
           return;
         }
         if (late > MAX_LATE_NANOS) {
-          problem("hadn't expired at %s, %.3f s after its TTL", seen.node(), late / 1e9);
+          problem("hadn't expired at %s, %.3f s after its TTL", seen.node().name(), late / 1e9);
           return;
         }
-        LockSupport.parkNanos(LOOK_NANOS);
+        Poll.pause(POLL_MILLIS);
       }
     }
 
     private void requireGone(String since) {
       for (String key : keys) {
-        Reply seen = get(key);
+        Answer seen = get(key);
         if (seen.status() == 200) {
-          problem("%s, but %s was still there at %s", since, key, seen.node());
+          problem("%s, but %s was still there at %s", since, key, seen.node().name());
         }
       }
     }

@@ -2,7 +2,7 @@ package synod.lab.torture;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import synod.lab.workload.RunReport;
 
 /** Counts the outcomes of all holders' leases. Thread-safe. */
 final class LeaseTally {
@@ -20,20 +20,7 @@ final class LeaseTally {
    * @param lapsed the number of leases that expired while the cluster couldn't process renewals
    */
   record Counts(
-      long granted, long renewals, long revoked, long ended, long latestEndMillis, long lapsed) {
-    /** The counts as one human-readable line. */
-    String line() {
-      return String.format(
-          Locale.ROOT,
-          "leases: %d granted, %d renewals, %d revoked, %d left to expire (at most %.1f s late), %d expired while renewals failed",
-          granted,
-          renewals,
-          revoked,
-          ended,
-          latestEndMillis / 1e3,
-          lapsed);
-    }
-  }
+      long granted, long renewals, long revoked, long ended, long latestEndMillis, long lapsed) {}
 
   synchronized void granted() {
     granted++;
@@ -64,11 +51,12 @@ final class LeaseTally {
     problems.add(what);
   }
 
-  synchronized List<String> problems() {
-    return List.copyOf(problems);
-  }
-
-  synchronized Counts counts() {
-    return new Counts(granted, renewals, revoked, ended, latestNanos / 1_000_000, lapsed);
+  synchronized void addTo(RunReport report) {
+    long latestMillis = latestNanos / 1_000_000;
+    report.line(
+        "leases: %d granted, %d renewals, %d revoked, %d left to expire (at most %.1f s late), %d expired while renewals failed",
+        granted, renewals, revoked, ended, latestMillis / 1e3, lapsed);
+    report.field("leases", new Counts(granted, renewals, revoked, ended, latestMillis, lapsed));
+    problems.forEach(report::problem);
   }
 }

@@ -16,36 +16,18 @@ import synod.client.recipe.Ownership;
 /**
  * Repeatedly competes with other clients for one lock and holds it briefly. Uses the Java client as
  * an application would.
+ *
+ * @param working whether to continue
  */
-final class LockHolder implements Runnable {
+record LockHolder(
+    String name, ClientSettings settings, LockTally tally, Random random, BooleanSupplier working)
+    implements Runnable {
   /** Short, so that faults make holders lose the lock. */
   private static final Duration TTL = Duration.ofSeconds(2);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int LONGEST_MILLIS = 4_000;
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  private final String name;
-  private final ClientSettings settings;
-  private final LockTally tally;
-  private final Random random;
-  private final BooleanSupplier working;
-
-  /**
-   * @param working whether to continue
-   */
-  LockHolder(
-      String name,
-      ClientSettings settings,
-      LockTally tally,
-      Random random,
-      BooleanSupplier working) {
-    this.name = name;
-    this.settings = settings;
-    this.tally = tally;
-    this.random = random;
-    this.working = working;
-  }
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   @Override
   public void run() {
@@ -79,7 +61,7 @@ final class LockHolder implements Runnable {
       }
       while (isHeld && now - end < 0) {
         until = now;
-        LockSupport.parkNanos(LOOK_NANOS);
+        LockSupport.parkNanos(POLL_NANOS);
         now = System.nanoTime();
         isHeld = owned.isHeld();
       }

@@ -3,7 +3,7 @@ package synod.lab.torture;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import synod.lab.workload.RunReport;
 
 /** Checks that a lock had at most one holder at a time. Thread-safe. */
 final class LockTally {
@@ -25,17 +25,7 @@ final class LockTally {
    * @param lost how often a holder lost the lock
    * @param failed how often an attempt to acquire the lock failed
    */
-  record Counts(long acquired, long lost, long failed) {
-    /** The counts as one human-readable line. */
-    String line() {
-      return String.format(
-          Locale.ROOT,
-          "lock: acquired %d times, lost %d times, %d attempts failed",
-          acquired,
-          lost,
-          failed);
-    }
-  }
+  record Counts(long acquired, long lost, long failed) {}
 
   synchronized void held(Term term, boolean isLost) {
     terms.add(term);
@@ -44,6 +34,13 @@ final class LockTally {
 
   synchronized void failed() {
     failed++;
+  }
+
+  synchronized void addTo(RunReport report) {
+    report.line(
+        "lock: acquired %d times, lost %d times, %d attempts failed", terms.size(), lost, failed);
+    report.field("lock", counts());
+    problems().forEach(report::problem);
   }
 
   synchronized Counts counts() {

@@ -3,38 +3,26 @@ package synod.lab.torture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import synod.cli.local.LocalNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
 import synod.lab.history.Response;
-import synod.lab.workload.Availability;
 import synod.lab.workload.Pace;
 import synod.lab.workload.StoreClient;
-import synod.lab.workload.Tally;
 
 /**
  * One client that sends linearizable and stale reads, puts, compare-and-sets, deletes and multi-key
  * transactions on the shared keys to all nodes.
  */
-final class TortureClient implements Runnable {
+final class TortureClient {
   private static final int MOST_TOGETHER = 3;
-
-  /** State shared by all clients. */
-  record Common(
-      Supplier<List<LocalNode>> nodes,
-      Registers registers,
-      Tally tally,
-      Availability availability) {}
 
   private final String name;
   private final StoreClient client;
-  private final Common common;
+  private final TortureLoad.Shared shared;
+  private final Registers keys;
   private final Random random;
-  private final Pace pace;
-  private final BooleanSupplier working;
   private long writes;
   private long lastRevision;
 
@@ -43,27 +31,17 @@ final class TortureClient implements Runnable {
 
   private long knownRevision;
 
-  /**
-   * @param working whether to continue
-   */
   TortureClient(
-      String name,
-      StoreClient client,
-      Common common,
-      Random random,
-      Pace pace,
-      BooleanSupplier working) {
+      String name, StoreClient client, TortureLoad.Shared shared, Registers keys, Random random) {
     this.name = name;
     this.client = client;
-    this.common = common;
+    this.shared = shared;
+    this.keys = keys;
     this.random = random;
-    this.pace = pace;
-    this.working = working;
   }
 
-  @Override
-  public void run() {
-    while (working.getAsBoolean()) {
+  void run(Pace pace) {
+    while (shared.working().getAsBoolean()) {
       act();
       pace.await();
     }
@@ -77,8 +55,7 @@ final class TortureClient implements Runnable {
       return;
     }
     if (dice < 25) {
-      List<Registers.Register> together =
-          common.registers().draw(random, random.nextInt(2, MOST_TOGETHER + 1));
+      List<Registers.Register> together = keys.draw(random, random.nextInt(2, MOST_TOGETHER + 1));
       if (dice < 18) {
         readTogether(together);
       } else {
@@ -86,16 +63,16 @@ final class TortureClient implements Runnable {
       }
       return;
     }
-    Registers.Register register = common.registers().draw(random);
+    Registers.Register register = keys.draw(random);
     Bytes key = register.key();
     if (dice < 45) {
       write(register, put(key, dice < 30 ? Condition.ABSENT : Condition.NONE));
     } else if (dice < 50) {
       write(register, new Invocation.Delete(key, Condition.NONE));
     } else if (dice < 90) {
-      read(register, new Invocation.Get(key));
+      seen(register, client.read(new Invocation.Get(key), shared.lab().nodes()));
     } else {
-      read(register, new Invocation.StaleGet(key, lastRevision));
+      seen(register, client.read(new Invocation.StaleGet(key, lastRevision), shared.lab().nodes()));
     }
   }
 
@@ -104,11 +81,8 @@ final class TortureClient implements Runnable {
   }
 
   private void write(Registers.Register register, Invocation write) {
-    StoreClient.Done done = client.write(write, common.nodes().get());
-    boolean delete = write instanceof Invocation.Delete;
-    count(delete ? Tally.Kind.DELETE : Tally.Kind.PUT, done);
-    written(List.of(register), done);
-    if (delete) {
+    written(List.of(register), client.write(write, shared.lab().nodes()));
+    if (write instanceof Invocation.Delete) {
       know(register, 0);
     }
   }
@@ -133,9 +107,7 @@ final class TortureClient implements Runnable {
               ? new Invocation.Delete(other.key(), Condition.NONE)
               : put(other.key(), Condition.NONE));
     }
-    StoreClient.Done done = client.transact(writes, common.nodes().get());
-    count(Tally.Kind.TRANSACTION, done);
-    written(registers, done);
+    written(registers, client.transact(writes, shared.lab().nodes()));
   }
 
   /**
@@ -144,29 +116,21 @@ final class TortureClient implements Runnable {
   private void written(List<Registers.Register> registers, StoreClient.Done done) {
     Registers.Register register = registers.get(0);
     if (done.outcome() instanceof Response.Applied applied) {
-      common.availability().acknowledged(done.endNanos());
+      shared.availability().acknowledged(done.endNanos());
       lastRevision = Math.max(lastRevision, applied.revision());
       know(register, applied.revision());
     } else if (done.outcome() instanceof Response.Unknown) {
-      registers.forEach(common.registers()::retire);
+      registers.forEach(keys::retire);
       know(register, 0);
     } else {
       know(register, 0);
     }
   }
 
-  private void read(Registers.Register register, Invocation read) {
-    StoreClient.Done done = client.read(read, common.nodes().get());
-    count(Tally.Kind.GET, done);
-    seen(register, done);
-  }
-
   private void readTogether(List<Registers.Register> registers) {
     List<Invocation> reads = new ArrayList<>();
     registers.forEach(register -> reads.add(new Invocation.Get(register.key())));
-    StoreClient.Done done = client.transact(reads, common.nodes().get());
-    count(Tally.Kind.TRANSACTION, done);
-    seen(registers.get(0), done);
+    seen(registers.get(0), client.transact(reads, shared.lab().nodes()));
   }
 
   private void seen(Registers.Register register, StoreClient.Done done) {
@@ -178,9 +142,9 @@ final class TortureClient implements Runnable {
 
   /** Reads all keys in use at every node. */
   void readEverywhere() {
-    for (Registers.Register register : common.registers().current()) {
-      for (LocalNode node : common.nodes().get()) {
-        count(Tally.Kind.GET, client.read(new Invocation.Get(register.key()), List.of(node)));
+    for (Registers.Register register : keys.current()) {
+      for (LocalNode node : shared.lab().nodes()) {
+        client.read(new Invocation.Get(register.key()), List.of(node));
       }
     }
   }
@@ -188,17 +152,5 @@ final class TortureClient implements Runnable {
   private void know(Registers.Register register, long modRevision) {
     known = register;
     knownRevision = modRevision;
-  }
-
-  private void count(Tally.Kind kind, StoreClient.Done done) {
-    if (done.succeeded()) {
-      common
-          .tally()
-          .succeeded(
-              new Tally.Sample(name, kind, "", done.node(), "", done.slot(), done.micros()),
-              done.endNanos());
-    } else {
-      common.tally().failed(kind);
-    }
   }
 }

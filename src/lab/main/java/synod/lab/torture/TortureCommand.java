@@ -1,29 +1,20 @@
 package synod.lab.torture;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Random;
-import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Shell;
+import synod.lab.workload.RunReport;
+import synod.storage.file.DurableFiles;
 
 /** {@code synod torture}: runs real processes under real faults, and checks the results. */
 @Command(
@@ -67,142 +58,38 @@ import synod.lab.machine.Shell;
 public final class TortureCommand implements AddedCommand {
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--seed",
-      description = "Seed for the faults, their order and the clients (random by default).")
-  private Long seed;
-
-  @Option(
-      names = "--duration",
-      converter = Durations.class,
-      defaultValue = "5m",
-      description =
-          "How long to inject faults, such as 90s or 10m (${DEFAULT-VALUE}); every kind occurs at least once.")
-  private Duration duration;
-
-  @Option(
-      names = "--faults",
-      paramLabel = "KIND,...",
-      description = "Kinds of faults (all but the turnovers, which take minutes each).")
-  private String faults;
-
-  @Option(
-      names = "--interface",
-      paramLabel = "NAME",
-      defaultValue = "http",
-      description =
-          "Interface that the clients use: http (Synod's own) or etcd (${DEFAULT-VALUE}).")
-  private String api;
-
-  @Option(
-      names = "--nodes",
-      defaultValue = "5",
-      description = "Number of nodes, 3 or 5 (${DEFAULT-VALUE}).")
-  private int nodes;
-
-  @Option(
-      names = "--tls",
-      description =
-          "Encrypt all connections, between nodes and to clients, with certificates from a CA created for the run. Needs openssl.")
-  private boolean tls;
-
-  @Option(
-      names = "--clients",
-      defaultValue = "48",
-      description = "Number of concurrent clients (${DEFAULT-VALUE}).")
-  private int clients;
-
-  @Option(
-      names = "--rate",
-      defaultValue = "600",
-      description =
-          "Target rate of all clients together, in operations per second (${DEFAULT-VALUE}).")
-  private int rate;
-
-  @Option(
-      names = "--at-least",
-      paramLabel = "RATE",
-      defaultValue = "300",
-      description =
-          "Fail if the overall rate is lower, in operations per second (${DEFAULT-VALUE}).")
-  private int least;
-
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "Also write the result to this JSON file.")
-  private Path jsonFile;
-
-  @Option(
-      names = "--dir",
-      paramLabel = "DIR",
-      description =
-          "New directory for logs, configuration and history (a temporary one, kept only if the run fails).")
-  private Path chosenDirectory;
+  @Mixin private TortureOptions options = new TortureOptions();
 
   @Override
   public Integer call() throws Exception {
-    Set<FaultKind> wanted = wanted();
-    checkOptions();
-    long chosenSeed = seed == null ? new Random().nextLong() >>> 1 : seed;
-    Path directory = directory();
+    options.check();
+    Path directory =
+        options.directory == null
+            ? Files.createTempDirectory("synod-torture-")
+            : Files.createDirectories(options.directory.toAbsolutePath().normalize());
     say(
         "seed %d, %d s, %d clients, faults: %s; in %s",
-        chosenSeed, duration.toSeconds(), clients, FaultKind.labels(wanted), directory);
-    Lab lab = new Lab(directory, nodes, wanted);
-    TortureLoad.Factory load =
-        isEtcd()
-            ? EtcdLoad.factory(lab, directory, chosenSeed)
-            : (tally, availability) ->
-                new HttpLoad(lab, directory, chosenSeed, tally, availability);
+        options.seed(),
+        options.duration.toSeconds(),
+        options.clients(),
+        FaultKind.labels(options.wanted()),
+        directory);
+    Lab lab = new Lab(directory, options.nodes, options.wanted());
     Thread interrupted = new Thread(() -> abandon(lab, directory));
     Runtime.getRuntime().addShutdownHook(interrupted);
     boolean fine = false;
+    PrintWriter out = spec.commandLine().getOut();
     try {
-      lab.prepare(tls, duration, isEtcd() ? EtcdLoad.DISK_BYTES : 0, chosenSeed);
-      TortureReport report =
-          new TortureRun(lab, load, wanted, chosenSeed, duration, clients, rate, this::say).play();
-      report.requireRate(least);
-      fine = report.problems().isEmpty();
-      report.print(out());
-      out().flush();
-      if (jsonFile != null) {
-        Files.write(
-            jsonFile,
-            new ObjectMapper()
-                .enable(SerializationFeature.INDENT_OUTPUT)
-                .writeValueAsBytes(report.toMap()));
-      }
-      return fine ? 0 : 1;
+      RunReport report = new TortureRun(options, lab, directory, this::say).play();
+      fine = report.ok();
+      return report.publish(
+          out::println, "OK: nothing was lost, and every node recovered by itself");
     } finally {
+      out.flush();
       // An interrupted run is cleaned up by its shutdown hook, which can no longer be removed.
       if (unhook(interrupted)) {
         end(lab, directory, fine);
       }
-    }
-  }
-
-  private boolean isEtcd() {
-    return api.equals("etcd");
-  }
-
-  private void checkOptions() {
-    if (clients < 1 || rate < 1) {
-      throw new ParameterException(spec.commandLine(), "--clients and --rate must be at least 1");
-    }
-    if (nodes != 3 && nodes != 5) {
-      throw new ParameterException(spec.commandLine(), "--nodes must be 3 or 5");
-    }
-    if (!isEtcd() && !api.equals("http")) {
-      throw new ParameterException(spec.commandLine(), "--interface must be http or etcd");
-    }
-    if (isEtcd() && getClass().getResource("/io/grpc/Channel.class") == null) {
-      throw new CommandFailedException(
-          "--interface etcd needs the gRPC client, which release packages don't include; build from source");
-    }
-    if (tls && Shell.find("openssl").isEmpty()) {
-      throw new CommandFailedException(
-          "--tls needs openssl, which is not installed (Debian: apt install openssl)");
     }
   }
 
@@ -219,8 +106,8 @@ public final class TortureCommand implements AddedCommand {
       lab.rescue(directory.resolve("disks"));
     }
     lab.close();
-    if (fine && chosenDirectory == null) {
-      delete(directory);
+    if (fine && options.directory == null) {
+      DurableFiles.deleteTree(directory);
     } else {
       say("kept: %s", directory);
     }
@@ -233,40 +120,6 @@ public final class TortureCommand implements AddedCommand {
     } catch (CommandFailedException e) {
       say("interrupted; cleanup was incomplete: %s", e.getMessage());
     }
-  }
-
-  private Set<FaultKind> wanted() {
-    if (faults == null) {
-      return EnumSet.complementOf(EnumSet.of(FaultKind.TURNOVER, FaultKind.TURNOVER_KILL));
-    }
-    try {
-      return FaultKind.parse(faults);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--faults: " + e.getMessage(), e);
-    }
-  }
-
-  private Path directory() throws IOException {
-    if (chosenDirectory == null) {
-      return Files.createTempDirectory("synod-torture-");
-    }
-    if (Files.exists(chosenDirectory)) {
-      throw new ParameterException(
-          spec.commandLine(), "--dir: " + chosenDirectory + " already exists");
-    }
-    return Files.createDirectories(chosenDirectory.toAbsolutePath().normalize());
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
-  }
-
-  private PrintWriter out() {
-    return spec.commandLine().getOut();
   }
 
   private void say(String format, Object... arguments) {

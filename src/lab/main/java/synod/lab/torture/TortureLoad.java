@@ -3,7 +3,10 @@ package synod.lab.torture;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import synod.lab.machine.Lab;
+import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Availability;
+import synod.lab.workload.RunReport;
 import synod.lab.workload.Tally;
 
 /**
@@ -11,17 +14,24 @@ import synod.lab.workload.Tally;
  * order of their declaration.
  */
 interface TortureLoad {
-  /** Creates a load once the nodes are available. */
-  interface Factory {
-    TortureLoad create(Tally tally, Availability availability) throws IOException;
-  }
+  /**
+   * State shared by all clients of a run.
+   *
+   * @param working whether the clients should continue
+   */
+  record Shared(
+      Lab lab,
+      Tally tally,
+      Availability availability,
+      Acknowledged acknowledged,
+      BooleanSupplier working) {}
 
   /**
    * Returns the clients, each of which needs its own thread.
    *
-   * @param rate the target for all clients together, in operations per second
+   * @param intervalNanos the time between the starts of two operations of one client
    */
-  List<Runnable> clients(int count, int rate, BooleanSupplier working);
+  List<Runnable> clients(int count, long intervalNanos);
 
   /** Reads the final state at every node. Skipped if the cluster is not healthy at the end. */
   void readEverywhere();
@@ -30,5 +40,5 @@ interface TortureLoad {
   void finish() throws IOException, InterruptedException;
 
   /** Checks the history and the disks, after the nodes have stopped. */
-  void check(TortureReport report) throws IOException;
+  void check(RunReport report) throws IOException;
 }

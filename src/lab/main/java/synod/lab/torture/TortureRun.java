@@ -1,11 +1,13 @@
 package synod.lab.torture;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,7 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault;
@@ -23,24 +24,22 @@ import synod.lab.fault.Faults;
 import synod.lab.fault.Nemesis;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
+import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.RunReport;
 import synod.lab.workload.Tally;
 
 /** One run, from the first start of the nodes to the verdict. */
 final class TortureRun {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
-  private static final Duration REST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CLIENTS_TIMEOUT = Duration.ofSeconds(30);
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Lab lab;
-  private final TortureLoad.Factory loads;
-  private final Set<FaultKind> wanted;
-  private final long seed;
-  private final Duration duration;
-  private final int clients;
-  private final int rate;
+  private final TortureOptions options;
+  private final Path directory;
+  private final RunReport report;
+  private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
   private final Progress progress;
   private final Tally tally = new Tally();
   private final Availability availability = new Availability();
@@ -51,30 +50,19 @@ final class TortureRun {
     void say(String format, Object... arguments);
   }
 
-  TortureRun(
-      Lab lab,
-      TortureLoad.Factory loads,
-      Set<FaultKind> wanted,
-      long seed,
-      Duration duration,
-      int clients,
-      int rate,
-      Progress progress) {
+  TortureRun(TortureOptions options, Lab lab, Path directory, Progress progress) {
+    this.options = options;
     this.lab = lab;
-    this.loads = loads;
-    this.wanted = wanted;
-    this.seed = seed;
-    this.duration = duration;
-    this.clients = clients;
-    this.rate = rate;
+    this.directory = directory;
     this.progress = progress;
+    this.report = new RunReport(options);
   }
 
-  TortureReport play() throws IOException, InterruptedException {
-
-    Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
+  RunReport play() throws IOException, InterruptedException {
+    lab.prepare(
+        options.tls, options.duration, options.isEtcd() ? EtcdLoad.DISK_BYTES : 0, options.seed());
     missing.putAll(lab.machines().missing());
-    List<Fault> faults = Faults.of(lab, wanted, missing);
+    List<Fault> faults = Faults.of(lab, options.wanted(), missing);
     Map<String, Set<FaultKind>> without = new TreeMap<>();
     missing.forEach(
         (kind, why) ->
@@ -87,9 +75,14 @@ final class TortureRun {
       throw new CommandFailedException("this machine supports none of the selected faults");
     }
     lab.startAll(START_TIMEOUT, waiting -> progress.say("%s", waiting));
-    TortureReport report = new TortureReport(seed, wanted, missing);
-    TortureLoad load = loads.create(tally, availability);
-    torture(faults, load, report);
+    TortureLoad.Shared shared =
+        new TortureLoad.Shared(lab, tally, availability, new Acknowledged(), working::get);
+    TortureLoad load =
+        options.isEtcd()
+            ? EtcdLoad.start(shared, directory, options.seed())
+            : new HttpLoad(shared, directory, options.seed());
+    torture(faults, load);
+    settle(load);
     try {
       load.finish();
     } catch (CommandFailedException e) {
@@ -104,23 +97,22 @@ final class TortureRun {
     return report;
   }
 
-  private void torture(List<Fault> faults, TortureLoad load, TortureReport report)
-      throws InterruptedException {
+  private void torture(List<Fault> faults, TortureLoad load) throws InterruptedException {
     long start = System.nanoTime();
-    tally.start(start);
+
     Nemesis nemesis =
         new Nemesis(
             lab,
             faults,
-            seed,
+            options.seed(),
             availability,
             line -> progress.say("%6.1f s  %s", (System.nanoTime() - start) / 1e9, line));
     ExecutorService threads = Executors.newCachedThreadPool();
-    List<Future<?>> crowd = new ArrayList<>();
+    List<Future<?>> clients = new ArrayList<>();
     try {
-      load.clients(clients, rate, working::get)
-          .forEach(client -> crowd.add(threads.submit(client)));
-      nemesis.run(start + duration.toNanos());
+      load.clients(options.clients(), options.intervalNanos())
+          .forEach(client -> clients.add(threads.submit(client)));
+      nemesis.run(start + options.duration.toNanos());
       nemesis.stopRoleChaos();
     } catch (CommandFailedException e) {
       progress.say("%s", e.getMessage());
@@ -136,14 +128,12 @@ final class TortureRun {
       threads.shutdownNow();
     }
     long end = System.nanoTime();
-    crowd.forEach(client -> judge(client, report));
-    tally.stop(end);
-    report.operations(tally, end - start);
-    report.events(nemesis.events(), nemesis.roleStops(), availability, lastAsked);
-    settle(load, report);
+    clients.forEach(this::requireSuccess);
+    reportFaults(nemesis, lastAsked);
+    reportOperations((end - start) / 1e9);
   }
 
-  private static void judge(Future<?> client, TortureReport report) {
+  private void requireSuccess(Future<?> client) {
     try {
       if (client.isDone()) {
         client.get();
@@ -156,35 +146,64 @@ final class TortureRun {
     }
   }
 
+  /** Adds the faults to the report. Every type that was injected must have had an effect. */
+  private void reportFaults(Nemesis nemesis, long end) {
+    List<FaultSummary> faults = FaultSummary.of(nemesis.events(), availability, end);
+    report.line("");
+    report.line(FaultSummary.table(faults));
+    report.field("faults", faults);
+    faults.stream()
+        .filter(line -> line.effective() == 0)
+        .forEach(line -> report.problem("\"" + line.fault() + "\" never had an effect"));
+    report.field("roleStops", nemesis.roleStops());
+    if (options.wanted().contains(FaultKind.ROLES)) {
+      report.line("roles: chaos stopped " + nemesis.roleStops());
+      if (nemesis.roleStops() == 0) {
+        report.problem("chaos stopped no role");
+      }
+    }
+    Map<String, String> leftOut = new TreeMap<>();
+    missing.forEach((kind, why) -> leftOut.put(kind.label(), why));
+    leftOut.forEach((kind, why) -> report.line(kind + ": left out, " + why));
+    report.field("leftOut", leftOut);
+  }
+
+  private void reportOperations(double seconds) {
+    double perSecond = tally.total() / Math.max(1, seconds);
+    report.operations(tally, perSecond);
+    report.line("%.0f operations per second over %.0f s", perSecond, seconds);
+    report.field("seconds", seconds);
+    if (perSecond < options.leastRate) {
+      report.problem(
+          String.format(
+              Locale.ROOT,
+              "only %.0f operations per second, less than %d",
+              perSecond,
+              options.leastRate));
+    }
+  }
+
   /**
    * Waits until all replicas have applied the same slots, reads all keys at every node, and waits
    * again.
    */
-  private void settle(TortureLoad load, TortureReport report) {
-    if (lab.nodes().stream().allMatch(LocalNode::isAlive) && awaitRest(report)) {
-      try {
-        load.readEverywhere();
-      } catch (CommandFailedException e) {
-        report.problem(e.getMessage());
-      }
-      awaitRest(report);
+  private void settle(TortureLoad load) {
+    Runnable awaitRest =
+        () -> NodeStatuses.await(lab.nodes(), lab.http(), statuses -> statuses.atRest(lab.size()));
+    if (lab.nodes().stream().allMatch(LocalNode::isAlive) && attempt(awaitRest)) {
+      attempt(load::readEverywhere);
+      attempt(awaitRest);
     }
   }
 
-  private boolean awaitRest(TortureReport report) {
-    long deadline = System.nanoTime() + REST_TIMEOUT.toNanos();
-    NodeStatuses statuses = NodeStatuses.read(lab.nodes(), lab.http());
-    while (!statuses.atRest(lab.size())) {
-      if (System.nanoTime() - deadline > 0) {
-        report.problem(
-            "the cluster didn't become healthy within %d s; down: %s, answering: %s"
-                .formatted(
-                    REST_TIMEOUT.toSeconds(), statuses.down().keySet(), statuses.nodes().keySet()));
-        return false;
-      }
-      LockSupport.parkNanos(LOOK_NANOS);
-      statuses = NodeStatuses.read(lab.nodes(), lab.http());
+  /** Runs a step, and returns whether it succeeded. A failure is reported as a problem. */
+  private boolean attempt(Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (CommandFailedException e) {
+      report.problem(e.getMessage());
+      return false;
     }
-    return true;
   }
 }

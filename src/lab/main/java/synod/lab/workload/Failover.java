@@ -1,7 +1,8 @@
 package synod.lab.workload;
 
 import java.io.IOException;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 
 /**
@@ -23,6 +26,7 @@ public final class Failover {
   private static final int UNAVAILABLE = 503;
   private static final int OUTCOME_UNKNOWN = 504;
 
+  private final Http http;
   private final Timeouts timeouts;
   private final Random random;
 
@@ -35,15 +39,22 @@ public final class Failover {
   /**
    * A client's timeouts.
    *
-   * @param attempt the timeout of one request
+   * @param attempt the node's timeout for one request
+   * @param margin extra time to wait for a response, so that the node's own timeout comes first
    * @param whole the timeout of an operation with all its retries
    * @param silence how long an unresponsive node is avoided
    */
-  public record Timeouts(Duration attempt, Duration whole, Duration silence) {}
+  public record Timeouts(Duration attempt, Duration margin, Duration whole, Duration silence) {
+    /** Starts a GET request for one attempt. The path may have a query. */
+    public HttpRequest.Builder request(HttpNode node, String path) {
+      return Http.request(Http.withTimeout(node.url() + path, attempt))
+          .timeout(attempt.plus(margin));
+    }
+  }
 
   /** One request to one node. */
-  public interface Attempt {
-    HttpResponse<byte[]> at(HttpNode node) throws IOException;
+  interface Attempt {
+    HttpAnswer at(HttpNode node) throws IOException;
   }
 
   /**
@@ -52,12 +63,23 @@ public final class Failover {
    * @param node the last node contacted
    * @param response null if no definite response arrived in time
    * @param sentNanos the start time of the last attempt
+   * @param answeredNanos the end time of the last attempt
    * @param lost whether an earlier attempt may still take effect
    */
   public record Answer(
-      HttpNode node, HttpResponse<byte[]> response, long sentNanos, boolean lost) {}
+      HttpNode node, HttpAnswer response, long sentNanos, long answeredNanos, boolean lost) {
+    public boolean isDefinite() {
+      return response != null;
+    }
 
-  public Failover(Timeouts timeouts, Random random) {
+    /** The HTTP status; 0 if no definite response arrived in time. */
+    public int status() {
+      return response == null ? 0 : response.status();
+    }
+  }
+
+  public Failover(Http http, Timeouts timeouts, Random random) {
+    this.http = http;
     this.timeouts = timeouts;
     this.random = random;
   }
@@ -71,11 +93,13 @@ public final class Failover {
     return choice.get(random.nextInt(choice.size()));
   }
 
-  /**
-   * @param at the nodes to choose from
-   */
-  public Answer ask(List<? extends HttpNode> at, Attempt attempt) {
-    return ask(choose(at), at, attempt);
+  /** Sends a request with a text body, which may be empty, to one of these nodes. */
+  public Answer send(List<? extends HttpNode> at, String method, String path, String body) {
+    return ask(
+        choose(at),
+        at,
+        node ->
+            http.ask(timeouts.request(node, path).method(method, BodyPublishers.ofString(body))));
   }
 
   /**
@@ -90,18 +114,18 @@ public final class Failover {
     while (true) {
       long sent = System.nanoTime();
       try {
-        HttpResponse<byte[]> response = attempt.at(node);
-        if (response.statusCode() != UNAVAILABLE && response.statusCode() != OUTCOME_UNKNOWN) {
-          return new Answer(node, response, sent, lost);
+        HttpAnswer response = attempt.at(node);
+        if (response.status() != UNAVAILABLE && response.status() != OUTCOME_UNKNOWN) {
+          return new Answer(node, response, sent, System.nanoTime(), lost);
         }
-        lost |= response.statusCode() == OUTCOME_UNKNOWN;
+        lost |= response.status() == OUTCOME_UNKNOWN;
       } catch (IOException e) {
         // The node is down, or its answer was lost: try the next one.
         lost = true;
         silentUntil.put(node, System.nanoTime() + timeouts.silence().toNanos());
       }
       if (System.nanoTime() - start >= timeouts.whole().toNanos()) {
-        return new Answer(node, null, sent, lost);
+        return new Answer(node, null, sent, System.nanoTime(), lost);
       }
       LockSupport.parkNanos(pause);
       pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);

@@ -1,16 +1,19 @@
 package synod.lab.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Locale;
-import java.util.stream.Stream;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
+import synod.cli.io.JsonOutput;
 import synod.model.KeyChange;
 
 /**
@@ -21,7 +24,7 @@ import synod.model.KeyChange;
  *     compacted
  */
 public record HistoryAudit(String node, int checked, int missing) {
-  private static final ObjectMapper JSON = new ObjectMapper();
+
   private static final String DATA = "data: ";
 
   /**
@@ -32,10 +35,10 @@ public record HistoryAudit(String node, int checked, int missing) {
    * @throws IOException if the node doesn't answer, or its response is truncated
    */
   public static HistoryAudit of(
-      HttpNode node, NodeHttp http, String prefix, Acknowledged acknowledged, Duration timeout)
+      HttpNode node, Http http, String prefix, Acknowledged acknowledged, Duration timeout)
       throws IOException {
     Acknowledged.Missing missing = acknowledged.missing();
-    missing.forget(http.status(node).at("/history/compacted").asLong());
+    missing.forget(NodeStatuses.status(node, http).at("/history/compacted").asLong());
     int checked = missing.size();
     long last = missing.last();
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -44,13 +47,14 @@ public record HistoryAudit(String node, int checked, int missing) {
             + missing.first()
             + "&prefix="
             + URLEncoder.encode(prefix, StandardCharsets.UTF_8);
-    try (Stream<String> stream = http.lines(node, path)) {
-      Iterator<String> lines = stream.iterator();
+    InputStream stream = http.open(Http.request(node.url() + path)).body();
+    try (var reader = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+      Iterator<String> lines = reader.lines().iterator();
       // The stream never ends, but it delivers a line every few seconds even when idle.
       while (missing.size() > 0 && System.nanoTime() < deadline && lines.hasNext()) {
         String line = lines.next();
         if (line.startsWith(DATA)) {
-          JsonNode event = JSON.readTree(line.substring(DATA.length()));
+          JsonNode event = JsonOutput.parse(line.substring(DATA.length()));
           if (event.has("key64")) {
             missing.found(change(event));
           } else if (event.path("revision").asLong() >= last) {

@@ -2,6 +2,7 @@ package synod.lab.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,19 +11,50 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.paxos.Quorums;
 
 /** Status of all nodes at one moment; a node that doesn't answer is omitted. */
 public record NodeStatuses(Map<String, JsonNode> nodes) {
-  public static NodeStatuses read(List<? extends HttpNode> nodes, NodeHttp http) {
+  /** Time limit for a cluster to become healthy after the last fault. */
+  public static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Requests the status of one node. */
+  public static JsonNode status(HttpNode node, Http http) throws IOException {
+    return http.get(node.url() + "/v1/status").requireOk().json();
+  }
+
+  /**
+   * Polls the nodes until their status is healthy, and returns that status.
+   *
+   * @throws CommandFailedException after {@link #HEALTH_TIMEOUT}
+   */
+  public static NodeStatuses await(
+      List<? extends HttpNode> nodes, Http http, Predicate<NodeStatuses> healthy) {
+    AtomicReference<NodeStatuses> last = new AtomicReference<>();
+    if (!Poll.until(
+        HEALTH_TIMEOUT, () -> healthy.test(last.updateAndGet(old -> read(nodes, http))))) {
+      throw new CommandFailedException(
+          "the cluster didn't become healthy within %d s; down: %s, answering: %s"
+              .formatted(
+                  HEALTH_TIMEOUT.toSeconds(),
+                  last.get().down().keySet(),
+                  last.get().nodes().keySet()));
+    }
+    return last.get();
+  }
+
+  public static NodeStatuses read(List<? extends HttpNode> nodes, Http http) {
     Map<String, JsonNode> seen = new LinkedHashMap<>();
     for (HttpNode node : nodes) {
       try {
-        seen.put(node.name(), http.status(node));
+        seen.put(node.name(), status(node, http));
       } catch (IOException e) {
-        seen.remove(node.name()); // counts as not answering
+        // The node counts as not answering.
       }
     }
     return new NodeStatuses(seen);
@@ -52,21 +84,21 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    * restarts.
    */
   public Map<String, Long> down() {
-    Map<String, Long> down = new TreeMap<>();
+    return ofRoles("backInMillis", role -> !role.path("state").asText().equals("up"));
+  }
+
+  /** A numeric field of the selected roles, by names such as {@code n3 acceptor}. */
+  private Map<String, Long> ofRoles(String field, Predicate<JsonNode> selected) {
+    Map<String, Long> values = new TreeMap<>();
     nodes.forEach(
-        (name, status) ->
-            status
-                .path("roles")
-                .properties()
-                .forEach(
-                    role -> {
-                      if (!"up".equals(role.getValue().path("state").asText())) {
-                        down.put(
-                            name + " " + role.getKey(),
-                            role.getValue().path("backInMillis").asLong());
-                      }
-                    }));
-    return down;
+        (name, status) -> {
+          for (Map.Entry<String, JsonNode> role : status.path("roles").properties()) {
+            if (selected.test(role.getValue())) {
+              values.put(name + " " + role.getKey(), role.getValue().path(field).asLong());
+            }
+          }
+        });
+    return values;
   }
 
   /** Whether this node answers and has a role of this name, up or not. */
@@ -110,17 +142,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
 
   /** How often chaos stopped each role, by names such as {@code n3 acceptor}. */
   public Map<String, Long> stops() {
-    Map<String, Long> stops = new TreeMap<>();
-    nodes.forEach(
-        (name, status) ->
-            status
-                .path("roles")
-                .properties()
-                .forEach(
-                    role ->
-                        stops.put(
-                            name + " " + role.getKey(), role.getValue().path("stops").asLong())));
-    return stops;
+    return ofRoles("stops", role -> true);
   }
 
   /** The latest slot that the leader knows to be chosen. */

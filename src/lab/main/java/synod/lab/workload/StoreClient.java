@@ -1,10 +1,8 @@
 package synod.lab.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +11,8 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -22,7 +22,7 @@ import synod.lab.history.Seen;
 import synod.lab.workload.Failover.Timeouts;
 
 /**
- * One client: sends operations to random nodes, records them with their outcomes, and retries at
+ * One client: sends operations to random nodes, records and counts their outcomes, and retries at
  * another node after a timeout. A retried write carries the same session and sequence number, so it
  * takes effect at most once. Runs one operation at a time and is not thread-safe.
  */
@@ -30,12 +30,12 @@ public final class StoreClient {
   private static final Duration SESSION_TTL = Duration.ofMinutes(10);
   private static final String GAVE_UP = "no answer in time";
 
-  private final ObjectMapper json = new ObjectMapper();
   private final String name;
-  private final NodeHttp http;
+  private final Http http;
   private final Recorder recorder;
   private final Acknowledged acknowledged;
-  private final Timeouts timeouts;
+  private final Tally tally;
+  private final StoreRequests requests;
   private final Failover failover;
 
   private String session;
@@ -56,30 +56,29 @@ public final class StoreClient {
    * @param slot the write's slot in the log; empty if unknown
    */
   public record Done(
+      Tally.Kind kind,
       Response outcome,
       boolean succeeded,
       String node,
       String slot,
       long startNanos,
-      long endNanos) {
-    public long micros() {
-      return (endNanos - startNanos) / 1_000;
-    }
-  }
+      long endNanos) {}
 
   public StoreClient(
       String name,
-      NodeHttp http,
+      Http http,
       Recorder recorder,
       Acknowledged acknowledged,
+      Tally tally,
       Timeouts timeouts,
       Random random) {
     this.name = name;
     this.http = http;
     this.recorder = recorder;
     this.acknowledged = acknowledged;
-    this.timeouts = timeouts;
-    this.failover = new Failover(timeouts, random);
+    this.tally = tally;
+    this.requests = new StoreRequests(timeouts);
+    this.failover = new Failover(http, timeouts, random);
   }
 
   /**
@@ -88,10 +87,12 @@ public final class StoreClient {
    * @param at the nodes to choose from
    */
   public Done write(Invocation write, List<? extends HttpNode> at) {
+    Tally.Kind kind = write instanceof Invocation.Put ? Tally.Kind.PUT : Tally.Kind.DELETE;
     return inSession(
+        kind,
         List.of(write),
         at,
-        (node, stamp) -> http.write(node, write, stamp, timeouts.attempt()),
+        node -> requests.write(node, write),
         answer -> List.of(ofWrite(answer)));
   }
 
@@ -104,41 +105,44 @@ public final class StoreClient {
    */
   public Done transact(List<Invocation> operations, List<? extends HttpNode> at) {
     return inSession(
+        Tally.Kind.TRANSACTION,
         operations,
         at,
-        (node, stamp) -> http.transact(node, operations, stamp, timeouts.attempt()),
+        node -> requests.transaction(node, operations),
         answer -> ofTransaction(operations, answer));
   }
 
-  private interface StampedAttempt {
-    HttpResponse<byte[]> at(HttpNode node, NodeHttp.Stamp stamp) throws IOException;
-  }
-
+  /** Sends every attempt with the same session and sequence number. */
   private Done inSession(
+      Tally.Kind kind,
       List<Invocation> operations,
       List<? extends HttpNode> at,
-      StampedAttempt attempt,
-      Function<HttpResponse<byte[]>, List<Response>> reading) {
-    NodeHttp.Stamp[] stamp = {null};
-    Done done =
-        perform(
-            operations,
-            at,
-            node -> {
-              if (session == null) {
-                session = http.openSession(node, SESSION_TTL, timeouts.attempt());
-                sequence = 0;
-              }
-              if (stamp[0] == null) {
-                stamp[0] = new NodeHttp.Stamp(session, ++sequence);
-              }
-              return attempt.at(node, stamp[0]);
-            },
-            reading,
-            () ->
-                stamp[0] == null
-                    ? new Response.Refused("no session could be opened in time")
-                    : new Response.Unknown(GAVE_UP));
+      Function<HttpNode, HttpRequest.Builder> request,
+      Function<HttpAnswer, List<Response>> reading) {
+    sequence = session == null ? 1 : sequence + 1;
+    Failover.Attempt attempt =
+        node -> {
+          if (session == null) {
+            session =
+                http.ask(requests.openSession(node, SESSION_TTL))
+                    .requireOk()
+                    .json()
+                    .path("session")
+                    .asText();
+          }
+          return http.ask(
+              request
+                  .apply(node)
+                  .header("Synod-Session", session)
+                  .header("Synod-Sequence", Long.toString(sequence))
+                  .header("Synod-Acknowledged", Long.toString(sequence - 1)));
+        };
+    Supplier<Response> otherwise =
+        () ->
+            session == null
+                ? new Response.Refused("no session could be opened in time")
+                : new Response.Unknown(GAVE_UP);
+    Done done = perform(kind, operations, at, attempt, reading, otherwise);
     if (done.outcome() instanceof Response.Unknown) {
       incarnation++;
       session = null; // the outcome of its last sequence number is unknown
@@ -153,9 +157,10 @@ public final class StoreClient {
    */
   public Done read(Invocation read, List<? extends HttpNode> at) {
     return perform(
+        Tally.Kind.GET,
         List.of(read),
         at,
-        node -> http.read(node, read, timeouts.attempt()),
+        node -> http.ask(requests.read(node, read)),
         answer -> List.of(ofRead(answer)),
         () -> new Response.Refused(GAVE_UP));
   }
@@ -165,16 +170,17 @@ public final class StoreClient {
    * @param otherwise the outcome of every operation if there is no response
    */
   private Done perform(
+      Tally.Kind kind,
       List<Invocation> operations,
       List<? extends HttpNode> at,
       Failover.Attempt attempt,
-      Function<HttpResponse<byte[]>, List<Response>> reading,
+      Function<HttpAnswer, List<Response>> reading,
       Supplier<Response> otherwise) {
     long start = System.nanoTime();
     HttpNode first = failover.choose(at);
     List<Long> ids = invoke(operations, first);
     Failover.Answer answer = failover.ask(first, at, attempt);
-    HttpResponse<byte[]> response = answer.response();
+    HttpAnswer response = answer.response();
     List<Response> outcomes =
         response == null
             ? Collections.nCopies(operations.size(), otherwise.get())
@@ -185,13 +191,15 @@ public final class StoreClient {
         acknowledged.add(applied.revision(), operations.get(i));
       }
     }
-    return new Done(
-        outcomes.get(0),
-        response != null && !(outcomes.get(0) instanceof Response.Unknown),
-        answer.node().name(),
-        response == null ? "" : response.headers().firstValue("Synod-Slot").orElse(""),
-        start,
-        System.nanoTime());
+    boolean succeeded = response != null && !(outcomes.get(0) instanceof Response.Unknown);
+    long end = System.nanoTime();
+    if (succeeded) {
+      tally.succeeded(kind, start, end);
+    } else {
+      tally.failed(kind);
+    }
+    String slot = response == null ? "" : response.headers().firstValue("Synod-Slot").orElse("");
+    return new Done(kind, outcomes.get(0), succeeded, answer.node().name(), slot, start, end);
   }
 
   private List<Long> invoke(List<Invocation> operations, HttpNode node) {
@@ -206,12 +214,12 @@ public final class StoreClient {
     return ids;
   }
 
-  private Response ofWrite(HttpResponse<byte[]> answer) {
-    return switch (answer.statusCode()) {
+  private static Response ofWrite(HttpAnswer answer) {
+    return switch (answer.status()) {
       case 200, 201 -> new Response.Applied(header(answer, "Synod-Revision"));
       case 404 -> new Response.NotFound();
       case 412 -> {
-        JsonNode revision = json(answer).path("currentRevision");
+        JsonNode revision = answer.json().path("currentRevision");
         yield new Response.ConditionFailed(revision.isNull() ? 0 : revision.asLong());
       }
       case 410 -> new Response.Unknown("the session expired");
@@ -219,13 +227,13 @@ public final class StoreClient {
     };
   }
 
-  private List<Response> ofTransaction(List<Invocation> operations, HttpResponse<byte[]> answer) {
-    if (answer.statusCode() == 410) {
+  private static List<Response> ofTransaction(List<Invocation> operations, HttpAnswer answer) {
+    if (answer.status() == 410) {
       return Collections.nCopies(operations.size(), new Response.Unknown("the session expired"));
-    } else if (answer.statusCode() != 200) {
+    } else if (answer.status() != 200) {
       throw unexpected(answer);
     }
-    JsonNode body = json(answer);
+    JsonNode body = answer.json();
     List<Response> outcomes = new ArrayList<>();
     for (Invocation operation : operations) {
       outcomes.add(
@@ -249,7 +257,7 @@ public final class StoreClient {
     }
     long modRevision = modRevision(result);
     if (modRevision == Response.UNREPORTED) {
-      return new Response.Unknown("the node couldn't read it any more");
+      return new Response.Unknown("the node could no longer read the key");
     }
     return new Response.Read(
         modRevision == 0 ? Seen.ABSENT : new Seen(value(result), modRevision), revision);
@@ -271,8 +279,8 @@ public final class StoreClient {
     }
   }
 
-  private static Response ofRead(HttpResponse<byte[]> answer) {
-    return switch (answer.statusCode()) {
+  private static Response ofRead(HttpAnswer answer) {
+    return switch (answer.status()) {
       case 200 -> {
         String tag = answer.headers().firstValue("ETag").orElseThrow();
         yield new Response.Read(
@@ -284,24 +292,12 @@ public final class StoreClient {
     };
   }
 
-  private JsonNode json(HttpResponse<byte[]> answer) {
-    try {
-      return json.readTree(answer.body());
-    } catch (IOException e) {
-      throw unexpected(answer);
-    }
-  }
-
-  private static long header(HttpResponse<byte[]> answer, String name) {
+  private static long header(HttpAnswer answer, String name) {
     return answer.headers().firstValueAsLong(name).orElseThrow();
   }
 
-  private static CommandFailedException unexpected(HttpResponse<byte[]> answer) {
+  private static CommandFailedException unexpected(HttpAnswer answer) {
     return new CommandFailedException(
-        answer.uri()
-            + " answered "
-            + answer.statusCode()
-            + ": "
-            + new String(answer.body(), StandardCharsets.UTF_8));
+        answer.uri() + " answered " + answer.status() + ": " + answer.text());
   }
 }

@@ -20,10 +20,6 @@ public final class Tally {
   public record Line(
       Kind kind, long count, long succeeded, long failed, long p50Micros, long p99Micros) {}
 
-  /** A sample operation for display. */
-  public record Sample(
-      String client, Kind kind, String key, String node, String result, String slot, long micros) {}
-
   private static final class Counts {
     private long succeeded;
     private long failed;
@@ -31,7 +27,6 @@ public final class Tally {
   }
 
   private final Map<Kind, Counts> counts = new EnumMap<>(Kind.class);
-  private long startedAt;
   private long lastSuccessAt;
   private long longestGapNanos;
 
@@ -39,7 +34,6 @@ public final class Tally {
   private long withoutQuorumNanos;
 
   private long longestGapWithQuorumNanos;
-  private Sample sample;
 
   public Tally() {
     for (Kind kind : Kind.values()) {
@@ -48,18 +42,18 @@ public final class Tally {
   }
 
   public synchronized void start(long nanos) {
-    startedAt = nanos;
+
     lastSuccessAt = nanos;
   }
 
-  public synchronized void succeeded(Sample done, long nanos) {
-    Counts of = counts.get(done.kind());
+  /** Counts a successful operation, with times from {@link System#nanoTime()}. */
+  public synchronized void succeeded(Kind kind, long startNanos, long endNanos) {
+    Counts of = counts.get(kind);
     of.succeeded++;
-    of.micros.recordValue(Math.max(1, done.micros()));
-    endGap(nanos);
-    lastSuccessAt = nanos;
+    of.micros.recordValue(Math.max(1, (endNanos - startNanos) / 1_000));
+    endGap(endNanos);
+    lastSuccessAt = endNanos;
     withoutQuorumNanos = 0;
-    sample = done;
   }
 
   private void endGap(long nanos) {
@@ -93,10 +87,6 @@ public final class Tally {
     return counts.values().stream().mapToLong(of -> of.succeeded).sum();
   }
 
-  public synchronized double perSecond(long nanos) {
-    return total() * 1e9 / Math.max(1, nanos - startedAt);
-  }
-
   public synchronized long longestGapMillis() {
     return longestGapNanos / 1_000_000;
   }
@@ -104,13 +94,6 @@ public final class Tally {
   /** The longest gap, excluding time without a quorum. */
   public synchronized long longestGapWithQuorumMillis() {
     return longestGapWithQuorumNanos / 1_000_000;
-  }
-
-  /** The last successful operation, returned once; null if there is no new one. */
-  public synchronized Sample takeSample() {
-    Sample taken = sample;
-    sample = null;
-    return taken;
   }
 
   public synchronized Line line(Kind kind) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
-import synod.lab.workload.NodeHttp;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
@@ -49,7 +49,7 @@ class DemoChaosTest {
             true,
             NAMES.stream().map(name -> new Node(name, url)).toList(),
             FIVE,
-            new NodeHttp(Duration.ofSeconds(5)),
+            new Http(Duration.ofSeconds(5)),
             1);
     chaos.start(0, 10 * SECOND);
   }

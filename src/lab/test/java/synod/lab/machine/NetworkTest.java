@@ -30,7 +30,7 @@ class NetworkTest {
       network = Network.create(name, List.of("n1", "n2"));
     } catch (CommandFailedException e) {
       // If the network could be created, it must work.
-      assertThat(e).hasMessageNotContaining("isn't reached");
+      assertThat(e).hasMessageNotContaining("is not reachable");
       abort("no network namespaces here: " + e.getMessage());
     }
   }

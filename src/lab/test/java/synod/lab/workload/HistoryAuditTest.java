@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -59,7 +60,7 @@ class HistoryAuditTest {
 
       HistoryAudit audit =
           HistoryAudit.of(
-              node, new NodeHttp(Duration.ofSeconds(5)), "", acknowledged, Duration.ofSeconds(5));
+              node, new Http(Duration.ofSeconds(5)), "", acknowledged, Duration.ofSeconds(5));
 
       assertThat(audit).isEqualTo(new HistoryAudit("n1", 4, 2));
     } finally {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.io.Http;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
@@ -62,10 +63,15 @@ class StoreClientTest {
     client =
         new StoreClient(
             "c1",
-            new NodeHttp(Duration.ofSeconds(5)),
+            new Http(Duration.ofSeconds(5)),
             Recorder.of(history),
             acknowledged,
-            new Failover.Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO),
+            new Tally(),
+            new Failover.Timeouts(
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(20),
+                Duration.ZERO),
             new Random(1));
   }
 

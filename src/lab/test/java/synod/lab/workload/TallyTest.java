@@ -10,8 +10,7 @@ class TallyTest {
   private final Tally tally = new Tally();
 
   private void succeedAt(long millis) {
-    Tally.Sample done = new Tally.Sample("c1", Tally.Kind.GET, "k", "n1", "v", "1", 5);
-    tally.succeeded(done, millis * MILLI);
+    tally.succeeded(Tally.Kind.GET, 0, millis * MILLI);
   }
 
   @Test

@@ -1,0 +1,93 @@
+package synod.lab.workload;
+
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import synod.cli.io.HttpNode;
+import synod.cli.io.JsonOutput;
+import synod.lab.history.Invocation;
+import synod.lab.history.Invocation.Condition;
+
+/** Translates the operations of a history into requests to Synod's HTTP API. */
+record StoreRequests(Failover.Timeouts timeouts) {
+  /** A put or a delete, with its condition. */
+  HttpRequest.Builder write(HttpNode node, Invocation write) {
+    HttpRequest.Builder request = timeouts.request(node, path(write));
+    Condition condition = write.condition();
+    if (condition instanceof Condition.Absent) {
+      request.header("If-None-Match", "*");
+    } else if (condition instanceof Condition.Present) {
+      request.header("If-Match", "*");
+    } else if (condition instanceof Condition.ModRevision expected) {
+      request.header("If-Match", "\"" + expected.revision() + "\"");
+    }
+    return write instanceof Invocation.Put put
+        ? request.PUT(BodyPublishers.ofByteArray(put.value().toArray()))
+        : request.DELETE();
+  }
+
+  /** A linearizable or stale read. */
+  HttpRequest.Builder read(HttpNode node, Invocation read) {
+    String query =
+        read instanceof Invocation.StaleGet stale
+            ? "?consistency=stale&min-revision=" + stale.minRevision()
+            : "";
+    return timeouts.request(node, path(read) + query);
+  }
+
+  private static String path(Invocation operation) {
+    String key = new String(operation.key().toArray(), StandardCharsets.UTF_8);
+    return "/v1/kv/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * A transaction of puts and deletes, or of reads. If the first operation's condition doesn't
+   * hold, the transaction reads that key instead.
+   */
+  HttpRequest.Builder transaction(HttpNode node, List<Invocation> operations) {
+    Invocation first = operations.get(0);
+    Map<String, Object> body =
+        Map.of(
+            "if",
+            comparisons(first),
+            "then",
+            operations.stream().map(StoreRequests::step).toList(),
+            "else",
+            List.of(step(new Invocation.Get(first.key()))));
+    return timeouts
+        .request(node, "/v1/txn")
+        .header("Content-Type", "application/json")
+        .POST(BodyPublishers.ofString(JsonOutput.tree(body).toString()));
+  }
+
+  private static List<Map<String, Object>> comparisons(Invocation operation) {
+    byte[] key = operation.key().toArray();
+    Condition condition = operation.condition();
+    if (condition instanceof Condition.None) {
+      return List.of();
+    } else if (condition instanceof Condition.Present) {
+      return List.of(Map.of("key64", key, "is", "!=", "modRevision", 0));
+    }
+    long expected = condition instanceof Condition.ModRevision exactly ? exactly.revision() : 0;
+    return List.of(Map.of("key64", key, "modRevision", expected));
+  }
+
+  private static Map<String, Object> step(Invocation operation) {
+    byte[] key = operation.key().toArray();
+    if (operation instanceof Invocation.Put put) {
+      return Map.of("op", "put", "key64", key, "value64", put.value().toArray());
+    }
+    return Map.of("op", operation instanceof Invocation.Delete ? "delete" : "get", "key64", key);
+  }
+
+  /** Opens a session that expires after this idle time. */
+  HttpRequest.Builder openSession(HttpNode node, Duration ttl) {
+    return timeouts
+        .request(node, "/v1/sessions?ttl=" + ttl.toMillis() + "ms")
+        .POST(BodyPublishers.noBody());
+  }
+}
