@@ -16,15 +16,15 @@ import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 
 /**
- * The state of a role as bytes: two roles with the same bytes behave alike for ever. Every field of
- * every object of Synod's is in it, found by reflection, except those named here with the reason;
- * an object of a type that it doesn't know is refused, so that a new field can't be overlooked.
+ * Encodes the state of a role as bytes, such that two roles with the same bytes always behave
+ * alike. Reflection finds every field of every Synod object, except the fields listed here with a
+ * reason. Objects of unknown types are rejected, so that a new field can't be overlooked.
  */
 public final class Encoder {
-  /** Fields that can't make a difference in a world where the clock stands still. */
+  /** Fields that cannot affect behavior in a world whose clock never advances. */
   static final Set<String> LEFT_OUT =
       Set.of(
-          // The same in every state of a world, or encoded beside (the log).
+          // These are constant within a world, or encoded separately (the log).
           "Acceptor.node",
           "Acceptor.hasLearner",
           "Acceptor.settings",
@@ -47,13 +47,13 @@ public final class Encoder {
           "Campaign.context",
           "Leadership.context",
           "Handover.context",
-          // Learners are not in these worlds.
+          // These worlds have no learners.
           "Leadership.notices",
           // Bytes waiting for the disk: a small world stays far below the bound.
           "Acceptor.pendingBytes",
-          // Nobody asks whether a leader is missed.
+          // These worlds have no pre-campaigns.
           "Acceptor.questions",
-          // Times. Nothing is ever due but what the explorer lets happen.
+          // Times. No timer fires unless the explorer triggers it.
           "Acceptor.leaderHeardAt",
           "ProposerContext.timeouts",
           "Following.deadline",
@@ -66,24 +66,28 @@ public final class Encoder {
           "InFlight.interval",
           "InFlight.repeatAt",
           "ReadRounds.repeatAt",
-          // Numbers of writes only name them; those under way are encoded relative to the first.
+          // Write ids are arbitrary, so writes in flight are encoded relative to the first one.
           "Acceptor.lastWrite",
           "ProposerContext.lastWrite",
           "Campaign.write",
-          // Numbers of heartbeats, whose answers are not in this world, and whom to hand over to.
+          // Heartbeat numbers, whose responses these worlds omit, and the target of a handover.
           "ProposerContext.nonce",
           "Leadership.contacts",
           "Handover.contacts",
-          // Compared with heartbeats only; a leader's own ballot is in its phase 2 as well.
+          // Used only to compare heartbeats. A leader's own ballot is also part of its phase 2
+          // state.
           "ProposerContext.leader");
 
-  /** Fields that hold the number of a write. */
+  /** Fields that hold a write id. */
   static final Set<String> WRITES = Set.of("PendingWrite.id", "Persist.id");
 
-  /** A higher round that was heard of counts at the next campaign only, and if it is higher. */
+  /**
+   * The highest round seen matters only at the next campaign, and only if it exceeds the proposer's
+   * own round.
+   */
   static final String HEARD_OF = "ProposerContext.highestSeen";
 
-  /** Of the members only the epoch: the others follow from it. */
+  /** Configuration fields, of which only the epoch is encoded because it determines the rest. */
   static final Set<String> EPOCHS =
       Set.of("Acceptor.configuration", "ProposerContext.configuration");
 
@@ -102,13 +106,13 @@ public final class Encoder {
   }
 
   /**
-   * @param firstWrite the number of the first write under way, 0 if there is none
+   * @param firstWrite the id of the first write in flight, or 0 if there is none
    */
   public static byte[] encode(long firstWrite, Object... parts) {
     return new Encoder(firstWrite).bytes(Arrays.asList(parts));
   }
 
-  /** All fields of a class, those left out as well. */
+  /** All fields of a class, including the fields that are not encoded. */
   static List<Field> fields(Class<?> type) {
     List<Field> found = new ArrayList<>();
     for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {

@@ -19,7 +19,7 @@ class EncoderTest {
   private record Holder(Object held) {}
 
   @Test
-  void whatIsLeftOutIsThere() throws ClassNotFoundException {
+  void everyExcludedFieldExists() throws ClassNotFoundException {
     List<String> fields = new ArrayList<>();
     for (String type :
         List.of(
@@ -47,7 +47,7 @@ class EncoderTest {
   }
 
   @Test
-  void aTypeThatIsNotKnownIsRefused() {
+  void anUnknownTypeIsRejected() {
     assertThatThrownBy(() -> Encoder.encode(0, new Holder(new AtomicLong())))
         .hasMessageContaining("AtomicLong");
   }
@@ -63,7 +63,7 @@ class EncoderTest {
   }
 
   @Test
-  void theOrderOfAListCountsAndThatOfASetOrMapDoesNot() {
+  void orderMattersInListsButNotInSetsOrMaps() {
     assertThat(encode(List.of(1, 2))).isNotEqualTo(encode(List.of(2, 1)));
     assertThat(encode(new LinkedHashSet<>(List.of(1, 2))))
         .isEqualTo(encode(new LinkedHashSet<>(List.of(2, 1))));

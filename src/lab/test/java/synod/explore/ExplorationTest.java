@@ -12,8 +12,8 @@ import synod.explore.world.World;
 import synod.explore.world.Worlds;
 
 /**
- * Every state of small worlds keeps every rule, and every known mistake shows in one of them.
- * scripts/explore does the same with larger worlds.
+ * Checks that every state of some small worlds satisfies every rule, and that every known mistake
+ * is detected in one of these worlds. scripts/explore does the same with larger worlds.
  */
 @Tag("slow")
 class ExplorationTest {

@@ -14,14 +14,15 @@ import synod.explore.world.World;
 import synod.explore.world.Worlds;
 
 /**
- * The command behind scripts/explore. Exit codes: 0 every world was explored to its end and no rule
- * is broken (with --mutants: every mistake was found), 1 not so, 2 wrong use.
+ * The implementation of scripts/explore. Exits with 0 if every world was fully explored and no rule
+ * is broken (with --mutants: if every mistake was found), with 1 otherwise, and with 2 for an
+ * invalid command line.
  */
 @Command(
     name = "explore",
     sortOptions = false,
     description = {
-      "Visits every state that small worlds of the production cores can come to, and checks every rule in each.",
+      "Visits every state that small worlds of the production cores can reach, and checks every rule in each state.",
       "Prints how many states there are, and the shortest way to break a rule if there is one."
     })
 final class Explore implements Callable<Integer> {
@@ -34,21 +35,21 @@ final class Explore implements Callable<Integer> {
       names = "--world",
       paramLabel = "NAME",
       split = ",",
-      description = "which worlds; default: all, the small ones first")
+      description = "the worlds to explore; default: all, smallest first")
   private List<String> names = List.of();
 
-  @Option(names = "--list", description = "tell which worlds there are")
+  @Option(names = "--list", description = "list the worlds")
   private boolean list;
 
   @Option(
       names = "--mutants",
-      description = "make each known mistake, and print the shortest ways to see it")
+      description = "inject each known bug, and print the shortest path that exposes it")
   private boolean mutants;
 
   @Option(
       names = "--states",
       paramLabel = "N",
-      description = "give up at so many states, 30 bytes each; default: ${DEFAULT-VALUE}")
+      description = "maximum number of states, 30 bytes each; default: ${DEFAULT-VALUE}")
   private int limit = 180_000_000;
 
   public static void main(String[] args) {
@@ -72,7 +73,7 @@ final class Explore implements Callable<Integer> {
       Worlds.ALL.forEach(world -> System.out.printf("%-26s %s%n", world.name(), world));
       return ExitCode.OK;
     }
-    boolean fine = mutants ? reportMutants() : tell(worlds());
+    boolean fine = mutants ? reportMutants() : reportWorlds(worlds());
     return fine ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
@@ -94,7 +95,7 @@ final class Explore implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  private boolean tell(List<World> worlds) {
+  private boolean reportWorlds(List<World> worlds) {
     boolean fine = true;
     System.out.printf(
         "%-26s %13s %15s %13s %5s %7s%n",

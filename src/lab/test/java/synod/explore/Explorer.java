@@ -10,8 +10,8 @@ import synod.explore.world.Successors;
 import synod.explore.world.World;
 
 /**
- * Visits every state of a world, nearest first, so that the first state that breaks a rule is one
- * of the nearest.
+ * Visits every state of a world breadth-first, so that the first violation found has a shortest
+ * path.
  */
 final class Explorer {
   private static final long REPORT_NANOS = 2_000_000_000L;
@@ -29,16 +29,17 @@ final class Explorer {
   private Move lastMove;
 
   /**
-   * What was found.
+   * The result of an exploration.
    *
-   * @param states those that differ only by the acceptors' names count as one
-   * @param named the states if they count as several
-   * @param transitions steps from all states, those that change nothing not counted
-   * @param depth steps to the farthest state
+   * @param states the number of states, where states that differ only in the acceptors' names count
+   *     as one
+   * @param named the number of states if such states are counted separately
+   * @param transitions the number of steps that change a state
+   * @param depth the number of steps to the farthest state
    * @param closed whether every state was visited
-   * @param counterexample the shortest way to break a rule, told to a person; empty if there is
-   *     none
-   * @param steps how many steps it has
+   * @param counterexample a readable description of the shortest path to a violation; empty if
+   *     there is none
+   * @param steps the length of the counterexample
    */
   record Exploration(
       World world,
@@ -59,9 +60,9 @@ final class Explorer {
   }
 
   /**
-   * @param alike whether states that differ only by the acceptors' names count as one
-   * @param limit ends when as many states are known
-   * @param progress takes a line every two seconds
+   * @param alike whether states that differ only in the acceptors' names count as one
+   * @param limit the number of states at which the exploration stops
+   * @param progress receives a line every two seconds
    */
   static Exploration explore(
       World world, Mutant mutant, boolean alike, int limit, Consumer<String> progress) {
@@ -142,7 +143,7 @@ final class Explorer {
     }
   }
 
-  /** How it came to the move that broke the rule. */
+  /** Describes the path to the move that broke the rule. */
   private List<String> story() {
     List<Integer> path = new ArrayList<>();
     for (int at = expanding; at >= 0; at = visited.parent(at)) {
@@ -152,20 +153,22 @@ final class Explorer {
     for (int i = 0; i + 1 < path.size(); i++) {
       step(path.get(i), path.get(i + 1), story);
     }
-    story.tell(lastMove);
+    story.describe(lastMove);
     return story.end(broken);
   }
 
   private void step(int from, int to, Story story) {
-    boolean[] told = {false};
+    boolean[] described = {false};
     successors.expand(
         state(from),
         new Successors.Sink() {
           @Override
           public void next(Packing state) {
-            if (!told[0] && state.high() == visited.high(to) && state.low() == visited.low(to)) {
-              told[0] = true;
-              story.tell(successors.move());
+            if (!described[0]
+                && state.high() == visited.high(to)
+                && state.low() == visited.low(to)) {
+              described[0] = true;
+              story.describe(successors.move());
               story.rename(state.order());
             }
           }

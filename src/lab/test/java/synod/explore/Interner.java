@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gives equal things the same number. */
+/** Assigns the same number to equal objects. */
 final class Interner<T> {
   private final String what;
   private final int limit;
@@ -13,7 +13,7 @@ final class Interner<T> {
   private final List<T> things = new ArrayList<>();
 
   /**
-   * @param limit no number reaches this one
+   * @param limit the exclusive upper bound of the numbers
    */
   Interner(String what, int limit) {
     this.what = what;

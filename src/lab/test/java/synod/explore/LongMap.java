@@ -1,18 +1,18 @@
 package synod.explore;
 
-/** A map from numbers to objects that makes no objects of its own. Nothing is ever removed. */
+/** A map with primitive long keys that allocates no entry objects. Entries cannot be removed. */
 public final class LongMap<V> {
   private long[] keys = new long[1 << 12];
   private Object[] values = new Object[1 << 12];
   private int size;
 
-  /** Null if there is none. */
-  @SuppressWarnings("unchecked") // only put writes there
+  /** Returns the key's value, or null if there is none. */
+  @SuppressWarnings("unchecked") // only put writes to the array
   public V get(long key) {
     return (V) values[place(key, keys, values)];
   }
 
-  /** The key must be new. */
+  /** Adds an entry whose key must not be present yet. */
   public void put(long key, V value) {
     if (2 * ++size > keys.length) {
       grow();

@@ -9,29 +9,29 @@ import synod.paxos.Message;
 import synod.paxos.ValueInspector;
 
 /**
- * A deliberate mistake, made between the cores and the rest of the world. Without one, everything
- * passes as it is. It remembers nothing: what a role will do follows from the role's state alone.
+ * A deliberate bug, injected between the cores and the rest of the world. The default methods
+ * change nothing. A mutant is stateless, so a role's behavior depends only on the role's state.
  */
 public interface Mutant {
-  /** No mistake. */
+  /** The mutant that injects no bug. */
   Mutant NONE = new Mutant() {};
 
-  /** What a role is about to do. */
+  /** Transforms the effects that a role is about to execute. */
   default List<Effect> effects(List<Effect> effects) {
     return effects;
   }
 
   /**
-   * A message has arrived.
+   * Delivers a message to a role.
    *
-   * @param at the ballot that the receiver is at
-   * @param core takes the sender's name and the message, as often as the mutant likes
+   * @param at the receiver's current ballot
+   * @param core receives the sender's name and the message; may be called any number of times
    */
   default void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
     core.accept(from, message);
   }
 
-  /** What proposers know about values. */
+  /** The inspector through which proposers examine values. */
   default ValueInspector values() {
     return World::endsEpoch;
   }
@@ -41,7 +41,7 @@ public interface Mutant {
     return round;
   }
 
-  /** Whether an acceptor's memory is only ever what is on its disk. */
+  /** Whether an acceptor reloads its state from disk instead of keeping it in memory. */
   default boolean rereadsDisk() {
     return false;
   }

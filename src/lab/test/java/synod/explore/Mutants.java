@@ -17,11 +17,11 @@ import synod.paxos.ValueInspector;
  * The classic mistakes that exploration must find.
  *
  * @param row the mistake's number in the table of docs/verification.md
- * @param world a small world in which it shows
- * @param steps the shortest way to break any rule
- * @param rule the rule that is broken then
- * @param stepsToHarm the shortest way to a second value at a slot; 0 if there is none in that
- *     world, for the cores' own invariants stop it before
+ * @param world a small world that exposes the mistake
+ * @param steps the length of the shortest path that breaks any rule
+ * @param rule the rule that this path breaks
+ * @param stepsToHarm the length of the shortest path to a second value at a slot; 0 if the cores'
+ *     own invariants prevent that in this world
  */
 record Mutants(
     int row, String name, World world, Mutant mutant, int steps, String rule, int stepsToHarm) {
@@ -72,14 +72,14 @@ record Mutants(
           new Mutants(
               8, "a part of a promise for the whole", PARTS, new PartForTheWhole(), 10, LEADS, 13),
           new Mutants(24, "a promise of an earlier ballot", DUEL, new MixesBallots(), 5, LEADS, 12),
-          new Mutants(30, "a proposal behind a change", MOVED, new NoEnd(), 13, ONE, 13));
+          new Mutants(30, "a proposal after a change", MOVED, new NoEnd(), 13, ONE, 13));
 
   @Override
   public String toString() {
     return name;
   }
 
-  /** Leaders propose behind a change as if it were none. */
+  /** Leaders keep proposing after a membership change, as if it were an ordinary value. */
   private static final class NoEnd implements Mutant {
     @Override
     public ValueInspector values() {
@@ -87,7 +87,7 @@ record Mutants(
     }
   }
 
-  /** Promises and votes leave before they are on disk. */
+  /** Promises and votes are sent before they are durable. */
   private static final class EarlyReplies implements Mutant {
     @Override
     public List<Effect> effects(List<Effect> effects) {
@@ -108,7 +108,7 @@ record Mutants(
     }
   }
 
-  /** A proposer that comes back has forgotten its round, and uses it again. */
+  /** A restarted proposer has forgotten its round, and uses it again. */
   private static final class ForgottenRound implements Mutant {
     @Override
     public long roundFound(long round) {
@@ -135,7 +135,7 @@ record Mutants(
       }
     }
 
-    /** Below the highest, and the higher the lower it was. */
+    /** Maps ballots below the highest ballot to ballots in the reverse order. */
     private static Ballot upsideDown(Ballot ballot, Ballot highest) {
       int rank = 2 * (int) highest.round() - Messages.rank(ballot);
       return new Ballot(highest.round() - 1, "", rank);
@@ -165,7 +165,7 @@ record Mutants(
     }
   }
 
-  /** What one acceptor says counts for another one too. */
+  /** One acceptor's response is also counted for another acceptor. */
   private record CountsTwice(Class<? extends Message> kind) implements Mutant {
     @Override
     public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
@@ -177,7 +177,7 @@ record Mutants(
     }
   }
 
-  /** The first part of a promise counts as all of it. */
+  /** The first part of a promise is treated as the whole promise. */
   private static final class PartForTheWhole implements Mutant {
     @Override
     public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
@@ -190,7 +190,7 @@ record Mutants(
     }
   }
 
-  /** A late promise of an earlier ballot counts for the present one. */
+  /** A late promise for an earlier ballot is counted for the current ballot. */
   private static final class MixesBallots implements Mutant {
     @Override
     public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {

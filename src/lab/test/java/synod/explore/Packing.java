@@ -9,8 +9,8 @@ import synod.explore.world.Situation;
 import synod.explore.world.World;
 
 /**
- * A state of the world in two numbers, exactly, so that no state is ever taken for another; the
- * first of those that differ only by the acceptors' names, which stands for all of them.
+ * Packs a state of the world losslessly into two numbers. States that differ only in the acceptors'
+ * names are all represented by the one with the lowest numbers.
  */
 public final class Packing {
   private static final int BITS = 24;
@@ -33,14 +33,14 @@ public final class Packing {
   private Order order = Order.ALL.get(0);
   private int lookalikes;
 
-  /** Whether the order considered last gives the same numbers as the lowest. */
+  /** Whether the order considered last gives the same numbers as the best order. */
   private boolean isLowest;
 
   Packing(Cast cast) {
     this.cast = cast;
   }
 
-  /** Packs a state; the answers are {@link #high}, {@link #low} and the others here. */
+  /** Packs a state. {@link #high}, {@link #low} and the other accessors return the result. */
   public void pack(Situation state) {
     for (int i = 0; i < 3; i++) {
       numbers[i] = blocks.number(state.blocks[i]);
@@ -68,7 +68,8 @@ public final class Packing {
   }
 
   /**
-   * Takes this order if its numbers are lower than any before; else tells whether they are as low.
+   * Adopts this order if it gives the lowest numbers so far; otherwise reports whether it gives
+   * equally low numbers.
    */
   private boolean consider(Situation state, int header, Order candidate) {
     long p = cast.proposers[0].renamed(state.proposers[0], candidate);
@@ -99,12 +100,12 @@ public final class Packing {
     return low;
   }
 
-  /** How the acceptors were put in order. */
+  /** The permutation that was applied to the acceptors. */
   Order order() {
     return order;
   }
 
-  /** How many states this one stands for. */
+  /** The number of states that the packed state represents. */
   int lookalikes() {
     return lookalikes;
   }

@@ -1,6 +1,6 @@
 package synod.explore;
 
-/** A rule that must hold in every state doesn't. */
+/** Thrown when a state violates a rule. */
 public final class RuleBroken extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -11,9 +11,10 @@ import synod.explore.world.World;
 import synod.paxos.Message;
 
 /**
- * The rules that concern several roles, checked at every step: a slot gets one value, by what disks
- * have held; a ballot proposes one value at a slot; whoever proposes has a quorum of promises that
- * report on the slot; what a proposer says is chosen is.
+ * The rules that concern several roles, checked at every step. A slot gets one value, judged by
+ * what the disks have held. A ballot proposes one value per slot. A proposer proposes only with a
+ * quorum of promises that cover the slot. A value that a proposer reports as chosen really is
+ * chosen.
  */
 public final class Rules {
   private final Messages messages;
@@ -26,7 +27,7 @@ public final class Rules {
     this.harmOnly = cast.world.has(World.Option.HARM_ONLY);
   }
 
-  /** Takes the votes that have just become durable into account. */
+  /** Records the votes that have just become durable. */
   public void voted(Situation state, int[] votes) {
     for (int number : votes) {
       Messages.Vote vote = messages.voteOf(number);
@@ -60,7 +61,7 @@ public final class Rules {
     }
   }
 
-  /** A proposer that was preparing proposes. */
+  /** Checks the first proposal of a proposer that was preparing. */
   public void leads(Situation before, int accept) {
     long slot = ((Message.Accept) messages.message(accept)).slot();
     List<String> promised = new ArrayList<>();

@@ -16,7 +16,7 @@ import synod.explore.world.World;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 
-/** A way through a world, for a person to read: a line a step, and what was sent then. */
+/** A readable description of a path through a world: one line per step, with the messages sent. */
 final class Story {
   private final Cast cast;
   private final List<String> lines = new ArrayList<>();
@@ -27,7 +27,7 @@ final class Story {
     this.cast = cast;
   }
 
-  /** The acceptors have changed places. */
+  /** Records that the acceptors were permuted. */
   void rename(Order order) {
     List<String> moved = new ArrayList<>(names);
     for (int i = 0; i < 3; i++) {
@@ -36,7 +36,7 @@ final class Story {
     names = moved;
   }
 
-  void tell(Move move) {
+  void describe(Move move) {
     steps++;
     Machine machine = move.ofAcceptor() ? cast.acceptors : cast.proposers[move.actor()];
     String actor = move.ofAcceptor() ? names.get(move.actor()) : name(move.actor());
@@ -144,7 +144,7 @@ final class Story {
     return entry.slot() + "@" + entry.ballot() + "=" + value(entry.value());
   }
 
-  /** A command is named after the ballot that it was proposed at first, and its slot there. */
+  /** Names a command after the ballot and slot of its first proposal. */
   static String value(byte[] value) {
     if (value.length == 0) {
       return "no-op";

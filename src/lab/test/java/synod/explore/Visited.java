@@ -3,8 +3,8 @@ package synod.explore;
 import java.util.Arrays;
 
 /**
- * The states met so far, in the order in which they were met, each with the one that it was first
- * reached from. 27 bytes a state or so.
+ * The states visited so far, in order, each with the state from which it was first reached. Uses
+ * about 27 bytes per state.
  */
 final class Visited {
   private static final int CHUNK = 1 << 20;
@@ -14,7 +14,7 @@ final class Visited {
   private int[][] parents = new int[1][];
   private int size;
 
-  /** Places of states plus one; 0 is free. */
+  /** A hash table of state indices plus one; 0 marks a free entry. */
   private int[] table = new int[1 << 16];
 
   int size() {
@@ -33,7 +33,7 @@ final class Visited {
     return parents[state / CHUNK][state % CHUNK];
   }
 
-  /** Whether the state was new. */
+  /** Adds a state, and returns whether it was new. */
   boolean add(long newHigh, long newLow, int parent) {
     int at = place(table, newHigh, newLow);
     if (table[at] != 0) {

@@ -77,9 +77,9 @@ public abstract class Schedule {
       String trace) {}
 
   /**
-   * @param raisesVersion whether a client raises the cluster's version, as nodes do it some time
-   *     after a cluster has formed
-   * @param readable whether the report shall hold a trace for people
+   * @param raisesVersion whether a client raises the cluster's version, as nodes do some time after
+   *     a cluster has formed
+   * @param readable whether the report includes a readable trace
    */
   protected Schedule(
       SplittableRandom random, Swarm swarm, boolean raisesVersion, boolean readable) {
@@ -99,9 +99,10 @@ public abstract class Schedule {
   }
 
   /**
-   * Sends a client's request to a node; its answers go to {@link Client#answered}.
+   * Sends a client's request to a node, whose responses go to {@link Client#answered}.
    *
-   * @return whether a second node gets it too, so that it may take effect although one refuses it
+   * @return whether a second node also receives the request, so that it may take effect although
+   *     one node refuses it
    */
   public abstract boolean ask(Client client, Computer gateway, Request request);
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mistake;
 
-/** A failing schedule becomes smaller, and fails in the same way. */
+/** Checks that a failing schedule is minimized and still breaks the same rule. */
 class ShrinkerTest {
   @Test
   void theShrunkScheduleBreaksTheSameRule() {

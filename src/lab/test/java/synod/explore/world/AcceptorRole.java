@@ -8,14 +8,15 @@ import synod.paxos.Message;
 import synod.paxos.acceptor.Acceptor;
 
 /**
- * An acceptor of the world. It doesn't know its name: acceptors that run no other role are alike.
+ * An acceptor of the world. It doesn't know its name, because acceptors that run no other role are
+ * interchangeable.
  */
 final class AcceptorRole extends LocalRole {
   private static final String AHEAD = "nothing leaves ahead of the disk";
 
   private Acceptor core;
 
-  /** The epoch that the node has come to, which is on its disk. */
+  /** The epoch that the node has entered, which is durable. */
   private int epoch;
 
   AcceptorRole(World world, Mutant mutant, Messages messages) {

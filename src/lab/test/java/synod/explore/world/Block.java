@@ -3,8 +3,8 @@ package synod.explore.world;
 import java.util.Arrays;
 
 /**
- * An acceptor and what concerns it alone: the messages on their way to it and from it, and the
- * votes that its disk has ever held. All lists ascend and are never written to.
+ * An acceptor with the messages in flight to and from it, and all votes that its disk has ever
+ * held. The arrays are sorted and never modified.
  *
  * @param local the acceptor's state
  */
@@ -17,7 +17,7 @@ public record Block(int local, int[] in, int[] out, int[] votes) {
     return Arrays.binarySearch(votes, vote) >= 0;
   }
 
-  /** The same list if nothing is new. */
+  /** Adds numbers to a sorted array. Returns the same array if it already has all of them. */
   static int[] with(int[] list, int... more) {
     int[] all = list;
     for (int each : more) {

@@ -2,7 +2,7 @@ package synod.explore.world;
 
 import synod.explore.Mutant;
 
-/** The roles of a world under exploration, with all that was ever met of them. */
+/** The roles of a world under exploration, with all their states and messages found so far. */
 public final class Cast {
   public static final int PROPOSER_BITS = 14;
 
@@ -17,7 +17,7 @@ public final class Cast {
    */
   public Cast(World world, Mutant mutant, boolean alike) {
     this.world = world;
-    // With other members in each epoch it matters who is who.
+    // If the epochs have different members, the acceptors are not interchangeable.
     this.alike = alike && !world.has(World.Option.CHANGE);
     acceptors = new Machine(Integer.MAX_VALUE, () -> new AcceptorRole(world, mutant, messages));
     for (int place = 0; place < 2; place++) {
@@ -27,7 +27,7 @@ public final class Cast {
     }
   }
 
-  /** Whether no proposer's state says anything of single acceptors. */
+  /** Whether no proposer's state refers to individual acceptors. */
   public boolean isBlind(Situation at) {
     return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
   }

@@ -5,12 +5,13 @@ import java.util.function.IntPredicate;
 import synod.paxos.Message;
 
 /**
- * Forgets what can't matter any more, so that states that differ by it count as one.
+ * Discards messages and votes that can no longer matter, so that states that differ only in them
+ * count as one.
  *
- * <p>Sound because promises on disk and the ballots of a proposer only go up, which is checked at
- * every step: a message below an acceptor's durable promise, or for another ballot than the one its
- * proposer is at, stays below it or behind it for good. That the core indeed ignores such a message
- * isn't believed but tried: what it doesn't ignore is kept.
+ * <p>This is sound because durable promises and a proposer's ballots only increase, which is
+ * checked at every step. A message below an acceptor's durable promise, or for another ballot than
+ * its proposer's current ballot, therefore stays obsolete. Each such message is also delivered to
+ * the core as a test, and is kept if the core does not ignore it.
  */
 final class Forgetting {
   private final Cast cast;
@@ -21,7 +22,7 @@ final class Forgetting {
     this.messages = cast.messages;
   }
 
-  /** After a step of one acceptor. */
+  /** Discards what a step of one acceptor has made obsolete. */
   void tidyAcceptor(Situation state, int moved) {
     for (int i = 0; i < state.blocks.length; i++) {
       Block block = state.blocks[i];
@@ -29,7 +30,7 @@ final class Forgetting {
     }
   }
 
-  /** After a step of a proposer. */
+  /** Discards what a step of a proposer has made obsolete. */
   void tidyProposer(Situation state) {
     for (int i = 0; i < state.blocks.length; i++) {
       tidy(state, i, keepIn(state, state.blocks[i]), true);
@@ -58,7 +59,7 @@ final class Forgetting {
     if (cast.acceptor(block).rank() <= rank) {
       return false;
     }
-    // The refusal would still be news for a proposer at that ballot.
+    // The refusal would still affect a proposer at that ballot.
     boolean refusals = cast.world.has(World.Option.REFUSALS);
     if (refusals && cast.proposer(state, proposer).rank() == rank) {
       return false;
@@ -83,7 +84,7 @@ final class Forgetting {
     return step.isSilent() && step.to() == local;
   }
 
-  /** A vote matters while its slot may yet be chosen by it. */
+  /** Whether a vote can still contribute to choosing its slot. */
   private boolean matters(Situation state, int number) {
     Messages.Vote vote = messages.voteOf(number);
     if (state.header.chosen(vote.slot()) == vote.value()) {
@@ -98,7 +99,7 @@ final class Forgetting {
     return possible >= cast.world.quorum(vote.rank());
   }
 
-  /** The same list if all are kept. */
+  /** Filters an array. Returns the same array if all elements are kept. */
   private static int[] keep(int[] list, IntPredicate kept) {
     for (int each : list) {
       if (!kept.test(each)) {

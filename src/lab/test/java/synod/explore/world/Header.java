@@ -2,9 +2,7 @@ package synod.explore.world;
 
 import java.util.Arrays;
 
-/**
- * What may still happen, and what is chosen. Numbers are never written to once they are in here.
- */
+/** The remaining campaigns and crashes, and the chosen values. The array is never modified. */
 public record Header(int[] numbers) {
   private static final int CAMPAIGNS = 0;
   private static final int PROPOSER_CRASHES = 2;

@@ -1,16 +1,17 @@
 package synod.explore.world;
 
 /**
- * What can happen to a role, as a number. A message that is received is at least 0, all else below.
+ * Encodes the inputs of a role as numbers. Received messages are at least 0, and all other inputs
+ * are negative.
  */
 public final class Input {
-  /** The first write under way becomes durable, and what rests on it leaves. */
+  /** The oldest write in flight becomes durable, and the messages that wait for it are sent. */
   public static final int COMPLETE = -1;
 
-  /** The role stops, loses its memory and what isn't written, and comes back. */
+  /** The role stops, loses its memory and its unfinished writes, and restarts. */
   public static final int CRASH = -2;
 
-  /** The acceptor's node comes to the next epoch. */
+  /** The acceptor's node enters the next epoch. */
   public static final int ENTER = -3;
 
   private static final int CAMPAIGN = -100;
@@ -20,7 +21,7 @@ public final class Input {
   private Input() {}
 
   /**
-   * @param from the sender's place among the acceptors or the proposers
+   * @param from the sender's index among the acceptors or the proposers
    */
   static int receive(int from, int message) {
     return message << 2 | from;
@@ -42,7 +43,7 @@ public final class Input {
    * A proposer campaigns.
    *
    * @param from the first slot that its learner doesn't know to be chosen, less than 16
-   * @param heardOf the highest round of the other proposer that it was told of, 0 for none
+   * @param heardOf the highest round of the other proposer that it has seen, or 0 for none
    * @param epoch 0 or 1
    * @param changes whether it will propose to change the members
    */

@@ -14,9 +14,9 @@ import synod.paxos.Entry;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 
 /**
- * A role of the world: a core out of production, its disk and the writes under way. One input is
- * one step. What a role's own disk and messages can show is checked here, at each step: its disk
- * never goes back, and nothing leaves ahead of it.
+ * A role of the world: a production core with its disk and its writes in flight. Each input is one
+ * step. Every step checks the local rules: the disk's state never regresses, and no message is sent
+ * before the write that it depends on is durable.
  */
 public abstract class LocalRole {
   private static final String NEVER_BACK = "the disk never goes back";
@@ -29,9 +29,9 @@ public abstract class LocalRole {
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
   private Outcome outcome = new Outcome();
 
-  /** What the others see of a step. */
+  /** The effects of a step that other roles can observe. */
   public static final class Outcome {
-    /** Where each message goes: the receiver's place among the acceptors or proposers. */
+    /** The receiver of each message, as an index among the acceptors or proposers. */
     final List<Integer> receivers = new ArrayList<>();
 
     final List<Integer> sent = new ArrayList<>();
@@ -39,10 +39,10 @@ public abstract class LocalRole {
     /** Acceptances that became durable. */
     final List<Integer> votes = new ArrayList<>();
 
-    /** What a proposer says is chosen; see {@link #claim}. */
+    /** The values that a proposer reports as chosen; see {@link #claim}. */
     final List<Integer> claims = new ArrayList<>();
 
-    /** A claim as a number: the slot, and the number of the value. */
+    /** Encodes a slot and the number of its value as one number. */
     static int claim(long slot, int value) {
       return value << 4 | (int) slot;
     }
@@ -62,13 +62,13 @@ public abstract class LocalRole {
     this.messages = messages;
   }
 
-  /** A life begins, with what is on disk. */
+  /** Starts the role from the state on its disk. */
   abstract void begin();
 
-  /** A message arrives, or a campaign begins. */
+  /** Delivers a message or starts a campaign. */
   abstract void act(int input);
 
-  /** What the shell does when a core has had its turn. */
+  /** Does the work that the shell does after each call of the core. */
   void settle() {}
 
   abstract void persisted(long id);
@@ -77,7 +77,10 @@ public abstract class LocalRole {
 
   abstract List<Object> state();
 
-  /** The ballot that it campaigns or leads at, or has promised on disk, as a rank; else -1. */
+  /**
+   * The rank of the ballot at which the role campaigns or leads, or that it has durably promised;
+   * -1 if there is none.
+   */
   abstract int rank();
 
   abstract boolean isPreparing();
@@ -100,7 +103,7 @@ public abstract class LocalRole {
     return outcome;
   }
 
-  /** All that it will ever do follows from these bytes. */
+  /** Encodes the state that determines all future behavior of the role. */
   final byte[] encoded() {
     long firstWrite = isWriting() ? writing.peek().id() : 0;
     return Encoder.encode(firstWrite, state(), disk, writing);
@@ -121,7 +124,10 @@ public abstract class LocalRole {
     }
   }
 
-  /** Whether it would only send once more what a write under way will send. Else no end of them. */
+  /**
+   * Whether this write would only repeat the messages of a write in flight. Such writes are dropped
+   * to keep the number of states finite.
+   */
   private boolean isCopy(Effect.Persist write) {
     return write.records().isEmpty()
         && write.release().stream()
@@ -135,7 +141,7 @@ public abstract class LocalRole {
     finishEmptyWrites();
   }
 
-  /** What rests on earlier writes alone doesn't wait once they are done. */
+  /** Completes the empty writes that were only waiting for earlier writes. */
   private void finishEmptyWrites() {
     while (isWriting() && writing.peek().records().isEmpty()) {
       finish();

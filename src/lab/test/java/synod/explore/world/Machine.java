@@ -13,14 +13,14 @@ import synod.explore.RuleBroken;
 import synod.paxos.InvariantViolation;
 
 /**
- * All states of one role that were met, and its steps between them, each run once through the cores
- * and then remembered. A core can't be copied: to make a step from a state, a fresh role takes the
- * inputs that led there first.
+ * The known states of one role and the steps between them. Each step runs once through the core and
+ * is then cached. A core can't be copied, so a state is restored by replaying its inputs to a new
+ * role.
  */
 public final class Machine {
   static final int ROOT = 0;
 
-  /** No other states than these fit into a state of the world. */
+  /** The maximum number of states that a packed state of the world can distinguish. */
   private final int limit;
 
   private final Supplier<? extends LocalRole> birth;
@@ -28,7 +28,7 @@ public final class Machine {
   private final List<State> states = new ArrayList<>();
   private final LongMap<Step> steps = new LongMap<>();
 
-  /** By place in {@link Order#ALL}, then by state: the state with other acceptors' names. */
+  /** The state with permuted acceptor names, by index in {@link Order#ALL} and then by state. */
   private final List<List<Integer>> renamed = new ArrayList<>();
 
   private final LongMap<Boolean> blind = new LongMap<>();
@@ -36,16 +36,16 @@ public final class Machine {
   /**
    * A state of a role.
    *
-   * @param before the state that it was first reached from, and how
+   * @param before the state from which the input first led to this state
    */
   record State(int before, int input, int rank, boolean preparing, boolean writing, long used) {}
 
   /**
-   * What an input does in a state.
+   * The result of an input in a state.
    *
-   * @param to the state after it
-   * @param receivers where each of the messages sent goes
-   * @param broken the rule that this step breaks, null if it breaks none
+   * @param to the next state
+   * @param receivers the receiver of each message sent
+   * @param broken the rule that this step breaks, or null if it breaks none
    */
   public record Step(
       int to, int[] receivers, int[] sent, int[] votes, int[] claims, String broken) {
@@ -120,10 +120,7 @@ public final class Machine {
         });
   }
 
-  /**
-   * The state of a proposer to which the acceptors have exchanged their names: the one that is
-   * reached by the same inputs with the names exchanged.
-   */
+  /** The state that a proposer reaches by the same inputs with the acceptors' names permuted. */
   public int renamed(int state, Order order) {
     if (state == ROOT || order.isIdentity()) {
       return state;
@@ -145,7 +142,7 @@ public final class Machine {
     return known;
   }
 
-  /** Whether a state of a proposer says nothing of single acceptors. */
+  /** Whether a proposer's state refers to no individual acceptor. */
   boolean isBlind(int state) {
     Boolean known = blind.get(state);
     if (known == null) {

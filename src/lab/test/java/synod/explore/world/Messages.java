@@ -12,11 +12,11 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 
 /**
- * The messages, values and votes that were met, each once, under a number. Every message here
- * belongs to a ballot, and a ballot to a proposer: so it says itself to or from whom it is.
+ * Numbers the distinct messages, values and votes found so far. Every message belongs to a ballot,
+ * and every ballot to a proposer, so a message identifies the proposer that sends or receives it.
  */
 public final class Messages {
-  /** No world has as many in an epoch. */
+  /** An upper bound on the rounds of an epoch in any world. */
   public static final int ROUNDS = 32;
 
   private final Map<ByteBuffer, Integer> numbers = new HashMap<>();
@@ -28,7 +28,7 @@ public final class Messages {
   private final Map<Vote, Integer> voteNumbers = new HashMap<>();
   private final List<Vote> votes = new ArrayList<>();
 
-  /** An acceptor accepted the value of this number at a slot and a ballot. */
+  /** An acceptor's acceptance of a numbered value at a slot and ballot. */
   public record Vote(int slot, int rank, int value) {
     public boolean isRivalOf(Vote other) {
       return slot == other.slot && rank == other.rank && value != other.value;
@@ -39,7 +39,7 @@ public final class Messages {
     value(Entry.NO_OP);
   }
 
-  /** Ballots as numbers, in the same order. */
+  /** Maps ballots to numbers, preserving their order. */
   public static int rank(Ballot ballot) {
     int round = (int) (ballot.epoch() * ROUNDS + ballot.round());
     return round * 2 + World.PROPOSERS.indexOf(ballot.proposer());

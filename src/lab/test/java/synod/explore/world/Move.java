@@ -1,8 +1,9 @@
 package synod.explore.world;
 
 /**
- * What one role did, in a state of the world.
+ * A move of one role from a state of the world.
  *
- * @param inputs what it took, one after the other; only the last was seen by others
+ * @param inputs the role's inputs in order; only the last input has effects that other roles can
+ *     observe
  */
 public record Move(Situation before, boolean ofAcceptor, int actor, int[] inputs) {}

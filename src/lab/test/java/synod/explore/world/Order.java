@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** An order of the three acceptors. */
+/** A permutation of the three acceptors. */
 public final class Order {
-  /** All six; the first leaves them as they are. */
+  /** All six permutations, starting with the identity. */
   public static final List<Order> ALL = all();
 
   private final int place;
@@ -30,7 +30,7 @@ public final class Order {
     return List.copyOf(orders);
   }
 
-  /** The first one that brings these numbers into ascending order. */
+  /** The first permutation that sorts these numbers. */
   public static Order ascending(int[] numbers) {
     for (Order order : ALL) {
       if (order.ascends(numbers)) {
@@ -40,7 +40,7 @@ public final class Order {
     throw new IllegalStateException("no order ascends");
   }
 
-  /** In how many different ways three numbers can be arranged. */
+  /** The number of distinct arrangements of three numbers. */
   public static int arrangements(int[] numbers) {
     boolean first = numbers[0] == numbers[1];
     boolean second = numbers[1] == numbers[2];
@@ -61,7 +61,7 @@ public final class Order {
     return place == 0;
   }
 
-  /** Who comes to this place. */
+  /** The previous index of the acceptor that moves to this index. */
   public int oldPlace(int newPlace) {
     return oldPlaces[newPlace];
   }

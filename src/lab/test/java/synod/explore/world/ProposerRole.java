@@ -10,18 +10,18 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.proposer.Proposer;
 
 /**
- * A proposer of the world. As soon as it leads it gets a command for each of its slots that
- * recovery leaves free, another one at each ballot.
+ * A proposer of the world. As soon as it leads, it receives a command for each slot that recovery
+ * leaves free. Each ballot has different commands.
  */
 final class ProposerRole extends LocalRole {
   private final String name;
   private final String other;
   private Proposer core;
 
-  /** The highest round that ever left, whatever the disk says. */
+  /** The highest round ever sent, regardless of what the disk holds. */
   private long used;
 
-  /** How often a ballot was used again, so that it proposes another value then. */
+  /** How often a ballot was reused. Each reuse proposes a different value. */
   private int reuses;
 
   /** Whether it proposes to change the members when it leads. */
@@ -67,7 +67,9 @@ final class ProposerRole extends LocalRole {
 
   private void campaign(long from, long heardOf, int epoch) {
     while (core.phase() != Proposer.Phase.FOLLOWING) {
-      core.tick(core.wakeUpAt()); // nothing is heard in time, and what it sends meanwhile is lost
+      core.tick(
+          core.wakeUpAt()); // the proposer times out, and the messages that it sends meanwhile are
+      // lost
     }
     if (heardOf > 0) {
       Ballot promised = new Ballot(heardOf, other, 0);
@@ -93,7 +95,7 @@ final class ProposerRole extends LocalRole {
       execute(core.flush(0));
     }
     if (hasRecovered && !world.has(World.Option.VOTES)) {
-      begin(); // it has no more to say: the same as one that comes back
+      begin(); // the proposer has nothing more to send, so it is equivalent to a restarted proposer
     }
   }
 

@@ -8,11 +8,12 @@ import synod.explore.Rules;
 import synod.paxos.Message;
 
 /**
- * Everything that may happen next in a state of the world.
+ * Generates the successors of a state of the world.
  *
- * <p>Steps of a proposer that nobody sees (it counts a promise and waits for more) are made right
- * before the one that somebody sees: they commute with whatever the others do, for messages don't
- * go away. So a promise isn't counted before the one that completes the quorum is.
+ * <p>A proposer's unobservable steps, such as counting a promise and waiting for more, are taken
+ * just before its next observable step. They commute with the steps of all other roles, because
+ * messages stay in the network. So no promise is counted until the promise that completes the
+ * quorum arrives.
  */
 public final class Successors {
   private final Cast cast;
@@ -25,15 +26,18 @@ public final class Successors {
   private Situation base = null;
   private Sink sink = null;
 
-  // The move under way, for a story.
+  // The current move, for the description of a path.
   private boolean ofAcceptor;
   private int actor;
   private final int[] inputs = new int[64];
   private int inputCount;
 
-  /** Takes what comes next. */
+  /** Receives the successors. */
   public interface Sink {
-    /** A state that differs from the one before, as {@link Packing} holds it now. */
+    /**
+     * Receives a successor that differs from its predecessor. The {@link Packing} is valid only
+     * during the call.
+     */
     void next(Packing state);
 
     void broken(String rule);
@@ -55,7 +59,7 @@ public final class Successors {
     for (int i = 0; i < base.blocks.length; i++) {
       if (!alike || i == 0 || state.blocks[i] != state.blocks[i - 1]) {
         acceptorMoves(i);
-      } // else the same again under another name
+      } // an identical acceptor would give the same states under another name
     }
     for (int p = 0; p < 2; p++) {
       ofAcceptor = false;
@@ -64,7 +68,7 @@ public final class Successors {
     }
   }
 
-  /** The move that the sink is being told of. */
+  /** The move that led to the successor that the sink is receiving. */
   public Move move() {
     return new Move(base, ofAcceptor, actor, Arrays.copyOf(inputs, inputCount));
   }
@@ -100,7 +104,7 @@ public final class Successors {
     }
     int[] out = Block.with(block.out(), step.sent());
     if (step.to() == block.local() && out == block.out()) {
-      return; // a copy that changes nothing, a crash that loses nothing
+      return; // a duplicate message or a crash that changes nothing
     }
     Situation next = base.with(header);
     int[] votes = Block.with(block.votes(), step.votes());
@@ -138,7 +142,7 @@ public final class Successors {
     }
   }
 
-  /** What it does by itself. */
+  /** Generates the moves that a proposer makes without receiving a message. */
   private void ownMoves(int local, int depth) {
     if (base.header.mayCampaign(actor)) {
       int last = Math.min(base.header.chosenUpTo() + 1, world.slots());
@@ -173,7 +177,7 @@ public final class Successors {
     }
   }
 
-  /** The epoch behind so many slots, all of them chosen. */
+  /** The epoch after this many slots, all of which are chosen. */
   private int epoch(int slots) {
     for (int slot = 1; slot <= slots; slot++) {
       if (World.endsEpoch(messages.valueOf(base.header.chosen(slot)), 0)) {
@@ -219,7 +223,7 @@ public final class Successors {
     finish(next);
   }
 
-  /** A role found a rule broken and goes no further. */
+  /** Handles a role that has detected a violation and stopped. */
   private void stopped(String rule) {
     if (!world.has(World.Option.HARM_ONLY)) {
       sink.broken(rule);

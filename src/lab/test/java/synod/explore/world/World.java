@@ -11,28 +11,29 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 
 /**
- * A small world to be explored: acceptors a, b and c, proposers p and q, and what may happen to
- * them. What is left out here can't hide a breach; it only adds ways to breach.
+ * A small world to explore: acceptors a, b and c, proposers p and q, and the events that may occur.
+ * Its simplifications only allow more behaviors, so they cannot hide a violation.
  *
  * <ul>
- *   <li>A message stays in the network: it may be lost (it never arrives), overtake any other, and
- *       arrive any number of times. A retransmission is a copy of a message that is there already.
- *   <li>A campaign begins whenever its proposer likes, whatever it was about, for clocks only
- *       choose moments; so giving up, too, needs no step of its own. Pre-campaigns and heartbeats
- *       hold nobody back, but tell of other ballots and, through the learner, of the chosen prefix:
- *       so a campaign may begin at any slot up to the first that isn't chosen, and above any round
- *       that the other proposer has used.
- *   <li>A leader gets a command for each of its slots at once: one that comes later is an accept
- *       that takes longer.
- *   <li>Learners and gateways are not in it: what they tell proposers is covered by the above.
+ *   <li>A message stays in the network. It may never arrive, overtake any other message, or arrive
+ *       any number of times, which also covers retransmissions.
+ *   <li>A proposer may start a campaign in any state, because clocks only affect timing. Giving up
+ *       therefore needs no step of its own. Pre-campaigns and heartbeats prevent no campaign, but
+ *       they reveal other ballots and, through the learner, the chosen prefix. So a campaign may
+ *       begin at any slot up to the first unchosen slot, and above any round that the other
+ *       proposer has used.
+ *   <li>A leader receives a command for each of its slots at once, because a later command is
+ *       equivalent to a delayed accept.
+ *   <li>There are no learners and gateways. The points above cover their messages to proposers.
  * </ul>
  *
- * The number of campaigns bounds it, and the slots; crashes need no bound unless writes are slow.
+ * <p>The numbers of campaigns and slots bound the world. Crashes need a bound only if writes are
+ * slow.
  *
- * @param slots a leader proposes for no slot above this one
- * @param campaignsOfP how many times p campaigns at most
- * @param acceptorCrashes how many times acceptors stop and come back, all together, or {@link #ANY}
- * @param proposerCrashes how many times each proposer stops and comes back, or {@link #ANY}
+ * @param slots the highest slot for which a leader proposes
+ * @param campaignsOfP the maximum number of campaigns of p
+ * @param acceptorCrashes the maximum number of restarts of all acceptors together, or {@link #ANY}
+ * @param proposerCrashes the maximum number of restarts of each proposer, or {@link #ANY}
  */
 public record World(
     String name,
@@ -46,7 +47,7 @@ public record World(
 
   public static final List<String> ACCEPTORS = List.of("a", "b", "c", "d");
 
-  /** The number of acceptors, unless two new ones take the place of two old ones. */
+  /** The number of acceptors, unless two new acceptors replace two old acceptors. */
   public static final int USUAL_ACCEPTORS = 3;
 
   public static final List<String> PROPOSERS = List.of("p", "q");
@@ -54,41 +55,41 @@ public record World(
   /** The length of a command that ends epoch 0. */
   static final int CHANGE_BYTES = 4;
 
-  /** What more a world can have. */
+  /** Optional features of a world. */
   public enum Option {
     /**
-     * A write takes time: it completes some steps after it was begun, and a crash loses all that
-     * haven't completed. Without this every write completes at once, which differs only by when its
-     * replies leave, and a message whose write is lost is one that never arrived.
+     * A write completes some steps after it starts, and a crash loses all incomplete writes.
+     * Without this option writes complete at once. That changes only when replies are sent, since a
+     * message whose write is lost is equivalent to a message that never arrived.
      */
     SLOW_WRITES,
     /**
-     * Proposers hear of refusals, step down, and know of higher rounds from them alone. Without
-     * this a refusal is lost, which makes a proposer only more stubborn.
+     * Proposers receive refusals, step down, and learn of higher rounds only from refusals. Without
+     * this option refusals are lost, so a proposer merely keeps trying for longer.
      */
     REFUSALS,
     /**
-     * Leaders hear the votes and propose one slot after the other, and what they say is chosen must
-     * be. Without this a leader proposes all slots at once. It has no more to say then, so it comes
-     * back as a follower at once, which makes fewer states.
+     * Leaders receive votes and propose one slot after the other, and their reports of chosen
+     * values are checked. Without this option a leader proposes all slots at once. It then has
+     * nothing more to send and restarts as a follower, which reduces the number of states.
      */
     VOTES,
     /** A promise comes in parts of one entry each. */
     PARTS,
     /**
-     * Acceptors a and b begin, and b and c may take their place: a leader of the first epoch
-     * proposes that or not, and then an acceptor's node comes to the next epoch at any time after
-     * all slots up to there are chosen.
+     * Acceptors a and b are the first members, and a leader of the first epoch may propose to
+     * replace them with b and c. An acceptor's node then enters the next epoch at any time after
+     * all slots up to the change are chosen.
      */
     CHANGE,
-    /** With {@link #CHANGE}: acceptor c alone takes their place. */
+    /** With {@link #CHANGE}: acceptor c is the only new member. */
     CHANGE_OF_ALL,
 
-    /** With {@link #CHANGE_OF_ALL}: acceptors c and d take their place. */
+    /** With {@link #CHANGE_OF_ALL}: acceptors c and d are the new members. */
     TWO_BY_TWO,
     /**
-     * For mistakes: of all rules only that a slot gets one value. A role that finds an invariant
-     * broken stops there.
+     * For mutants: checks only the rule that a slot gets one value. A role that detects a broken
+     * invariant stops.
      */
     HARM_ONLY
   }
@@ -133,7 +134,7 @@ public record World(
         Set.of());
   }
 
-  /** Epoch 1, which begins behind some slot or other. */
+  /** The configuration of epoch 0 or 1. Epoch 1 may begin after any slot. */
   Configuration configuration(int epoch) {
     return epoch == 0
         ? configuration()

@@ -6,7 +6,7 @@ import synod.explore.world.World.Option;
 
 /** The worlds that are explored. */
 public final class Worlds {
-  /** So small that every test run explores them. */
+  /** The worlds that are small enough for every test run. */
   public static final List<World> SMALL =
       List.of(
           World.of("duel", 1, 2, 1),

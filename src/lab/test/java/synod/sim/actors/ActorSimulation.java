@@ -30,15 +30,20 @@ import synod.sim.Swarm;
 import synod.sim.client.Client;
 import synod.sim.node.Computer;
 
-/** Schedules of whole nodes of real actors, each in an actor system of its own. */
+/** A schedule whose nodes consist of the production actors, each node in its own actor system. */
 final class ActorSimulation extends Schedule {
-  /** Real actors take a hundred times as long as cores alone, so their days are shorter. */
+  /**
+   * Real actors are a hundred times slower than the cores alone, so their schedules are shorter.
+   */
   private static final Reduction SHORT = new Reduction(false, Set.of(), 80, 5);
 
-  /** Smaller parts of large messages would only be more of the same. */
+  /** Splitting large messages into smaller parts would add time but no coverage. */
   private static final int LEAST_PART_BYTES = 300;
 
-  /** In nanoseconds. Nodes mark their disks every two seconds, and with each process. */
+  /**
+   * Maximum age of a log copy that is restored, in nanoseconds. Nodes mark their disks every two
+   * seconds and at each start.
+   */
   private static final long LONGEST_LIFE_OF_A_COPY = 3_000_000_000L;
 
   private static final Formation.Report UNFORMED =
@@ -64,7 +69,7 @@ final class ActorSimulation extends Schedule {
     add(new Host(this, name, nodes().size(), roles));
   }
 
-  /** An acceptor's log is copied at some time, and the copy put back later. */
+  /** Copies an acceptor's log, and later restores the outdated copy. */
   private void setBack(Host victim) {
     long lasting = random().nextLong(LONGEST_LIFE_OF_A_COPY);
     queue()
@@ -85,8 +90,8 @@ final class ActorSimulation extends Schedule {
   }
 
   /**
-   * Whether the others can do without this acceptor, and so many of them know better than the copy
-   * that it has to hear one of those before it may vote.
+   * Whether the cluster can do without this acceptor, and enough other acceptors know that the copy
+   * is outdated that it must hear from one of them before it may vote.
    */
   private boolean isDispensable(Host victim, MemoryAcceptorLog copy) {
     Quorums quorums = swarm().quorums();
@@ -129,7 +134,7 @@ final class ActorSimulation extends Schedule {
   /**
    * Runs the schedule of a seed.
    *
-   * @param readable whether the report shall hold a trace for people
+   * @param readable whether the report includes a readable trace
    * @throws SimulationFailure if a rule was broken
    */
   static Report run(long seed, boolean readable) {
@@ -145,7 +150,7 @@ final class ActorSimulation extends Schedule {
     }
   }
 
-  /** A process takes real time to start. */
+  /** Process crashes are rarer here, because starting an actor system takes real time. */
   @Override
   protected int rarityOfEnds() {
     return 4;
@@ -179,7 +184,7 @@ final class ActorSimulation extends Schedule {
     gateway.ask("akka://clients@" + client.name() + ":1/user/client", request);
   }
 
-  /** An actor of a node sends something to one elsewhere: at another node, or a client's. */
+  /** Sends a message from a node's actor to an actor of another node or of a client. */
   void send(Host from, String to, String actor, Object message) {
     Host node = node(to);
     if (node == null) {
@@ -192,7 +197,7 @@ final class ActorSimulation extends Schedule {
     network().carry(from, node, kind, () -> deliver(from.name(), node, actor, message));
   }
 
-  /** A role says something to another one, of its own node or elsewhere. */
+  /** Observes a message from one role to another role, on the same node or on another node. */
   void said(Host from, String to, String actor, Message message) {
     Role role = Role.valueOf(actor.toUpperCase(Locale.ROOT));
     watch().sent(from, new Effect.Send(to, role, message));
@@ -217,7 +222,7 @@ final class ActorSimulation extends Schedule {
 
   // Configuration
 
-  /** What a process on this host is started with. */
+  /** The configuration of a process on this host. */
   NodeConfig config(Host host) {
     List<NodeConfig.Node> nodes = nodes().stream().map(each -> describe((Host) each)).toList();
     PaxosSettings settings = swarm().settings();

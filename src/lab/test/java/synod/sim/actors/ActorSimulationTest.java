@@ -20,16 +20,16 @@ import synod.sim.Schedules;
 import synod.sim.SimulationFailure;
 
 /**
- * Whole nodes of real actors under faults, with seeds that nobody has seen before: the shells add
- * no fault to the cores. {@code -Dsynod.sim.actors.seed=N} runs schedule N again and leaves its
- * trace under target/simulation; {@code -Dsynod.sim.actors.schedules=N} runs that many instead of
- * some seconds' worth of them.
+ * Runs nodes of real actors under faults with new random seeds, to check that the actors add no
+ * bugs to the cores. {@code -Dsynod.sim.actors.seed=N} reruns schedule N and writes its trace to
+ * target/simulation. {@code -Dsynod.sim.actors.schedules=N} runs N schedules instead of the
+ * default, which takes a few seconds.
  */
 class ActorSimulationTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private static final Level LEVEL = LOG.getLevel();
 
-  /** What the nodes report of injected faults is none of the reader's concern. */
+  /** Suppresses the nodes' log messages about injected faults. */
   @BeforeAll
   static void hush() {
     LOG.setLevel(Level.OFF);
@@ -72,10 +72,10 @@ class ActorSimulationTest {
     if (given != null) {
       System.out.println("Trace of seed " + first + ": " + write(first, ""));
     } else if (schedules.run() >= 30) {
-      // The faults must have bitten, and the clients have worked all the same.
+      // The faults must have had an effect, and the clients must still have made progress.
       assertThat(schedules.elections()).isGreaterThan(2);
       if (schedules.run() >= 200) {
-        // One in ten schedules or so has a learner that is so far behind.
+        // In about one schedule in ten, a learner lags far enough to need a snapshot.
         assertThat(schedules.installed()).isPositive();
       }
       assertThat(schedules.operations()).isGreaterThan(30);
@@ -92,7 +92,7 @@ class ActorSimulationTest {
             write(failed.seed(), "\n" + failed.getMessage() + "\n"));
   }
 
-  /** Runs a schedule once more, and leaves its trace in a file. */
+  /** Reruns a schedule and writes its trace to a file. */
   private static Path write(long seed, String end) {
     String trace;
     try {
@@ -157,7 +157,7 @@ class ActorSimulationTest {
         .containsExactlyElementsOf(seeds.stream().map(seed -> "" + hash(seed)).toList());
   }
 
-  /** Prints the hashes of the schedules from one seed to another. */
+  /** Prints the hashes of the schedules for a range of seeds. */
   public static void main(String[] seeds) {
     for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
       System.out.println(hash(seed));

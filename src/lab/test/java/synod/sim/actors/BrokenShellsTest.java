@@ -47,7 +47,8 @@ class BrokenShellsTest {
             "    persist.release().forEach(this::execute); writing.add(persist);"),
         mistake(
             "completions of an earlier incarnation taken for this one's",
-            // It also recovers before the write has ended: either may show first.
+            // The role also recovers before the write completes, so either rule may be broken
+            // first.
             "nothing leaves ahead of the disk|the disk never goes back",
             50,
             "RoleActor",

@@ -13,19 +13,19 @@ import synod.sim.node.Computer;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
-/** A node that is a whole process of real actors. */
+/** A simulated computer whose node consists of the production actors. */
 final class Host extends Computer {
   private static final long MILLI = 1_000_000;
   private static final long LONGEST_INTERRUPTION = 300 * MILLI;
   private static final long NOTICED_WITHIN = 100 * MILLI;
 
-  /** The roles of a node whose acceptor has forgotten. */
+  /** The roles of a node whose acceptor has lost its state. */
   private static final Set<Role> WITHOUT_VOTE = EnumSet.of(Role.LEARNER, Role.GATEWAY);
 
   private final ActorSimulation sim;
   private final Set<Role> roles;
 
-  /** The present process, null if there is none. */
+  /** The current process, or null if there is none. */
   private Machine machine;
 
   private long proposerIncarnation;
@@ -67,7 +67,7 @@ final class Host extends Computer {
     machine.execute(action);
   }
 
-  /** What the running node says of itself; only if there is one. */
+  /** The status that the node reports. The node must be running. */
   private NodeStatus.View view() {
     return machine.node().view();
   }
@@ -88,7 +88,7 @@ final class Host extends Computer {
     return process() * 1_000_000L + proposerIncarnation;
   }
 
-  // What is done to it
+  // Fault injection
 
   @Override
   public void stop(Role role, long downtime) {
@@ -97,7 +97,10 @@ final class Host extends Computer {
     }
   }
 
-  /** Between which turns of its actors a process ends is a matter of chance anyway. */
+  /**
+   * Ignores the count, because a process already crashes at a random point between its actors'
+   * turns.
+   */
   @Override
   public void crashAfter(long effects) {
     crash();
@@ -150,7 +153,7 @@ final class Host extends Computer {
         sim.watch()
             .broken(
                 new SimulationFailure(
-                    "whoever lost its storage says so",
+                    "a node that lost its storage reports it",
                     "the %s of %s is %s",
                     role.label(),
                     this,
@@ -164,16 +167,16 @@ final class Host extends Computer {
     return new WatchedStore(this, state);
   }
 
-  // What it says
+  // Messages and events
 
-  /** Something arrives from the network. */
+  /** Delivers a message from the network to an actor. */
   void receive(String actor, Object message) {
     if (isUp()) {
       later(0, () -> machine.node().deliver(actor, message));
     }
   }
 
-  /** A client asks over HTTP. */
+  /** Delivers a client's request as the HTTP server would. */
   void ask(String replyTo, Request request) {
     if (isUp()) {
       later(0, () -> machine.node().ask(replyTo, request));
@@ -200,7 +203,7 @@ final class Host extends Computer {
     }
   }
 
-  /** A role failed without being asked to. */
+  /** Handles a failure of a role that was not injected. */
   private void failed(Role role, String reason) {
     sim.watch()
         .broken(

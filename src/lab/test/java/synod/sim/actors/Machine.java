@@ -13,8 +13,9 @@ import synod.node.message.RoleMessage;
 import synod.sim.Lines;
 
 /**
- * One life of a node's process: the threads, timers, mailboxes and connections of its actor system
- * are events of the simulation. When the process ends, what it had planned is void.
+ * One incarnation of a node's process. The threads, timers, mailboxes and connections of its actor
+ * system run as events of the simulation. When the process ends, its scheduled events are
+ * discarded.
  */
 final class Machine {
   private static final String ID = "synod.sim.machine";
@@ -53,19 +54,22 @@ final class Machine {
           .withFallback(ConfigFiles.DEFAULT.load())
           .resolve();
 
-  /** For the disk, in nanoseconds: longer than the shortest absence of a role. */
+  /** The longest wait for the disk, in nanoseconds. It exceeds the shortest downtime of a role. */
   private static final long LONGEST_WAIT = 300_000_000;
 
   private static final AtomicLong LAST_ID = new AtomicLong();
 
-  /** By the id in their configuration, which is all that Akka hands on to its parts. */
+  /**
+   * The running machines, by the id in their configuration, which is all that Akka passes to its
+   * plugins.
+   */
   private static final Map<Long, Machine> RUNNING = new ConcurrentHashMap<>();
 
   private final long id = LAST_ID.incrementAndGet();
   private final ActorSimulation sim;
   private final Host host;
 
-  /** Null while it is being started. */
+  /** The node, or null while it is starting. */
   private final VirtualNode node;
 
   Machine(Host host, NodeConfig config) {
@@ -92,12 +96,12 @@ final class Machine {
     return node;
   }
 
-  /** The process is gone. */
+  /** Terminates the process. */
   void end() {
     RUNNING.remove(id);
   }
 
-  /** A thread takes this up, sooner or later. */
+  /** Runs a task after a delay, as a thread pool would. */
   void execute(Runnable turn) {
     host.later(
         500 + sim.random().nextInt(20_000),
@@ -107,7 +111,7 @@ final class Machine {
         });
   }
 
-  /** A thread takes this up that may have to wait for the disk, now and then for a long time. */
+  /** Runs a task that may have to wait for the disk, occasionally for a long time. */
   void executeWaiting(Runnable turn) {
     if (sim.random().nextInt(100) == 0) {
       host.later(sim.random().nextLong(LONGEST_WAIT), () -> execute(turn));
@@ -117,8 +121,8 @@ final class Machine {
   }
 
   /**
-   * A thread of Akka's own takes this up. Whoever creates an actor system waits for some of that,
-   * so until the system is there it is done at once.
+   * Runs one of Akka's internal tasks. Creating an actor system waits for some of these tasks, so
+   * they run immediately until the system exists.
    */
   void executeStart(Runnable turn) {
     if (node == null) {
@@ -128,18 +132,18 @@ final class Machine {
     }
   }
 
-  /** Does this later by the process's clock. */
+  /** Runs an action after a delay measured by the process's clock. */
   void afterLocal(long nanos, Runnable action) {
     long wait = host.untilLocal(host.now() + nanos);
     host.later(wait + sim.random().nextInt(1_000_000), action);
   }
 
-  /** Something leaves for an actor of another process. */
+  /** Sends a message to an actor of another process. */
   void send(String to, String actor, Object message) {
     sim.send(host, to, actor, message);
   }
 
-  /** An actor says something to another one of this process. */
+  /** Observes a message between two actors of this process. */
   void saidHere(String actor, Object message) {
     if (message instanceof RoleMessage.FromHere here) {
       sim.said(host, host.name(), actor, here.message());

@@ -12,9 +12,8 @@ import akka.event.EventStream;
 import scala.runtime.BoxedUnit;
 
 /**
- * Takes the place of Akka's remoting: an actor of another system is reached through the
- * simulation's network, its host's name being the simulated host's. Akka makes it by its name in
- * the configuration.
+ * Replaces Akka's remoting: actors of other systems are reached through the simulated network,
+ * under the names of the simulated hosts. Akka instantiates this class from the configuration.
  */
 public final class NetworkProvider extends LocalActorRefProvider {
   private final Machine machine;

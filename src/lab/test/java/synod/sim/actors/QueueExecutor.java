@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What dispatchers of a simulated process run on: each turn of an actor becomes an event of the
- * simulation. Akka makes it by its name in the configuration.
+ * The executor for the dispatchers of a simulated process: each turn of an actor becomes an event
+ * of the simulation. Akka instantiates this class from the configuration.
  */
 public final class QueueExecutor extends ExecutorServiceConfigurator {
   private final Executor turns;

@@ -85,7 +85,7 @@ final class SabotagedNode extends ClassLoader {
     }
   }
 
-  /** The rule that a schedule finds broken, if it does. */
+  /** Runs a seed's schedule, and returns the rule that it breaks, if any. */
   Optional<String> brokenBy(long seed) {
     Thread.currentThread().setContextClassLoader(this);
     try {

@@ -9,8 +9,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Akka's timers, in the simulation's time as the process's clock sees it. Akka makes it by its name
- * in the configuration.
+ * Runs Akka's timers in virtual time, by the process's clock. Akka instantiates this class from the
+ * configuration.
  */
 public final class VirtualScheduler implements Scheduler {
   private final Machine machine;
@@ -28,7 +28,7 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // the trait wants it
+  @SuppressWarnings("deprecation") // required by the Scala trait
   public Cancellable schedule(
       FiniteDuration first, FiniteDuration interval, Runnable action, ExecutionContext executor) {
     return scheduleWithFixedDelay(first, interval, action, executor);

@@ -7,9 +7,9 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
-/** What a node's learner has applied. Each commit is compared with what should stand there. */
+/** The state of a node's learner. Each commit is compared with the expected state. */
 final class WatchedStore implements OrderedStore {
-  /** Why a commit fails now and then. */
+  /** The message of the commit failures that are injected occasionally. */
   static final String NO_FILE = "no file can be opened";
 
   private static final int COMMITS_PER_FAILURE = 100;
@@ -37,7 +37,7 @@ final class WatchedStore implements OrderedStore {
     return store.scan(from, to);
   }
 
-  /** One that fails is made or not. */
+  /** A failed commit may or may not take effect. */
   @Override
   public void commit(List<Change> changes) {
     SplittableRandom random = host.sim().random();

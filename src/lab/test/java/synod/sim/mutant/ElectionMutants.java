@@ -12,11 +12,11 @@ import synod.paxos.ValueInspector;
 import synod.sim.node.SimNode;
 import synod.store.log.EntryCodec;
 
-/** The classic mistakes in choosing a leader, one class each. */
+/** Classic bugs in leader election, one class each. */
 final class ElectionMutants {
   private ElectionMutants() {}
 
-  /** A proposer that misses the leader campaigns without asking whether others miss it too. */
+  /** A proposer that stops hearing from the leader campaigns without a pre-campaign. */
   static final class CampaignsUnasked implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -31,7 +31,7 @@ final class ElectionMutants {
     }
   }
 
-  /** An acceptor that is asked says that it misses the leader, whether it does or not. */
+  /** An acceptor grants every pre-campaign, even if it still hears from the leader. */
   static final class AlwaysMissesTheLeader implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -66,7 +66,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A leader that hears nobody goes on telling that it leads. */
+  /** A leader keeps sending heartbeats although it receives no responses. */
   static final class LeadsDeaf implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -74,7 +74,7 @@ final class ElectionMutants {
         if (effect instanceof Effect.Send send
             && send.role() == Role.ACCEPTOR
             && send.message() instanceof Message.Heartbeat beat) {
-          // Counts as an answer of that acceptor, but for no round of reads.
+          // This counts as a response from the acceptor, but confirms no read round.
           Message ack = new Message.HeartbeatAck(beat.ballot(), -1, beat.ballot());
           node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), ack)));
         }
@@ -84,13 +84,13 @@ final class ElectionMutants {
   }
 
   /**
-   * A leader tells those who don't wait of a chosen slot with the next accept alone. If it dies
-   * before, or nobody writes any more, they never hear of it.
+   * A leader announces a chosen slot to learners that aren't waiting for it only with its next
+   * accept. If the leader dies first or no more writes follow, those learners never learn the slot.
    */
-  static final class TellsWithAcceptsAlone implements Mutant {
+  static final class NotifiesOnlyWithAccepts implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
-      return role == Role.PROPOSER && effects.stream().noneMatch(TellsWithAcceptsAlone::hasReason)
+      return role == Role.PROPOSER && effects.stream().noneMatch(NotifiesOnlyWithAccepts::hasReason)
           ? effects.stream().filter(effect -> !isNoticeToOthers(node, effect)).toList()
           : effects;
     }
@@ -109,7 +109,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A proposer that was outbid campaigns again at once, with a higher ballot. */
+  /** A proposer that was preempted campaigns again at once, with a higher ballot. */
   static final class DuelsForEver implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -126,7 +126,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A new leader proposes right behind the last slot that its promises have reported. */
+  /** A new leader proposes directly after the last slot that its promises reported. */
   static final class IgnoresPrimaryOrder implements Mutant {
     @Override
     public ValueInspector values(SimNode node) {

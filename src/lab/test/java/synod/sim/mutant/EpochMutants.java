@@ -24,12 +24,15 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Mistakes in changing the members, one class each. */
+/** Bugs in membership changes, one class each. */
 public final class EpochMutants {
   private EpochMutants() {}
 
-  /** A leader proposes behind its change, and counts the votes of the old members there. */
-  static final class ProposesBehindTheEnd implements Mutant {
+  /**
+   * A leader proposes in slots after its membership change, and counts the old members' votes for
+   * them.
+   */
+  static final class ProposesAfterTheEnd implements Mutant {
     @Override
     public ValueInspector values(SimNode node) {
       return ValueInspector.inPrimaryOrder((value, epoch) -> false);
@@ -53,7 +56,7 @@ public final class EpochMutants {
     }
   }
 
-  /** The reported entries, with ballots that the mutant gives them. */
+  /** Base class of mutants that alter the ballots of the entries in promises. */
   private abstract static class Reranks implements Mutant {
     abstract Ballot ballot(Entry entry, Ballot mine);
 
@@ -75,7 +78,7 @@ public final class EpochMutants {
     }
   }
 
-  /** Of two reported entries the one with the higher round counts, whatever its epoch is. */
+  /** Of two reported entries, the entry with the higher round wins regardless of its epoch. */
   public static final class RoundBeforeEpoch extends Reranks {
     @Override
     Ballot ballot(Entry entry, Ballot mine) {
@@ -86,7 +89,7 @@ public final class EpochMutants {
     }
   }
 
-  /** A change is proposed again although a later leader went past it. */
+  /** A membership change is proposed again although a later leader has proposed beyond it. */
   public static final class KeepsOvertakenChanges extends Reranks {
     @Override
     Ballot ballot(Entry entry, Ballot mine) {
@@ -96,7 +99,7 @@ public final class EpochMutants {
     }
   }
 
-  /** An empty disk votes under the name of the one before. */
+  /** A node with an empty disk votes under the identity of its previous disk. */
   static final class AnyDiskVotes implements Mutant {
     @Override
     public boolean admits(Configuration members, SimNode node) {
@@ -104,7 +107,7 @@ public final class EpochMutants {
     }
   }
 
-  /** An acceptor answers epochs that its node hasn't come to. */
+  /** An acceptor answers messages of epochs that its node hasn't entered. */
   static final class AnswersLaterEpochs implements Mutant {
     private final Map<String, Long> lastWrites = new HashMap<>();
 
@@ -150,7 +153,9 @@ public final class EpochMutants {
       life.execute(effects);
     }
 
-    /** The acceptor's memory is what is on its disk, whatever another one has written there. */
+    /**
+     * Reloads the acceptor's state from disk, including what another acceptor instance has written.
+     */
     @Override
     public void written(SimNode node) {
       node.acceptor().filter(life -> !life.isWriting()).ifPresent(AcceptorLife::recover);
@@ -166,7 +171,7 @@ public final class EpochMutants {
     }
   }
 
-  /** A node comes to an epoch with a state that a crash may take back. */
+  /** A node enters an epoch before its state is durable. */
   static final class EntersBeforeTheDisk implements Mutant {
     @Override
     public boolean syncsEpochs() {
@@ -187,7 +192,7 @@ public final class EpochMutants {
     }
   }
 
-  /** A proposer goes by the slot of this moment, and by the members of one a little before. */
+  /** A proposer combines the current slot with the members of a slightly earlier state. */
   static final class MixesMoments implements Mutant {
     private static final int REPORTS = 5;
 
@@ -210,7 +215,7 @@ public final class EpochMutants {
     }
   }
 
-  /** A change is applied in whatever epoch it comes to be chosen. */
+  /** A membership change is applied regardless of the epoch in which it is chosen. */
   static final class ChangesAnyEpoch implements Mutant {
     @Override
     public byte[] toApply(SimNode node, long slot, byte[] value) {
@@ -238,16 +243,16 @@ public final class EpochMutants {
     }
   }
 
-  /** Nobody but leaders tells others that there is more to learn. */
-  static final class OnlyLeadersTell implements Mutant {
+  /** Only leaders notify other nodes that more slots are chosen. */
+  static final class OnlyLeadersNotify implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
       return role == Role.PROPOSER
           ? effects
-          : effects.stream().filter(effect -> !tells(effect)).toList();
+          : effects.stream().filter(effect -> !notifies(effect)).toList();
     }
 
-    private static boolean tells(Effect effect) {
+    private static boolean notifies(Effect effect) {
       return effect instanceof Effect.Send send
           && send.role() == Role.LEARNER
           && send.message() instanceof Message.Progress;

@@ -7,13 +7,14 @@ import synod.sim.Simulation;
 import synod.sim.SimulationFailure;
 
 /**
- * A mistake that Paxos stores make, and the mutant that makes it here.
+ * A known bug of Paxos stores, with the mutant that injects it.
  *
- * @param row its number in the table of docs/verification.md
- * @param budget within so many schedules, from seed 1 on, the simulation must catch it
+ * @param row the bug's number in the table of docs/verification.md
+ * @param budget the number of schedules, starting at seed 1, within which the simulation must
+ *     detect the bug
  */
 public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
-  /** All that lie in the cores, the sessions and what the cores expect of their disks. */
+  /** All bugs in the cores, in the sessions, and in the cores' assumptions about their disks. */
   public static final List<Mistake> ALL =
       List.of(
           new Mistake(1, "replies before they are durable", 20, Mutants.RepliesBeforeDurable::new),
@@ -63,8 +64,7 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               27, "answers to an earlier round of reads", 300, Mutants.MixesRoundsOfReads::new),
           new Mistake(28, "a retry of an expired session", 300, StateMutants.AppliesExpired::new),
           new Mistake(29, "a deaf leader", 300, ElectionMutants.LeadsDeaf::new),
-          new Mistake(
-              30, "a proposal behind a change", 300, EpochMutants.ProposesBehindTheEnd::new),
+          new Mistake(30, "a proposal after a change", 300, EpochMutants.ProposesAfterTheEnd::new),
           new Mistake(31, "an epoch without promises", 300, EpochMutants.AsksForNoPromises::new),
           new Mistake(34, "any disk of a member", 300, EpochMutants.AnyDiskVotes::new),
           new Mistake(36, "an epoch that is ahead", 300, EpochMutants.AnswersLaterEpochs::new),
@@ -73,14 +73,14 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               38, "reports of a later epoch counted", 300, EpochMutants.CountsLaterReports::new),
           new Mistake(39, "members of another moment", 1_000, EpochMutants.MixesMoments::new),
           new Mistake(40, "a change of another epoch", 300, EpochMutants.ChangesAnyEpoch::new),
-          new Mistake(43, "only leaders that tell", 300, EpochMutants.OnlyLeadersTell::new),
+          new Mistake(43, "only leaders notify", 300, EpochMutants.OnlyLeadersNotify::new),
           new Mistake(44, "log time by a wall clock", 300, StateMutants.FollowsAWallClock::new),
           new Mistake(45, "a candidate far behind", 1_000, ElectionMutants.CampaignsFarBehind::new),
           new Mistake(
               52,
               "a notice that waits for the next accept",
               50,
-              ElectionMutants.TellsWithAcceptsAlone::new),
+              ElectionMutants.NotifiesOnlyWithAccepts::new),
           new Mistake(
               54, "an older copy of the disk that votes", 300, Mutants.VotesWithAnOlderCopy::new),
           new Mistake(
@@ -89,12 +89,10 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               300,
               ElectionMutants.IgnoresPrimaryOrder::new));
 
-  /** What the first schedule that shows it breaks. */
+  /** The number of schedules until a bug was detected, and the rule that it broke. */
   public record Caught(int schedules, String rule) {}
 
-  /**
-   * Runs schedules from a seed on until one of them shows the mistake; null if none of them does.
-   */
+  /** Runs schedules from a seed on until one of them exposes the bug. Returns null if none does. */
   public Caught hunt(long firstSeed, int schedules, Reduction reduction) {
     for (int run = 0; run < schedules; run++) {
       try {

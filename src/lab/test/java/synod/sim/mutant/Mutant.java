@@ -17,42 +17,42 @@ import synod.store.backend.OrderedStore;
 import synod.store.log.EntryCodec;
 
 /**
- * A deliberate mistake, made between the cores and the rest of the node: what goes in and what
- * comes out may be changed. Without one, everything passes as it is. One object serves one run.
+ * A deliberate bug, injected between the cores and the rest of the node by changing the cores'
+ * inputs and outputs. The default methods change nothing. Each instance is used for one run.
  */
 public interface Mutant {
-  /** Whose commands a mutant's own are: nobody hears of their results. */
+  /** The origin of the commands that a mutant submits itself. Their results go to no client. */
   String ORIGIN = "mutant";
 
-  /** No mistake. */
+  /** The mutant that injects no bug. */
   Mutant NONE = new Mutant() {};
 
-  /** What a role is about to do. */
+  /** Transforms the effects that a role is about to execute. */
   default List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
     return effects;
   }
 
   /**
-   * A message has arrived.
+   * Delivers a message to a role.
    *
-   * @param core takes the sender's name and the message, as often as the mutant likes
+   * @param core receives the sender's name and the message; may be called any number of times
    */
   default void deliver(
       SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
     core.accept(from, message);
   }
 
-  /** A client's request has arrived. */
+  /** Transforms a client's request. */
   default Operation request(SimNode node, Operation operation) {
     return operation;
   }
 
-  /** What a node takes for the quorums. */
+  /** The quorums that a node uses. */
   default Quorums quorums(SimNode node, Quorums configured) {
     return configured;
   }
 
-  /** A node's members, with its quorums. */
+  /** The configuration that a node uses, including its quorums. */
   default Configuration configuration(SimNode node, Configuration members) {
     Quorums quorums = quorums(node, members.quorums());
     return quorums == members.quorums()
@@ -66,19 +66,19 @@ public interface Mutant {
             members.learners());
   }
 
-  /** Whether a node's acceptor takes part with the disk that the node has. */
+  /** Whether a node's acceptor may vote with its current disk. */
   default boolean admits(Configuration members, SimNode node) {
     SimDisk disk = node.disk();
     return members.admits(node.name(), disk.id())
         && (disk.isFirst() || members.disks().containsKey(node.name()));
   }
 
-  /** Whether the state is durable before a node says that it has come to an epoch. */
+  /** Whether a node makes its state durable before it enters an epoch. */
   default boolean syncsEpochs() {
     return true;
   }
 
-  /** What a proposer knows about values. */
+  /** The inspector through which a proposer examines values. */
   default ValueInspector values(SimNode node) {
     return ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch);
   }
@@ -91,7 +91,7 @@ public interface Mutant {
   /**
    * The function with which a leader encodes entries.
    *
-   * @param measured stamps them with the log's time
+   * @param measured the correct function, which stamps entries with the log time
    */
   default Function<List<byte[]>, byte[]> clock(
       SimNode node, Function<List<byte[]>, byte[]> measured) {
@@ -103,23 +103,23 @@ public interface Mutant {
     return store;
   }
 
-  /** The value of a slot, as it comes to the state machine of a node. */
+  /** Transforms the value of a slot before a node's state machine applies it. */
   default byte[] toApply(SimNode node, long slot, byte[] value) {
     return value;
   }
 
-  /** A node's process starts. */
+  /** Called when a node's process starts. */
   default void starting(SimNode node) {}
 
-  /** A write has completed. */
+  /** Called when a write has completed. */
   default void written(SimNode node) {}
 
-  /** The state that a snapshot is made of. */
+  /** Transforms the state from which a snapshot is taken. */
   default MemoryStore snapshotTaken(MemoryStore state) {
     return state;
   }
 
-  /** The state of a snapshot is about to take the place of a node's present one. */
+  /** Called before a snapshot replaces a node's current state. */
   default void installing(MemoryStore present, MemoryStore state) {}
 
   /** Whether a failed write counts as done. */
@@ -127,14 +127,14 @@ public interface Mutant {
     return false;
   }
 
-  /** Whether nobody is told of a failed write, and later ones go on. */
+  /** Whether a failed write goes unreported, and later writes continue. */
   default boolean hidesFailedWrites() {
     return false;
   }
 
   /**
-   * Whether a role starts while writes of its earlier lives are under way, and takes theirs for its
-   * own.
+   * Whether a role restarts while writes of its earlier incarnations are in flight, and mistakes
+   * their completions for its own.
    */
   default boolean mixesLives() {
     return false;

@@ -22,13 +22,13 @@ import synod.sim.node.AcceptorLife;
 import synod.sim.node.SimNode;
 
 /**
- * The classic mistakes in agreeing on a log, one class each: in the acceptors, the proposers and
- * what lies between them and their disks. Every one of them must be caught by the simulation.
+ * Classic bugs in agreeing on a log, one class each. They affect acceptors, proposers, and their
+ * access to the disk. The simulation must detect all of them.
  */
 final class Mutants {
   private Mutants() {}
 
-  /** Promises and votes leave before they are on disk. */
+  /** Promises and votes are sent before they are durable. */
   static final class RepliesBeforeDurable implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -36,7 +36,7 @@ final class Mutants {
     }
   }
 
-  /** Only the vote of the leader's own acceptor doesn't wait for its disk. */
+  /** The leader's own acceptor, and no other, votes before the vote is durable. */
   static final class LocalVoteBeforeDurable implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -67,7 +67,7 @@ final class Mutants {
     return changed;
   }
 
-  /** A quorum is a majority of those who can be reached at the moment. */
+  /** A quorum is a majority of the acceptors that are currently reachable. */
   static final class QuorumOfReachable implements Mutant {
     @Override
     public Quorums quorums(SimNode node, Quorums configured) {
@@ -105,7 +105,7 @@ final class Mutants {
     }
   }
 
-  /** A proposer that comes back has forgotten its round, and uses it again. */
+  /** A restarted proposer has forgotten its round, and uses it again. */
   static final class ForgetsItsRound implements Mutant {
     @Override
     public long roundFound(SimNode node, long round) {
@@ -161,7 +161,7 @@ final class Mutants {
     }
   }
 
-  /** What one acceptor says counts for another one too. */
+  /** One acceptor's promise is also counted for another acceptor. */
   static final class CountsPromisesTwice implements Mutant {
     @Override
     public void deliver(
@@ -173,7 +173,7 @@ final class Mutants {
     }
   }
 
-  /** What one acceptor says counts for another one too. */
+  /** One acceptor's vote is also counted for another acceptor. */
   static final class CountsVotesTwice implements Mutant {
     @Override
     public void deliver(
@@ -190,7 +190,7 @@ final class Mutants {
     return acceptors.get((acceptors.indexOf(name) + 1) % acceptors.size());
   }
 
-  /** An acceptor that lost its disk goes on as if it were new. */
+  /** An acceptor that lost its disk keeps voting as if it were new. */
   static final class VotesAfterForgetting implements Mutant {
     private final Set<String> started = new HashSet<>();
 
@@ -202,7 +202,7 @@ final class Mutants {
     }
   }
 
-  /** An acceptor goes on with a copy of its disk from before its last process. */
+  /** An acceptor keeps voting with a copy of its disk that predates its last process. */
   static final class VotesWithAnOlderCopy implements Mutant {
     private final Map<String, MemoryAcceptorLog> copies = new HashMap<>();
 
@@ -217,7 +217,7 @@ final class Mutants {
     }
   }
 
-  /** The first part of a promise counts as all of it. */
+  /** The first part of a promise is treated as the whole promise. */
   static final class TakesAPartForTheWhole implements Mutant {
     @Override
     public void deliver(
@@ -258,7 +258,7 @@ final class Mutants {
     }
   }
 
-  /** A new leader gives read indexes before what the promises reported is chosen. */
+  /** A new leader returns read indexes before the values reported in the promises are chosen. */
   static final class ReadsBeforeRecovery implements Mutant {
     private final Map<String, Recovery> recoveries = new HashMap<>();
 
@@ -310,7 +310,7 @@ final class Mutants {
     }
   }
 
-  /** The promises of an earlier campaign are kept, and count for the present one. */
+  /** The promises of an earlier campaign are kept, and count for the current campaign. */
   static final class MixesBallots implements Mutant {
     private final Map<String, Map<String, Message.Promise>> kept = new HashMap<>();
 
@@ -339,7 +339,7 @@ final class Mutants {
     }
   }
 
-  /** An answer to an earlier round of reads counts for the present one. */
+  /** A response to an earlier read round counts for the current round. */
   static final class MixesRoundsOfReads implements Mutant {
     private final Map<String, Message.Heartbeat> present = new HashMap<>();
 
@@ -368,7 +368,7 @@ final class Mutants {
     }
   }
 
-  /** A node that was given another list of acceptors. */
+  /** One node is configured with a different list of acceptors. */
   static final class OtherAcceptors implements Mutant {
     @Override
     public Quorums quorums(SimNode node, Quorums configured) {
@@ -379,7 +379,7 @@ final class Mutants {
     }
   }
 
-  /** A failed write is hidden: the acceptor goes on with a disk that doesn't hold it. */
+  /** A failed write is hidden: the acceptor continues although its disk lacks the write. */
   static final class HidesFailedWrites implements Mutant {
     @Override
     public boolean hidesFailedWrites() {
@@ -387,7 +387,7 @@ final class Mutants {
     }
   }
 
-  /** What a failed write should have made durable counts as durable. */
+  /** The records of a failed write are treated as durable. */
   static final class IgnoresFailedWrites implements Mutant {
     @Override
     public boolean ignoresFailedWrites() {
@@ -395,7 +395,7 @@ final class Mutants {
     }
   }
 
-  /** A read is answered by the local replica as it is. */
+  /** The local replica answers a read without a read index. */
   static final class ReadsWithoutTheProtocol implements Mutant {
     @Override
     public Operation request(SimNode node, Operation operation) {
@@ -405,7 +405,7 @@ final class Mutants {
     }
   }
 
-  /** A learner takes what its own acceptor accepted for what was chosen. */
+  /** A learner treats the values that its own acceptor accepted as chosen. */
   static final class LearnsWhatWasOnlyAccepted implements Mutant {
     @Override
     public void deliver(
@@ -422,7 +422,10 @@ final class Mutants {
     }
   }
 
-  /** A role starts at once, and takes the completions of its earlier lives' writes for its own. */
+  /**
+   * A role restarts at once, and mistakes the completed writes of its earlier incarnations for its
+   * own.
+   */
   static final class MixesLives implements Mutant {
     @Override
     public boolean mixesLives() {

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.sim.Reduction;
 
-/** The simulation has teeth: each of these mistakes is caught within its budget of schedules. */
+/** Checks that the simulation detects each of these bugs within its budget of schedules. */
 @Tag("slow")
 class MutantsTest {
   static List<Mistake> mistakes() {

@@ -14,7 +14,7 @@ import synod.store.backend.OrderedStore.Change;
 final class SnapshotMutants {
   private SnapshotMutants() {}
 
-  /** A proposer doesn't look at the trim points of promises: what was trimmed looks never used. */
+  /** A proposer ignores the trim points in promises, so trimmed slots look unused. */
   static final class FillsWhatWasTrimmed implements Mutant {
     @Override
     public void deliver(
@@ -30,7 +30,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** The sessions are not in a snapshot. */
+  /** Snapshots omit the sessions. */
   static final class LeavesSessionsOut implements Mutant {
     @Override
     public MemoryStore snapshotTaken(MemoryStore state) {
@@ -39,7 +39,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** Acceptors trim the slot behind the last one that a snapshot holds as well. */
+  /** Acceptors also trim the first slot after a snapshot. */
   static final class TrimsOneTooMany implements Mutant {
     @Override
     public void deliver(
@@ -52,7 +52,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** Acceptors trim what one learner holds. */
+  /** Acceptors trim slots as soon as a single learner holds them. */
   static final class TrimsWhatOneHolds implements Mutant {
     @Override
     public Quorums quorums(SimNode node, Quorums configured) {
@@ -76,7 +76,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** A snapshot is installed without the slot that it ends at. */
+  /** A snapshot is installed without updating the applied slot. */
   static final class InstallsWithoutTheSlot implements Mutant {
     private static final byte[] STATE = {'m', 's', 't', 'a', 't', 'e'};
 

@@ -18,7 +18,7 @@ import synod.store.log.SessionCommand;
 final class StateMutants {
   private StateMutants() {}
 
-  /** Every copy of a command counts as a new one. */
+  /** Every retry of a command is applied as a new command. */
   static final class AppliesRetries implements Mutant {
     @Override
     public byte[] toApply(SimNode node, long slot, byte[] value) {
@@ -46,7 +46,7 @@ final class StateMutants {
 
   /** The retry of a command whose session has expired is applied as a new command. */
   static final class AppliesExpired implements Mutant {
-    /** The session that stands in for the expired ones; all replicas open it with slot 1. */
+    /** The session that is used instead of expired sessions. All replicas open it at slot 1. */
     private SessionId standIn;
 
     @Override
@@ -90,7 +90,7 @@ final class StateMutants {
     }
   }
 
-  /** The applied slot is written after what was applied, not with it. */
+  /** The applied slot is written after the changes, not atomically with them. */
   static final class AppliedSlotApart implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
@@ -123,13 +123,15 @@ final class StateMutants {
       };
     }
 
-    /** Whether it is the record with the applied slot: the only one whose key begins so. */
+    /**
+     * Whether this change is to the record with the applied slot, the only key with this prefix.
+     */
     private static boolean isState(OrderedStore.Change change) {
       return change.key()[0] == 'm';
     }
   }
 
-  /** The leader stamps entries with what its wall clock shows. */
+  /** The leader stamps entries with its wall-clock time. */
   static final class FollowsAWallClock implements Mutant {
     @Override
     public Function<List<byte[]>, byte[]> clock(
@@ -138,7 +140,7 @@ final class StateMutants {
     }
   }
 
-  /** Sessions expire by the clock of the node that applies. */
+  /** Sessions expire by the clock of each node that applies the log. */
   static final class AppliesByItsOwnClock implements Mutant {
     @Override
     public byte[] toApply(SimNode node, long slot, byte[] value) {

@@ -179,7 +179,7 @@ public final class SimDisk implements NodeStorage {
     return id();
   }
 
-  /** Which disk it is: the computer may have had others before. */
+  /** The id of this disk, which distinguishes it from the computer's earlier disks. */
   public String id() {
     return id(computer.name(), number);
   }
