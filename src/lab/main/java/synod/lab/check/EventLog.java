@@ -63,7 +63,7 @@ abstract class EventLog implements Lines.Parser {
     Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().equals(what)) {
       throw new IllegalArgumentException(
-          "process " + process + " ends " + what + ", but was at " + what(process));
+          "process " + process + " ends " + what + ", but had started " + what(process));
     }
     return started;
   }

@@ -61,7 +61,7 @@ final class RegisterLog extends EventLog {
       throw new IllegalArgumentException("not a pair: " + value);
     }
     String outcome = kind == Kind.FAILED_CAS ? " -> it was not " + pair.group(1) : "";
-    String text = "cas " + pair.group(1) + " by " + pair.group(2) + outcome;
+    String text = "cas " + pair.group(1) + " to " + pair.group(2) + outcome;
     return new Op(kind, pair.group(1), pair.group(2), open, text);
   }
 }

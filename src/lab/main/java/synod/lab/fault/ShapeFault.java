@@ -39,7 +39,7 @@ record ShapeFault(FaultKind kind, String unit, Pattern evidence, Function<Random
   Effect apply(Injection fault, Network network) {
     List<String> nodes = fault.lab().nodes().stream().map(LocalNode::name).toList();
     String discipline = plan.apply(fault.random());
-    nodes.forEach(node -> network.shape(node, discipline.split(" ")));
+    nodes.forEach(node -> network.shape(node, discipline));
     fault.hold(discipline + " at all nodes", fault.random().nextInt(3_500, 7_000));
     List<Long> counts = nodes.stream().map(node -> network.statistic(node, evidence)).toList();
     nodes.forEach(network::unshape);
@@ -51,7 +51,7 @@ record ShapeFault(FaultKind kind, String unit, Pattern evidence, Function<Random
   /** Tries the fault at one node. Returns why the kernel doesn't support it; empty if it does. */
   Optional<String> whyUnsupported(Network network, String node) {
     try {
-      network.shape(node, plan.apply(new Random(0)).split(" "));
+      network.shape(node, plan.apply(new Random(0)));
       network.unshape(node);
       return Optional.empty();
     } catch (CommandFailedException e) {

@@ -30,11 +30,8 @@ final class ClockProbe {
 
   private static String judge(long aheadMillis) throws InterruptedException {
     if (Math.abs(aheadMillis - SECONDS_AHEAD * 1_000) > TOLERATED_MILLIS) {
-      return "the clock was set ahead by "
-          + SECONDS_AHEAD
-          + " s but is ahead by "
-          + aheadMillis
-          + " ms";
+      return "the clock was set ahead by %s s but is ahead by %s ms"
+          .formatted(SECONDS_AHEAD, aheadMillis);
     }
     long start = System.nanoTime();
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));

@@ -43,11 +43,11 @@ public final class Lab implements AutoCloseable {
   /** Time limit for a node to stop. */
   public static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final long DISK_BYTES = 128L << 20;
-  private static final long DISK_BYTES_PER_SECOND = 512 << 10;
-
   /** Timeout of administrative requests. */
   public static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final long DISK_BYTES = 128L << 20;
+  private static final long DISK_BYTES_PER_SECOND = 512 << 10;
 
   private final Path directory;
   private final int size;

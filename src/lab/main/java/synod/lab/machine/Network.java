@@ -271,16 +271,12 @@ public final class Network implements AutoCloseable {
   /**
    * Sets the queueing discipline for a node's outgoing packets.
    *
-   * @param discipline the arguments of {@code tc qdisc} that start with the discipline's name
+   * @param discipline the space-separated arguments of {@code tc qdisc}, starting with the
+   *     discipline's name
    * @throws CommandFailedException if the kernel doesn't support it
    */
-  public void shape(String node, String... discipline) {
-    in(
-        node,
-        "",
-        Stream.concat(
-                Stream.of("tc", "qdisc", "add", "dev", INSIDE, "root"), Arrays.stream(discipline))
-            .toArray(String[]::new));
+  public void shape(String node, String discipline) {
+    in(node, "", ("tc qdisc add dev " + INSIDE + " root " + discipline).split(" "));
   }
 
   public void unshape(String node) {
@@ -304,7 +300,7 @@ public final class Network implements AutoCloseable {
     ip("-n", bridgeNamespace(), "link", "set", node, "up");
   }
 
-  /** Removes all rules and disciplines. */
+  /** Removes all rules that drop packets. */
   public void heal() {
     nodes().forEach(node -> firewall(node, List.of()));
   }

@@ -89,30 +89,20 @@ public final class RawHttp2 {
     readUntil(PING);
   }
 
-  /** Encodes each header as an HPACK literal, which works for texts below 127 bytes. */
   private static byte[] headers(String method, String path, String type) {
-    List<String> texts =
-        List.of(
-            ":method",
-            method,
-            ":scheme",
-            "http",
-            ":path",
-            path,
-            ":authority",
-            "127.0.0.1",
-            "content-type",
-            type,
-            "te",
-            "trailers");
-    StringBuilder block = new StringBuilder();
-    for (int i = 0; i < texts.size(); i++) {
-      block
-          .append(i % 2 == 0 ? "\0" : "")
-          .append((char) texts.get(i).length())
-          .append(texts.get(i));
-    }
-    return block.toString().getBytes(StandardCharsets.US_ASCII);
+    String block =
+        header(":method", method)
+            + header(":scheme", "http")
+            + header(":path", path)
+            + header(":authority", "127.0.0.1")
+            + header("content-type", type)
+            + header("te", "trailers");
+    return block.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Encodes a header as an HPACK literal, which works for texts below 127 bytes. */
+  private static String header(String name, String value) {
+    return "\0" + (char) name.length() + name + (char) value.length() + value;
   }
 
   private void write(int type, int flags, int stream, byte[] payload) throws IOException {

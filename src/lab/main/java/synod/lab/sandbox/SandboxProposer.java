@@ -48,10 +48,6 @@ final class SandboxProposer {
     return core.phase() == Proposer.Phase.LEADING;
   }
 
-  Ballot ballot() {
-    return core.ballot();
-  }
-
   boolean knowsToBeChosen(String value) {
     return chosen.containsValue(value);
   }

@@ -99,7 +99,6 @@ final class TortureRun {
 
   private void torture(List<Fault> faults, TortureLoad load) throws InterruptedException {
     long start = System.nanoTime();
-
     Nemesis nemesis =
         new Nemesis(
             lab,

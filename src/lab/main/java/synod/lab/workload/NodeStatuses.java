@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
+import synod.cli.io.JsonOutput;
 import synod.paxos.Quorums;
 
 /** Status of all nodes at one moment; a node that doesn't answer is omitted. */
@@ -25,7 +26,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
 
   /** Requests the status of one node. */
   public static JsonNode status(HttpNode node, Http http) throws IOException {
-    return http.get(node.url() + "/v1/status").requireOk().json();
+    return JsonOutput.parse(http.get(node.url() + "/v1/status").requireOk().text());
   }
 
   /**

@@ -14,6 +14,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
+import synod.cli.io.JsonOutput;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Recorder;
@@ -123,12 +124,8 @@ public final class StoreClient {
     Failover.Attempt attempt =
         node -> {
           if (session == null) {
-            session =
-                http.ask(requests.openSession(node, SESSION_TTL))
-                    .requireOk()
-                    .json()
-                    .path("session")
-                    .asText();
+            HttpAnswer opened = http.ask(requests.openSession(node, SESSION_TTL)).requireOk();
+            session = JsonOutput.parse(opened.text()).path("session").asText();
           }
           return http.ask(
               request
@@ -219,7 +216,7 @@ public final class StoreClient {
       case 200, 201 -> new Response.Applied(header(answer, "Synod-Revision"));
       case 404 -> new Response.NotFound();
       case 412 -> {
-        JsonNode revision = answer.json().path("currentRevision");
+        JsonNode revision = json(answer).path("currentRevision");
         yield new Response.ConditionFailed(revision.isNull() ? 0 : revision.asLong());
       }
       case 410 -> new Response.Unknown("the session expired");
@@ -233,7 +230,7 @@ public final class StoreClient {
     } else if (answer.status() != 200) {
       throw unexpected(answer);
     }
-    JsonNode body = answer.json();
+    JsonNode body = json(answer);
     List<Response> outcomes = new ArrayList<>();
     for (Invocation operation : operations) {
       outcomes.add(
@@ -290,6 +287,15 @@ public final class StoreClient {
       case 404 -> new Response.Read(Seen.ABSENT, header(answer, "Synod-Store-Revision"));
       default -> throw unexpected(answer);
     };
+  }
+
+  /** Parses a body strictly, so that a malformed response is never recorded as an outcome. */
+  private static JsonNode json(HttpAnswer answer) {
+    try {
+      return JsonOutput.parse(answer.text());
+    } catch (IOException e) {
+      throw unexpected(answer);
+    }
   }
 
   private static long header(HttpAnswer answer, String name) {

@@ -194,8 +194,8 @@ class HistoryFilesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "INFO  jepsen.util - 1 :ok :read 3 | process 1 ends read, but was at nothing",
-        "INFO  jepsen.util - 0 :ok :write 3 | process 0 ends write 3, but was at write 2",
+        "INFO  jepsen.util - 1 :ok :read 3 | process 1 ends read, but had started nothing",
+        "INFO  jepsen.util - 0 :ok :write 3 | process 0 ends write 3, but had started write 2",
         "INFO  jepsen.util - 0 :invoke :write 3 | process 0 starts an operation before it has finished",
         "INFO  jepsen.util - 0 :fail :write :timed-out | only a read can time out",
         "INFO  jepsen.util - 1 :invoke :cas 3 | not a pair: 3",

@@ -2,6 +2,7 @@ package synod.lab.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static synod.lab.history.Invocation.Condition.NONE;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -139,6 +140,11 @@ class StoreClientTest {
     assertThat(outcomes(answer, new Invocation.Get(A), new Invocation.Get(B)))
         .containsExactly(
             new Response.Read(new Seen(Bytes.utf8("x"), 3), 7), new Response.Read(Seen.ABSENT, 7));
+  }
+
+  @Test
+  void aMalformedResponseFailsTheRun() {
+    assertThatThrownBy(() -> outcomes("not JSON", PUT_A)).hasMessageContaining("200: not JSON");
   }
 
   @Test
