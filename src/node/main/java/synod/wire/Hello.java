@@ -15,7 +15,7 @@ import synod.bytes.ByteWriter;
  */
 record Hello(String fingerprint, String clusterId, String from, String to, int port) {
   /** Incremented for incompatible changes to the wire format. */
-  private static final int VERSION = 2;
+  static final int VERSION = 2;
 
   byte[] toBytes() {
     return new ByteWriter()
@@ -29,9 +29,8 @@ record Hello(String fingerprint, String clusterId, String from, String to, int p
         .toBytes();
   }
 
-  /** Reads a hello whose frame kind has already been consumed. */
+  /** Reads a hello whose frame kind and version have already been consumed. */
   static Hello read(ByteReader from) {
-    from.version(VERSION, "the channel of another node");
     return new Hello(from.string(), from.string(), from.string(), from.string(), from.intVarint());
   }
 }

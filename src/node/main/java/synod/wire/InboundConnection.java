@@ -48,10 +48,12 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
         .addLast(frames)
         .addLast(inbound);
     channels.accepted(channel);
-    channels.loop().schedule(() -> inbound.mustBeKnown(channel), HELLO_SECONDS, TimeUnit.SECONDS);
+    channels
+        .loop()
+        .schedule(() -> inbound.closeIfUnidentified(channel), HELLO_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void mustBeKnown(Channel channel) {
+  private void closeIfUnidentified(Channel channel) {
     if (from == null) {
       channel.close();
     }
@@ -90,16 +92,30 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     if (kind != Frame.HELLO) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
     }
+    int version = reader.oneByte();
+    if (version != Hello.VERSION) {
+      refuse(
+          context,
+          "the channel has protocol version "
+              + version
+              + ", and the receiver supports only version "
+              + Hello.VERSION);
+      return;
+    }
     Hello hello = Hello.read(reader);
     Optional<String> refusal = channels.refusal(hello);
     if (refusal.isPresent()) {
-      context.writeAndFlush(Frame.refused(refusal.get())).addListener(sent -> context.close());
+      refuse(context, refusal.get());
       return;
     }
     from = hello.from();
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
     channels.loop().write(context.channel(), Frame.of(Frame.WELCOME));
     channels.known(hello, context.channel());
+  }
+
+  private static void refuse(ChannelHandlerContext context, String reason) {
+    context.writeAndFlush(Frame.refused(reason)).addListener(sent -> context.close());
   }
 
   /** Drops messages of unknown kinds, which a newer version may send. */
@@ -121,7 +137,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("the connection of {} ends", from == null ? "a stranger" : from, cause);
+    LOG.debug("the connection of {} ends", from == null ? "an unidentified peer" : from, cause);
     context.close();
   }
 }

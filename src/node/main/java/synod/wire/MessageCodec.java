@@ -42,6 +42,16 @@ public final class MessageCodec {
   private static final Map<Integer, Kind> BY_NUMBER = new HashMap<>();
 
   static {
+    registerBallotMessages();
+    registerLeadershipMessages();
+    registerLearnerMessages();
+    registerSnapshotMessages();
+    registerGatewayMessages();
+  }
+
+  private MessageCodec() {}
+
+  private static void registerBallotMessages() {
     kind(
         1,
         Message.Prepare.class,
@@ -83,6 +93,9 @@ public final class MessageCodec {
         Message.Rejected.class,
         (to, m) -> ballot(ballot(to, m.ballot()), m.promised()),
         from -> new Message.Rejected(ballot(from), ballot(from)));
+  }
+
+  private static void registerLeadershipMessages() {
     kind(
         7,
         Message.Heartbeat.class,
@@ -108,6 +121,14 @@ public final class MessageCodec {
         Message.Handover.class,
         (to, m) -> ballot(to, m.ballot()).varint(m.epoch()),
         from -> new Message.Handover(ballot(from), from.varint()));
+    kind(
+        25,
+        Message.LeaderKnown.class,
+        (to, m) -> ballot(to, m.leader()),
+        from -> new Message.LeaderKnown(ballot(from)));
+  }
+
+  private static void registerLearnerMessages() {
     kind(
         12,
         Message.Chosen.class,
@@ -138,6 +159,15 @@ public final class MessageCodec {
         Message.ChosenValues.class,
         (to, m) -> to.varint(m.from()).list(m.values(), ByteWriter::bytes),
         from -> new Message.ChosenValues(from.varint(), from.list(ByteReader::bytes)));
+    kind(23, Message.ProgressQuery.class, (to, m) -> {}, from -> new Message.ProgressQuery());
+    kind(
+        24,
+        Message.Progress.class,
+        (to, m) -> to.varint(m.firstUnchosenSlot()).varint(m.chosenUpTo()),
+        from -> new Message.Progress(from.varint(), from.varint()));
+  }
+
+  private static void registerSnapshotMessages() {
     kind(
         18,
         Message.SnapshotOffer.class,
@@ -163,17 +193,9 @@ public final class MessageCodec {
         Message.Durable.class,
         (to, m) -> to.varint(m.slot()).varint(m.epoch()),
         from -> new Message.Durable(from.varint(), from.varint()));
-    kind(23, Message.ProgressQuery.class, (to, m) -> {}, from -> new Message.ProgressQuery());
-    kind(
-        24,
-        Message.Progress.class,
-        (to, m) -> to.varint(m.firstUnchosenSlot()).varint(m.chosenUpTo()),
-        from -> new Message.Progress(from.varint(), from.varint()));
-    kind(
-        25,
-        Message.LeaderKnown.class,
-        (to, m) -> ballot(to, m.leader()),
-        from -> new Message.LeaderKnown(ballot(from)));
+  }
+
+  private static void registerGatewayMessages() {
     kind(
         26,
         Message.Submit.class,
@@ -201,8 +223,6 @@ public final class MessageCodec {
         from -> new Message.NotLeader(from.varint(), from.varint(), ballot(from)));
   }
 
-  private MessageCodec() {}
-
   /**
    * @param write writes the message's fields in their order
    * @param read reads them in the same order
@@ -214,28 +234,50 @@ public final class MessageCodec {
     BY_NUMBER.put(number, kind);
   }
 
-  /** Appends a message to the writer. */
-  static void write(ByteWriter to, Role role, Message message) {
-    Kind kind = BY_TYPE.get(message.getClass());
-    to.oneByte(ROLES.indexOf(role)).oneByte(kind.number());
-    kind.write().accept(to, message);
+  /** Encodes a message without a destination, for Akka, which addresses the role's actor. */
+  public static byte[] encode(Message message) {
+    ByteWriter to = new ByteWriter((int) sizeOf(message));
+    write(to, message);
+    return to.toBytes();
   }
 
-  /** Reads a message, which must consume all remaining bytes. */
+  /** Decodes the result of {@link #encode}. */
+  public static Message decode(byte[] bytes) {
+    return readMessage(new ByteReader(bytes));
+  }
+
+  /** Appends a message and its destination role to the writer. */
+  static void write(ByteWriter to, Role role, Message message) {
+    write(to.oneByte(ROLES.indexOf(role)), message);
+  }
+
+  private static void write(ByteWriter to, Message message) {
+    Kind kind = BY_TYPE.get(message.getClass());
+    kind.write().accept(to.oneByte(kind.number()), message);
+  }
+
+  /** Reads a destination role and a message, which must consume all remaining bytes. */
   static Addressed read(ByteReader from) {
     int role = from.oneByte();
+    if (role >= ROLES.size()) {
+      throw from.malformed("no role with number " + role + " is known");
+    }
+    return new Addressed(ROLES.get(role), readMessage(from));
+  }
+
+  private static Message readMessage(ByteReader from) {
     int number = from.oneByte();
     Kind kind = BY_NUMBER.get(number);
-    if (role >= ROLES.size() || kind == null) {
-      throw from.malformed("no message of kind " + number + " for role " + role + " is known");
+    if (kind == null) {
+      throw from.malformed("no message of kind " + number + " is known");
     }
     Message message = kind.read().apply(from);
     from.end();
-    return new Addressed(ROLES.get(role), message);
+    return message;
   }
 
   /** The approximate size of a message in bytes. */
-  public static long sizeOf(Message message) {
+  static long sizeOf(Message message) {
     long size = NUMBERS_BYTES;
     if (message instanceof Message.Accept accept) {
       size += accept.value().length;

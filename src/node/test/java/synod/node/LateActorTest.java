@@ -17,8 +17,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.FreePorts;
 import synod.node.message.CborSerializable;
 import synod.node.message.Envelope;
-import synod.paxos.Ballot;
-import synod.paxos.Message;
+import synod.node.message.Fragment;
 
 /**
  * Messages to a role whose actor hasn't started yet, which happens whenever a node restarts, are
@@ -78,7 +77,7 @@ class LateActorTest {
             "c",
             "n1",
             0,
-            new Message.Heartbeat(Ballot.NONE, sent.incrementAndGet())));
+            new Fragment(1, sent.incrementAndGet(), 0, 1, new byte[1])));
   }
 
   private static Behavior<CborSerializable> counting(AtomicLong heard) {

@@ -30,6 +30,7 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.NodeStorage;
 import synod.storage.file.StorageFailure;
+import synod.wire.MessageCodec;
 
 /**
  * A whole node as production starts it, but on a disk, clocks, randomness and an actor system that
@@ -120,8 +121,10 @@ public final class VirtualNode {
         new NodeGuardian.StorageFailed(new StorageFailure("the disk refused a write", null)));
   }
 
-  /** The protocol message in a message between nodes, if it has one. */
+  /** The protocol message in a message between nodes, if it has a complete one. */
   public static Optional<Message> fromElsewhere(Object sent) {
-    return sent instanceof Envelope envelope ? Optional.of(envelope.message()) : Optional.empty();
+    return sent instanceof Envelope envelope && envelope.fragment().count() == 1
+        ? Optional.of(MessageCodec.decode(envelope.fragment().bytes()))
+        : Optional.empty();
   }
 }

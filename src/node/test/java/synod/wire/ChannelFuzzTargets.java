@@ -26,6 +26,7 @@ public final class ChannelFuzzTargets {
   private static void message(byte[] frame) {
     ByteReader from = new ByteReader(frame);
     if (from.oneByte() == Frame.HELLO) {
+      from.version(Hello.VERSION, "the hello");
       Hello.read(from);
     } else {
       MessageCodec.read(from);

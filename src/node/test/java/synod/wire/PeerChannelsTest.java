@@ -2,6 +2,7 @@ package synod.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.bytes.ByteReader;
 import synod.node.security.Tls;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -183,6 +185,23 @@ class PeerChannelsTest {
     await(() -> friend.reaches("a"));
     assertThat(misled.reaches("a")).isFalse();
     assertThat(stranger.received).isEmpty();
+  }
+
+  @Test
+  void aPeerWithAnEarlierProtocolVersionIsRefusedWithBothVersions() throws IOException {
+    Peer b = new Peer("b", "cluster");
+    try (Socket socket = new Socket(HOST, b.channels.port())) {
+      socket.getOutputStream().write(new byte[] {0, 0, 0, 2, Frame.HELLO, Hello.VERSION - 1});
+
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      ByteReader answer = new ByteReader(in.readNBytes(in.readInt()));
+      assertThat(answer.oneByte()).isEqualTo(Frame.REFUSED);
+      assertThat(answer.string())
+          .isEqualTo(
+              "the channel has protocol version %d, and the receiver supports only version %d",
+              Hello.VERSION - 1, Hello.VERSION);
+      assertThat(in.read()).as("the connection is closed").isEqualTo(-1);
+    }
   }
 
   @Test

@@ -20,7 +20,6 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import synod.node.message.Envelope;
-import synod.node.message.Fragment;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -111,7 +110,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private final Class<M> protocol;
   private final Supplier<RoleHandler<M>> factory;
   private final TimerScheduler<Object> timers;
-  private final Reassembler reassembler;
+  private final Reassembler reassembler = new Reassembler();
 
   /** Distinguishes this incarnation's completions from those of earlier incarnations. */
   private final long incarnation;
@@ -141,7 +140,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     this.protocol = protocol;
     this.factory = factory;
     this.timers = timers;
-    this.reassembler = new Reassembler(context.getSystem());
+
     this.incarnation = lifecycle.nextIncarnation();
     long downtime = lifecycle.downtimeLeft();
     if (downtime > 0) {
@@ -320,7 +319,9 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     long now = node.now();
     if (message instanceof Envelope envelope) {
       if (env.peers().admits(envelope)) {
-        effects.execute(handler.receive(envelope.from(), envelope.message(), now));
+        reassembler
+            .add(envelope.fragment())
+            .ifPresent(whole -> effects.execute(handler.receive(envelope.from(), whole, now)));
       }
     } else if (message instanceof RoleMessage.FromHere here) {
       effects.execute(handler.receive(node.name(), here.message(), now));
@@ -338,9 +339,6 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
       if (handler.wakeUpAt() <= now) {
         effects.execute(handler.tick(now));
       }
-    } else if (message instanceof Fragment part) {
-      reassembler.add(part).ifPresent(this::onAny);
-      return;
     } else if (message instanceof RoleMessage.Settled) {
       effects.execute(handler.membersChanged(now));
     } else if (!(message instanceof DowntimeOver

@@ -7,7 +7,6 @@ import synod.paxos.Message;
 public sealed interface RoleMessage
     extends ProposerMessage, AcceptorMessage, LearnerMessage, GatewayMessage
     permits Envelope,
-        Fragment,
         RoleMessage.FromHere,
         RoleMessage.FromPeer,
         RoleMessage.Stop,

@@ -3,13 +3,16 @@ package synod.node.runtime;
 import akka.actor.typed.ActorSystem;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.node.config.NodeConfig;
 import synod.node.message.Envelope;
+import synod.node.message.Fragment;
 import synod.node.message.RoleMessage;
 import synod.node.status.NodeEvent;
 import synod.paxos.Message;
@@ -26,7 +29,7 @@ public final class Peers {
   private final Participation participation;
   private final String fingerprint;
 
-  private final Fragmenter parts;
+  private final AtomicLong lastMessageId = new AtomicLong();
   private final Map<Role, PeerActors> remote = new EnumMap<>(Role.class);
 
   /** Nodes whose messages were refused: each is logged once. */
@@ -36,7 +39,7 @@ public final class Peers {
   private volatile PeerChannels channels;
 
   /** Null unless a test injects network faults. */
-  private volatile NetworkFaults disturbance;
+  private volatile NetworkFaults faults;
 
   public Peers(
       ActorSystem<?> system, NodeContext node, LocalRoles roles, Participation participation) {
@@ -48,7 +51,6 @@ public final class Peers {
       String path = "/user/" + role.label();
       remote.put(role, new PeerActors(system, node.config(), participation::members, path));
     }
-    this.parts = new Fragmenter(system, node.config().limits().partBytes());
     participation.onMembersChanged(this::membersChanged);
   }
 
@@ -61,7 +63,7 @@ public final class Peers {
   }
 
   public void disturb(NetworkFaults chosen) {
-    disturbance = chosen;
+    faults = chosen;
   }
 
   /** Reconnects, since members may have moved, joined or left. */
@@ -88,7 +90,7 @@ public final class Peers {
       roles.get(role).tell(new RoleMessage.FromHere(message));
       return;
     }
-    NetworkFaults present = disturbance;
+    NetworkFaults present = faults;
     if (present == null) {
       transmit(to, role, message);
     } else {
@@ -97,19 +99,20 @@ public final class Peers {
   }
 
   private void transmit(String to, Role role, Message message) {
-    PeerChannels fast = channels;
-    if (fast != null && fast.send(to, role, message)) {
+    PeerChannels open = channels;
+    if (open != null && open.send(to, role, message)) {
       return;
     }
-    Envelope envelope =
-        new Envelope(
-            Envelope.VERSION,
-            fingerprint,
-            participation.clusterId(),
-            node.name(),
-            fast == null ? 0 : fast.port(),
-            message);
-    parts.send(part -> remote.get(role).send(to, part), envelope, MessageCodec.sizeOf(message));
+    int port = open == null ? 0 : open.port();
+    String cluster = participation.clusterId();
+    byte[] bytes = MessageCodec.encode(message);
+    int partBytes = node.config().limits().partBytes();
+    for (Fragment part :
+        Fragment.split(node.incarnation(), lastMessageId.incrementAndGet(), bytes, partBytes)) {
+      remote
+          .get(role)
+          .send(to, new Envelope(Envelope.VERSION, fingerprint, cluster, node.name(), port, part));
+    }
   }
 
   /**
@@ -117,10 +120,8 @@ public final class Peers {
    * refused.
    */
   public boolean admits(Envelope envelope) {
-    boolean known = participation.members().known(envelope.from()).isPresent();
-    boolean alike = envelope.fingerprint().equals(fingerprint);
-    boolean isReadable = envelope.version() == Envelope.VERSION;
-    if (known && isReadable && alike && envelope.clusterId().equals(participation.clusterId())) {
+    Optional<String> refusal = refusal(envelope);
+    if (refusal.isEmpty()) {
       if (channels != null) {
         channels.listens(envelope.from(), envelope.channelPort());
       }
@@ -128,20 +129,26 @@ public final class Peers {
     }
     node.events().publish(new NodeEvent.MessageRefused(node.name(), envelope.from()));
     if (refused.add(envelope.from())) {
-      LOG.warn(
-          "messages from {} are refused: {}",
-          envelope.from(),
-          !known
-              ? "no node of that name is known here"
-              : !isReadable
-                  ? "they have format version "
-                      + envelope.version()
-                      + ", and this program reads only version "
-                      + Envelope.VERSION
-                  : alike
-                      ? "it belongs to the cluster " + envelope.clusterId()
-                      : "it is configured otherwise: " + envelope.fingerprint());
+      LOG.warn("messages from {} are refused: {}", envelope.from(), refusal.get());
     }
     return false;
+  }
+
+  private Optional<String> refusal(Envelope envelope) {
+    if (participation.members().known(envelope.from()).isEmpty()) {
+      return Optional.of("no node of that name is known here");
+    } else if (envelope.version() != Envelope.VERSION) {
+      return Optional.of(
+          "they have format version "
+              + envelope.version()
+              + ", and this program reads only version "
+              + Envelope.VERSION);
+    } else if (!envelope.fingerprint().equals(fingerprint)) {
+      return Optional.of(
+          "it has a different configuration, with fingerprint " + envelope.fingerprint());
+    } else if (!envelope.clusterId().equals(participation.clusterId())) {
+      return Optional.of("it belongs to the cluster " + envelope.clusterId());
+    }
+    return Optional.empty();
   }
 }

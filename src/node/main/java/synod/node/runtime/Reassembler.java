@@ -1,21 +1,19 @@
 package synod.node.runtime;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
-import akka.serialization.Serialization;
-import akka.serialization.SerializationExtension;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.util.Try;
+import synod.bytes.CodecException;
 import synod.node.message.Fragment;
+import synod.paxos.Message;
+import synod.wire.MessageCodec;
 
 /**
- * Reassembles messages that {@link Fragmenter} split. Buffers a bounded number of bytes: the oldest
- * incomplete messages are dropped for newer ones. Not thread-safe.
+ * Decodes Paxos messages from their {@link Fragment}s. Buffers a bounded number of bytes: the
+ * oldest incomplete messages are dropped for newer ones. Not thread-safe.
  */
 public final class Reassembler {
   private static final Logger LOG = LoggerFactory.getLogger(Reassembler.class);
@@ -27,11 +25,10 @@ public final class Reassembler {
   /** Approximate memory for a part in addition to its bytes. */
   private static final int PART_BYTES = 24;
 
-  private final Serialization serialization;
   private final Map<Key, Partial> partials = new LinkedHashMap<>();
   private long heldBytes;
 
-  private record Key(String sender, long id) {}
+  private record Key(long sender, long id) {}
 
   private static final class Partial {
     final byte[][] pieces;
@@ -47,15 +44,11 @@ public final class Reassembler {
     }
   }
 
-  public Reassembler(ActorSystem<?> system) {
-    this.serialization = SerializationExtension.get(Adapter.toClassic(system));
-  }
-
   /**
    * Adds a part as it came from the network. Returns the whole message if this was its last part
    * and all parts are consistent.
    */
-  public Optional<Object> add(Fragment part) {
+  public Optional<Message> add(Fragment part) {
     if (part.count() < 1
         || part.count() > MAX_COUNT
         || part.index() < 0
@@ -73,22 +66,20 @@ public final class Reassembler {
     partial.held += added;
     heldBytes += added;
     if (--partial.missing > 0) {
-      giveUpOldest(key);
+      dropOldest(key);
       return Optional.empty();
     }
     partials.remove(key);
     heldBytes -= partial.held;
-    Try<Object> whole =
-        serialization.deserialize(join(partial), part.serializer(), part.manifest());
-    if (whole.isFailure()) {
-      LOG.warn(
-          "dropped a message in parts that can't be read, which delays its sender like a lost one: {}",
-          whole.failed().get().toString());
+    try {
+      return Optional.of(MessageCodec.decode(join(partial)));
+    } catch (CodecException e) {
+      LOG.warn("a message can't be decoded and is dropped as if it were lost: {}", e.getMessage());
+      return Optional.empty();
     }
-    return Optional.ofNullable(whole.getOrElse(() -> null));
   }
 
-  private void giveUpOldest(Key newest) {
+  private void dropOldest(Key newest) {
     Iterator<Map.Entry<Key, Partial>> oldest = partials.entrySet().iterator();
     while (heldBytes > MAX_HELD_BYTES && oldest.hasNext()) {
       Map.Entry<Key, Partial> victim = oldest.next();

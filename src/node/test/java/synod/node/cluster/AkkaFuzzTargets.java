@@ -16,7 +16,6 @@ import synod.node.config.ConfigFiles;
 import synod.node.framing.FrameReader;
 import synod.node.message.CborSerializable;
 import synod.node.message.Envelope;
-import synod.node.message.Fragment;
 import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
@@ -27,7 +26,7 @@ public final class AkkaFuzzTargets implements AutoCloseable {
   private static final List<Class<? extends CborSerializable>> MESSAGES =
       List.of(
           Envelope.class,
-          Fragment.class,
+          HousekeepingActor.UsersState.class,
           FormationActor.Ask.class,
           FormationActor.Answer.class,
           MembersMessage.Ask.class,

@@ -3,7 +3,6 @@ package synod.node.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
@@ -30,7 +29,6 @@ import synod.model.KvLimits;
 import synod.node.cluster.FormationActor;
 import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
-import synod.node.runtime.Fragmenter;
 import synod.node.runtime.Reassembler;
 import synod.paxos.DiskHistory;
 import synod.paxos.Message;
@@ -81,68 +79,48 @@ class MessageSerializationTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void aMessageArrivesAsItWasSent(Message message) {
-    Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
-
-    assertSame(transported(sent), sent);
-  }
-
-  /** All but the one with a value that only passes between two roles of a node. */
-  static Stream<Message> messagesBetweenNodes() {
-    return messages().filter(message -> !(message instanceof Message.ChosenHere));
-  }
-
-  @ParameterizedTest
-  @MethodSource("messagesBetweenNodes")
-  void aMessageOfAnySizeTravelsInFramesThatPass(Message message) {
-    Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, message);
-    TestProbe<CborSerializable> wire = KIT.createTestProbe();
-    new Fragmenter(KIT.system(), PART_BYTES)
-        .send(wire.getRef()::tell, sent, MessageCodec.sizeOf(message));
-
-    Reassembler assembler = new Reassembler(KIT.system());
-    Optional<Object> whole = Optional.empty();
-    while (whole.isEmpty()) {
-      CborSerializable frame = wire.receiveMessage();
-      assertThat(SERIALIZATION.serialize(frame).get().length).isLessThan(FRAME_BYTES - 4_096);
-      whole =
-          frame instanceof Fragment part
-              ? assembler.add((Fragment) transported(part))
-              : Optional.of(transported(frame));
+  void aMessageOfAnySizeArrivesAsItWasSentInFramesThatFit(Message message) {
+    Reassembler assembler = new Reassembler();
+    Optional<Message> whole = Optional.empty();
+    for (Fragment part : fragments(1, message)) {
+      Envelope sent = new Envelope(Envelope.VERSION, "0123456789abcdef", "cluster", "n1", 0, part);
+      assertThat(SERIALIZATION.serialize(sent).get().length).isLessThan(FRAME_BYTES - 4_096);
+      Envelope arrived = (Envelope) transported(sent);
+      assertSame(arrived, sent);
+      whole = assembler.add(arrived.fragment());
     }
-    assertSame(whole.get(), sent);
+    assertSame(whole.orElseThrow(), message);
+  }
+
+  private static List<Fragment> fragments(long id, Message message) {
+    return Fragment.split(1, id, MessageCodec.encode(message), PART_BYTES);
   }
 
   @Test
   void partsOfSeveralMessagesMayComeInAnyOrderAndTwice() {
-    TestProbe<CborSerializable> wire = KIT.createTestProbe();
-    Fragmenter parts = new Fragmenter(KIT.system(), PART_BYTES);
+    List<Fragment> parts = new ArrayList<>();
     for (long id = 1; id <= 3; id++) {
-      Message.Submit submit = new Message.Submit(1, id, LARGEST);
-      parts.send(
-          wire.getRef()::tell,
-          new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
-          LARGEST.length);
+      parts.addAll(fragments(id, new Message.Submit(1, id, LARGEST)));
     }
-    int each = (LARGEST.length + 1_024) / PART_BYTES + 1;
-    List<CborSerializable> frames = new ArrayList<>(wire.receiveSeveralMessages(3 * each));
-    frames.addAll(frames.subList(0, each - 1));
-    Collections.reverse(frames);
+    parts.addAll(parts.subList(0, parts.size() / 3 - 1));
+    Collections.reverse(parts);
 
-    Reassembler assembler = new Reassembler(KIT.system());
+    Reassembler assembler = new Reassembler();
     List<Long> ids = new ArrayList<>();
-    for (CborSerializable frame : frames) {
-      assembler
-          .add((Fragment) frame)
-          .map(Envelope.class::cast)
-          .ifPresent(whole -> ids.add(((Message.Submit) whole.message()).id()));
+    for (Fragment part : parts) {
+      assembler.add(part).ifPresent(whole -> ids.add(((Message.Submit) whole).id()));
     }
     assertThat(ids).containsExactlyInAnyOrder(1L, 2L, 3L);
   }
 
   @Test
-  void partsThatMakeNoSenseAreDropped() {
-    Reassembler assembler = new Reassembler(KIT.system());
+  void aMessageThatCannotBeDecodedIsDropped() {
+    assertThat(new Reassembler().add(new Fragment(1, 1, 0, 1, new byte[] {99}))).isEmpty();
+  }
+
+  @Test
+  void partsWithAnInvalidIndexOrCountAreDropped() {
+    Reassembler assembler = new Reassembler();
     assertThat(assembler.add(part(-1, 2))).isEmpty();
     assertThat(assembler.add(part(2, 2))).isEmpty();
     assertThat(assembler.add(part(0, 0))).isEmpty();
@@ -151,27 +129,19 @@ class MessageSerializationTest {
 
   @Test
   void emptyPartsCountTowardsTheLimitOfIncompleteMessages() {
-    TestProbe<CborSerializable> wire = KIT.createTestProbe();
-    Message submit = new Message.Submit(1, 1, new byte[PART_BYTES]);
-    new Fragmenter(KIT.system(), PART_BYTES)
-        .send(
-            wire.getRef()::tell,
-            new Envelope(Envelope.VERSION, "f", "c", "n1", 0, submit),
-            PART_BYTES + 1);
-    Reassembler assembler = new Reassembler(KIT.system());
-    assembler.add((Fragment) wire.receiveMessage());
+    List<Fragment> parts = fragments(1, new Message.Submit(1, 1, new byte[PART_BYTES]));
+    Reassembler assembler = new Reassembler();
+    assembler.add(parts.get(0));
 
     for (int id = 0; id < 1_000; id++) {
-      assembler.add(new Fragment("flood", id, 0, 4_096, 1, "", new byte[0]));
+      assembler.add(new Fragment(2, id, 0, 4_096, new byte[0]));
     }
 
-    assertThat(assembler.add((Fragment) wire.receiveMessage()))
-        .as("the oldest was dropped")
-        .isEmpty();
+    assertThat(assembler.add(parts.get(1))).as("the oldest was dropped").isEmpty();
   }
 
   private static Fragment part(int index, int count) {
-    return new Fragment("s", 1, index, count, 1, "", new byte[] {1});
+    return new Fragment(1, 1, index, count, new byte[] {1});
   }
 
   @Test
