@@ -176,10 +176,10 @@ public final class Node {
           @Override
           public void delayed(String reason) {
             if (reason.isEmpty()) {
-              LOG.info("{}: the acceptor's log is written again", node.name());
+              LOG.info("{}: writes to the acceptor's log have resumed", node.name());
             } else {
               LOG.warn(
-                  "{}: the acceptor's log has to wait: {}. The acceptor doesn't vote meanwhile",
+                  "{}: writes to the acceptor's log are delayed: {}. The acceptor doesn't vote meanwhile",
                   node.name(),
                   reason);
             }
@@ -188,6 +188,14 @@ public final class Node {
         });
     node.status().load().log(storage::writesQueued);
     showStorage(node, storage);
+  }
+
+  private static void showStorage(NodeContext node, DiskStorage storage) {
+    // Set now so that the first response has it; NodeGuardian refreshes it every second.
+    node.status().diskUse(storage.diskUse());
+    // Response headers and watches need the revision even before the learner has started.
+    long revision = StoredPosition.read(storage.state()).revision();
+    node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
   }
 
   private ActorSystem<NodeGuardian.Command> createSystem(
@@ -344,8 +352,8 @@ public final class Node {
     return services;
   }
 
-  void disturb(NetworkFaults disturbance) {
-    peers.disturb(disturbance);
+  void disturb(NetworkFaults faults) {
+    peers.disturb(faults);
   }
 
   /** Leaves the cluster and stops; completes when the data directory is closed. */
@@ -357,13 +365,5 @@ public final class Node {
   /** Completes when the node has stopped, for whatever reason, and its data directory is closed. */
   public CompletionStage<Done> whenTerminated() {
     return terminated;
-  }
-
-  private static void showStorage(NodeContext node, DiskStorage storage) {
-    // Set now so that the first response has it; NodeGuardian refreshes it every second.
-    node.status().diskUse(storage.diskUse());
-    // Response headers and watches need the revision even before the learner has started.
-    long revision = StoredPosition.read(storage.state()).revision();
-    node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
   }
 }

@@ -48,15 +48,15 @@ public final class Synod implements AutoCloseable {
    * @param name the node's name in {@code synod.cluster}
    * @param settings the settings below {@code synod} are used, the rest is ignored; missing ones
    *     have the defaults of Synod's own application.conf
-   * @param faces the replica's interfaces in addition to the one for Java clients; may be none
+   * @param endpoints the replica's interfaces in addition to the one for Java clients; may be none
    * @throws ConfigurationException if the settings are invalid; it lists every problem
    * @throws StartException if an address can't be listened on
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    */
-  public static Synod start(String name, Config settings, Endpoint... faces) {
+  public static Synod start(String name, Config settings, Endpoint... endpoints) {
     Config config = ConfigFiles.embedded(settings);
     NodeConfig node = ConfigReader.read(config, name);
-    return start(node, ConfigReader.akkaConfig(config, node), faces);
+    return start(node, ConfigReader.akkaConfig(config, node), endpoints);
   }
 
   /**
@@ -64,21 +64,21 @@ public final class Synod implements AutoCloseable {
    *
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    */
-  public static Synod start(NodeConfig config, Config akka, Endpoint... faces) {
-    Addresses.check(config.listening(), faces.length > 0);
+  public static Synod start(NodeConfig config, Config akka, Endpoint... endpoints) {
+    Addresses.check(config.listening(), endpoints.length > 0);
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(
             config,
             akka,
             event -> {
-              for (Endpoint face : faces) {
-                face.on(event);
+              for (Endpoint endpoint : endpoints) {
+                endpoint.on(event);
               }
             });
     try {
-      for (Endpoint face : faces) {
-        face.open(node.services()).toCompletableFuture().join();
+      for (Endpoint endpoint : endpoints) {
+        endpoint.open(node.services()).toCompletableFuture().join();
       }
     } catch (CompletionException e) {
       node.stop().toCompletableFuture().join();
@@ -120,8 +120,8 @@ public final class Synod implements AutoCloseable {
    * For application tests: drops or delays the messages that this replica's roles send to other
    * replicas. To affect incoming messages, call this method on their sender.
    */
-  public void disturb(NetworkFaults disturbance) {
-    node.disturb(disturbance);
+  public void disturb(NetworkFaults faults) {
+    node.disturb(faults);
   }
 
   /** Waits until the replica has ended and its data directory is closed. */

@@ -39,27 +39,25 @@ public final class NodeControls {
     status.update(change);
   }
 
-  /** What the replica says of users and roles. */
+  /** Sets the replica's users and roles; null if they are not known yet. */
   public static void access(NodeStatus status, AccessControl present) {
     status.access(present);
     status.accessIsCurrent(present != null);
   }
 
-  /** A member with a leader; every role of it is up. */
+  /** The view of a member that has a leader and whose roles are all up. */
   public static View serving(View view, Ballot leader) {
     Map<Role, RoleView> roles = new EnumMap<>(Role.class);
     view.roles().keySet().forEach(role -> roles.put(role, role(RoleState.UP)));
     return new View(
         view.node(),
-        Membership.MEMBER,
-        "c1d2",
+        new NodeStatus.InCluster(Membership.MEMBER, "c1d2"),
         roles,
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
         new Progress(12, 11, 10, 9),
-        Set.of("n1", "n2"),
-        Set.of("n3"),
+        new NodeStatus.Reachability(Set.of("n1", "n2"), Set.of("n3")),
         false,
         false);
   }
@@ -79,7 +77,7 @@ public final class NodeControls {
     return view.withStopping();
   }
 
-  /** Others have taken the node's place. */
+  /** The node was removed from the cluster. */
   public static View removed(View view) {
     return view.withMembership(Membership.REMOVED, "c1d2");
   }
@@ -88,7 +86,7 @@ public final class NodeControls {
     return new RoleView(state, 0, 0, 0, "");
   }
 
-  /** Those that the configuration names. */
+  /** The members that the configuration names. */
   public static Members members(NodeConfig config) {
     return Members.of(config);
   }

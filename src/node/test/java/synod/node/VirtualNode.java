@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import synod.model.FormatVersion;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
@@ -59,7 +60,7 @@ public final class VirtualNode {
       RandomGenerator random,
       Consumer<NodeEvent> listener,
       Config akka) {
-    node = new NodeContext(config, storage, nanoTime, wallMillis, random);
+    node = new NodeContext(config, storage, nanoTime, wallMillis, random, FormatVersion.LATEST);
     roles = new LocalRoles(node);
     node.events().listen(listener);
     system =

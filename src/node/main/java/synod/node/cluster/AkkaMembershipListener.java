@@ -84,9 +84,9 @@ public final class AkkaMembershipListener {
     }
     Set<String> unreachable = new TreeSet<>();
     state.getUnreachable().forEach(member -> unreachable.add(name(known, member)));
-    NodeStatus.View seen = node.status().view();
-    if (!members.equals(seen.members()) || !unreachable.equals(seen.unreachable())) {
-      node.status().update(view -> view.withMembers(Set.copyOf(members), Set.copyOf(unreachable)));
+    var now = new NodeStatus.Reachability(Set.copyOf(members), Set.copyOf(unreachable));
+    if (!now.equals(node.status().view().akka())) {
+      node.status().update(view -> view.withReachability(now));
       node.events().publish(new NodeEvent.MembershipChanged(node.name(), members, unreachable));
     }
   }

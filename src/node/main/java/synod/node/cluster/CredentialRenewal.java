@@ -79,7 +79,7 @@ public final class CredentialRenewal {
       problems.remove(file);
     } catch (IOException e) {
       if (!e.getMessage().equals(problems.put(file, e.getMessage()))) {
-        LOG.warn("what was read before stays in use: {}", e.getMessage());
+        LOG.warn("the previous version of a file stays in use: {}", e.getMessage());
       }
     }
   }

@@ -64,7 +64,11 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     private boolean end(Result result, Ballot leader) {
       getContext()
           .getLog()
-          .info("{} is to lead: {}, the leader is {}", move.to(), result, leader.proposer());
+          .info(
+              "leadership transfer to {}: {}, the leader is {}",
+              move.to(),
+              result,
+              leader.proposer());
       move.replyTo().tell(new LeaderMessage.Moved(result, leader));
       return true;
     }

@@ -35,12 +35,12 @@ public final class MembersCheck {
     Map<String, String> uses = new HashMap<>();
     for (NodeConfig.Node node : nodes) {
       if (!ClusterReader.NODE_NAME.matcher(node.name()).matches()) {
-        problems.add("\"" + node.name() + "\" is no name for a node");
+        problems.add("\"" + node.name() + "\" is not a valid node name");
       } else if (!names.add(node.name())) {
         problems.add("two nodes are named " + node.name());
       }
       if (!Hosts.isValid(node.host())) {
-        problems.add("\"" + node.host() + "\" is no host");
+        problems.add("\"" + node.host() + "\" is not a valid host");
       }
       Map<String, Integer> ports = new LinkedHashMap<>(Map.of("Akka", node.akkaPort()));
       // Nodes that were started by etcd's flags know the ports for clients only of themselves.
@@ -56,7 +56,7 @@ public final class MembersCheck {
             String use = node.name() + "'s " + kind + " port";
             String other = uses.putIfAbsent(address, use);
             if (port < 1 || port > 65535) {
-              problems.add(node.name() + " has a port " + port);
+              problems.add(node.name() + " has the invalid port " + port);
             } else if (other != null) {
               problems.add(address + " is " + other + ", so " + use + " must be another");
             }
@@ -148,7 +148,7 @@ public final class MembersCheck {
     return fit.size() >= needed
         ? ""
         : needed
-            + " acceptors must be fit to go on, and "
+            + " acceptors must be healthy to continue, and "
             + (fit.isEmpty() ? "none is" : "only " + String.join(", ", fit))
             + " ("
             + String.join("; ", unfit)

@@ -263,13 +263,4 @@ public record NodeConfig(
   public boolean has(Role role) {
     return self.roles().contains(role);
   }
-
-  /** Names of the nodes that run a role. */
-  public List<String> nodesWith(Role role) {
-    return nodes.stream()
-        .filter(node -> node.roles().contains(role))
-        .map(Node::name)
-        .sorted()
-        .toList();
-  }
 }

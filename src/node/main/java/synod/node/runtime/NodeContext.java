@@ -13,111 +13,75 @@ import synod.storage.NodeStorage;
  * The fixed dependencies of a node's actors. Time and randomness come from here, so that a whole
  * node can run on virtual time. Immutable; state that outlives an actor's restart is in {@link
  * LocalRoles}, {@link Participation} and {@link Peers}.
+ *
+ * @param nanoClock a monotonic clock; see {@link #now}
+ * @param wallClock see {@link #wallMillis}
+ * @param random thread-safe, or confined to one thread with all of the node's actors
+ * @param formatVersion the highest {@link FormatVersion} that this node supports; tests pass one
+ *     above {@link FormatVersion#LATEST} to act as a newer program
+ * @param incarnation identifies this process, for example in the ballots of its proposer
  */
-public final class NodeContext {
-  private final NodeConfig config;
-  private final NodeStorage storage;
-  private final LongSupplier nanoTime;
-  private final LongSupplier wallMillis;
-  private final RandomGenerator random;
-  private final PaxosSettings paxos;
-  private final int formatVersion;
-  private final NodeStatus status;
-  private final NodeEvents events = new NodeEvents();
-
-  /** Identifies this process in the ballots of its proposer. */
-  private final long incarnation;
-
-  /**
-   * @param random thread-safe, or confined to one thread with all of the node's actors
-   */
+public record NodeContext(
+    NodeConfig config,
+    NodeStorage storage,
+    LongSupplier nanoClock,
+    LongSupplier wallClock,
+    RandomGenerator random,
+    int formatVersion,
+    NodeStatus status,
+    NodeEvents events,
+    long incarnation) {
+  /** Creates the context of a new process. */
   public NodeContext(
       NodeConfig config,
       NodeStorage storage,
-      LongSupplier nanoTime,
-      LongSupplier wallMillis,
-      RandomGenerator random) {
-    this(config, storage, nanoTime, wallMillis, random, FormatVersion.LATEST);
-  }
-
-  /**
-   * @param formatVersion the highest version that this node supports; tests pass one above {@link
-   *     FormatVersion#LATEST} to act as a newer program
-   */
-  public NodeContext(
-      NodeConfig config,
-      NodeStorage storage,
-      LongSupplier nanoTime,
-      LongSupplier wallMillis,
+      LongSupplier nanoClock,
+      LongSupplier wallClock,
       RandomGenerator random,
       int formatVersion) {
-    this.config = config;
-    this.formatVersion = formatVersion;
-    this.storage = storage;
-    this.nanoTime = nanoTime;
-    this.wallMillis = wallMillis;
-    this.random = random;
-    this.paxos =
-        new PaxosSettings(
-            config.timing().heartbeatInterval(),
-            config.timing().electionTimeoutMin(),
-            config.timing().electionTimeoutMax(),
-            config.timing().retransmitInterval(),
-            config.limits().pipelineDepth(),
-            config.limits().maxBatchBytes(),
-            config.limits().partBytes());
-    this.status = new NodeStatus(config.self().name(), config.self().roles());
-    this.incarnation = randomPositive();
-  }
-
-  public NodeConfig config() {
-    return config;
+    this(
+        config,
+        storage,
+        nanoClock,
+        wallClock,
+        random,
+        formatVersion,
+        new NodeStatus(config.self().name(), config.self().roles()),
+        new NodeEvents(),
+        positive(random));
   }
 
   public String name() {
     return config.self().name();
   }
 
-  public NodeStorage storage() {
-    return storage;
-  }
-
+  /** The settings of the Paxos cores. */
   public PaxosSettings paxos() {
-    return paxos;
+    return new PaxosSettings(
+        config.timing().heartbeatInterval(),
+        config.timing().electionTimeoutMin(),
+        config.timing().electionTimeoutMax(),
+        config.timing().retransmitInterval(),
+        config.limits().pipelineDepth(),
+        config.limits().maxBatchBytes(),
+        config.limits().partBytes());
   }
 
-  /** The highest {@link FormatVersion} that this node supports. */
-  public int formatVersion() {
-    return formatVersion;
-  }
-
-  public NodeStatus status() {
-    return status;
-  }
-
-  public NodeEvents events() {
-    return events;
-  }
-
-  public long incarnation() {
-    return incarnation;
-  }
-
-  /** Nanoseconds of a monotonic clock. */
+  /** The current time of a monotonic clock, in nanoseconds. */
   public long now() {
-    return nanoTime.getAsLong();
+    return nanoClock.getAsLong();
   }
 
-  /** Only for display: no replicated state and no deadline may depend on it. */
+  /** The wall-clock time, only for display: no replicated state or deadline may depend on it. */
   public long wallMillis() {
-    return wallMillis.getAsLong();
-  }
-
-  public RandomGenerator random() {
-    return random;
+    return wallClock.getAsLong();
   }
 
   public long randomPositive() {
+    return positive(random);
+  }
+
+  private static long positive(RandomGenerator random) {
     return random.nextLong(Long.MAX_VALUE - 1) + 1;
   }
 }

@@ -112,7 +112,7 @@ public final class RoleLifecycle {
   }
 
   public void failedPermanently(String reason) {
-    node.status().update(view -> view.withRole(role, old -> old.failedForGood(reason)));
+    node.status().update(view -> view.withRole(role, old -> old.failedPermanently(reason)));
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 

@@ -55,7 +55,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
         tls.renew();
       } catch (IOException e) {
         // The node's periodic reload reports this error to the operator.
-        LOG.debug("the files for TLS can't be used, those read before stay in use", e);
+        LOG.debug("the TLS files are invalid, so the previous files stay in use", e);
       }
     }
     return tls;

@@ -47,7 +47,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   /** The bridge's protocol. */
   sealed interface Message {}
 
-  /** Requests that came together. */
+  /** Requests that arrived together. */
   record SubmitAll(List<Submit> requests) implements Message {}
 
   /** A request; its outcome completes the future, on the caller's executor. */
@@ -55,8 +55,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
       Operation operation,
       Request.Stamp session,
       long timeoutMillis,
-      CompletableFuture<Outcome> outcome)
-      implements Message {}
+      CompletableFuture<Outcome> outcome) {}
 
   /** The gateway has stopped and lost its open requests. */
   record GatewayStopped(String reason) implements Message {}
@@ -102,10 +101,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
             GatewayMessage.Replies.class, answered -> new Answered(answered.replies()));
   }
 
-  static Behavior<Message> create(ActorRef<GatewayMessage> gateway, NodeStatus status) {
-    return create(gateway, status, Runnable::run);
-  }
-
   /**
    * @param answers completes the outcomes
    */
@@ -125,7 +120,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(SubmitAll.class, this::onSubmitAll)
-        .onMessage(Submit.class, this::onSubmit)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Flush.class, flush -> onFlush())
         .onMessage(Tick.class, tick -> onTick())
@@ -138,17 +132,17 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   }
 
   private Behavior<Message> onSubmitAll(SubmitAll all) {
-    all.requests.forEach(this::onSubmit);
+    all.requests.forEach(this::submit);
     return this;
   }
 
-  private Behavior<Message> onSubmit(Submit submit) {
+  private void submit(Submit submit) {
     if (stopped || !status.view().isUp(Role.GATEWAY)) {
       Outcome down =
           new Outcome.Refused(
               Outcome.Reason.UNAVAILABLE, "the gateway of this node is down; nothing was sent");
       answers.execute(() -> submit.outcome.complete(down));
-      return this;
+      return;
     }
     long id = lastId.incrementAndGet();
     long timeout = Duration.ofMillis(submit.timeoutMillis).plus(GRACE).toNanos();
@@ -160,7 +154,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
       getContext().getSelf().tell(new Flush());
     }
     queued.add(new Request(id, submit.operation, submit.session, submit.timeoutMillis));
-    return this;
   }
 
   private Behavior<Message> onFlush() {

@@ -126,15 +126,16 @@ public final class LocalGateway implements AutoCloseable {
   }
 
   private void watch(NodeEvent event) {
-    if (event instanceof NodeEvent.RoleStopped stopped && stopped.role() == Role.GATEWAY) {
-      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node was stopped"));
-    } else if (event instanceof NodeEvent.RoleFailed failed && failed.role() == Role.GATEWAY) {
-      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node failed"));
-    } else if (event instanceof NodeEvent.RoleFailedForGood failed
-        && failed.role() == Role.GATEWAY) {
-      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node failed for good"));
-    } else if (event instanceof NodeEvent.RoleResumed resumed && resumed.role() == Role.GATEWAY) {
+    if (!(event instanceof NodeEvent.RoleChange change) || change.role() != Role.GATEWAY) {
+      return;
+    }
+    if (change instanceof NodeEvent.RoleResumed) {
       bridge.tell(new GatewayBridge.GatewayResumed());
+    } else if (change instanceof NodeEvent.RoleStopped) {
+      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node was stopped"));
+    } else {
+      String how = change instanceof NodeEvent.RoleFailed ? "failed" : "failed permanently";
+      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node " + how));
     }
   }
 }

@@ -13,30 +13,8 @@ public final class EventLogger {
   public static void write(NodeEvent event) {
     if (event instanceof NodeEvent.Protocol step) {
       write(step);
-    } else if (event instanceof NodeEvent.RoleStopped stopped) {
-      LOG.info(
-          "{} {} stopped by chaos, back in {} ms",
-          stopped.node(),
-          stopped.role().label(),
-          stopped.downtime().toMillis());
-    } else if (event instanceof NodeEvent.RoleFailed failed) {
-      LOG.warn(
-          "{} {} failed and will restart automatically: {}",
-          failed.node(),
-          failed.role().label(),
-          failed.reason());
-    } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
-      LOG.error(
-          "{} {} stopped permanently: {}. The cluster runs without it until the cause is fixed and the node is restarted",
-          failed.node(),
-          failed.role().label(),
-          failed.reason());
-    } else if (event instanceof NodeEvent.RoleResumed resumed) {
-      LOG.info(
-          "{} {} is up (incarnation {})",
-          resumed.node(),
-          resumed.role().label(),
-          resumed.incarnation());
+    } else if (event instanceof NodeEvent.RoleChange change) {
+      write(change);
     } else if (event instanceof NodeEvent.Formed formed) {
       LOG.info(
           "{} belongs to cluster {} as {}", formed.node(), formed.clusterId(), formed.membership());
@@ -80,6 +58,22 @@ public final class EventLogger {
               ? "{}: the disk is nearly full: new values are not accepted"
               : "{}: the disk has free space again: new values are accepted",
           space.node());
+    }
+  }
+
+  private static void write(NodeEvent.RoleChange event) {
+    String role = event.node() + " " + event.role().label();
+    if (event instanceof NodeEvent.RoleStopped stopped) {
+      LOG.info("{} stopped by chaos, back in {} ms", role, stopped.downtime().toMillis());
+    } else if (event instanceof NodeEvent.RoleFailed failed) {
+      LOG.warn("{} failed and will restart automatically: {}", role, failed.reason());
+    } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
+      LOG.error(
+          "{} stopped permanently: {}. The cluster runs without it until the cause is fixed and the node is restarted",
+          role,
+          failed.reason());
+    } else if (event instanceof NodeEvent.RoleResumed resumed) {
+      LOG.info("{} is up (incarnation {})", role, resumed.incarnation());
     }
   }
 

@@ -47,19 +47,24 @@ public sealed interface NodeEvent {
    */
   record LongTurn(String node, long nanos) implements Tally {}
 
+  /** A role has stopped, failed or resumed. */
+  sealed interface RoleChange extends NodeEvent {
+    Role role();
+  }
+
   /** Chaos stopped a role. */
-  record RoleStopped(String node, Role role, Duration downtime) implements NodeEvent {}
+  record RoleStopped(String node, Role role, Duration downtime) implements RoleChange {}
 
   /** A role failed unexpectedly; its supervisor restarts it. */
-  record RoleFailed(String node, Role role, String reason) implements NodeEvent {}
+  record RoleFailed(String node, Role role, String reason) implements RoleChange {}
 
   /** A role violated an invariant or lost its storage, and has stopped permanently. */
-  record RoleFailedForGood(String node, Role role, String reason) implements NodeEvent {}
+  record RoleFailedForGood(String node, Role role, String reason) implements RoleChange {}
 
   /**
    * A role has recovered from its durable state, or started for the first time, as incarnation 1.
    */
-  record RoleResumed(String node, Role role, long incarnation) implements NodeEvent {}
+  record RoleResumed(String node, Role role, long incarnation) implements RoleChange {}
 
   /** The cluster has formed, or this node has discovered the existing cluster. */
   record Formed(String node, String clusterId, NodeStatus.Membership membership)

@@ -1,15 +1,11 @@
 package synod.node.status;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import synod.model.AccessControl;
@@ -87,7 +83,7 @@ public final class NodeStatus {
       return new RoleView(RoleState.DOWN, backAtMillis, stops, failures + 1, reason);
     }
 
-    public RoleView failedForGood(String reason) {
+    public RoleView failedPermanently(String reason) {
       return new RoleView(RoleState.FAILED, 0, stops, failures + 1, reason);
     }
   }
@@ -121,29 +117,52 @@ public final class NodeStatus {
   }
 
   /**
-   * A consistent view of the node's status at one moment.
+   * This node's place in its cluster, as the formation actor and the learner have determined it.
    *
-   * @param clusterId null while the cluster has not formed
+   * @param id the cluster's id; null while the cluster has not formed
+   */
+  public record InCluster(Membership membership, String id) {}
+
+  /**
+   * The Akka cluster's view of the nodes, by name. It is only a hint; safety never depends on it.
+   */
+  public record Reachability(Set<String> up, Set<String> unreachable) {}
+
+  /**
+   * A consistent view of the node's status at one moment, grouped by the actors that write it.
+   *
    * @param promised the local acceptor's promise
-   * @param members names of the nodes that are up in the Akka cluster
-   * @param unreachable names of the nodes that the Akka cluster can't reach: only a hint, nothing
-   *     depends on it
    * @param lowSpace whether accepts are refused because the disk is nearly full
    * @param stopping whether the node is stopping: it still serves requests, but clients should
    *     switch to other nodes
    */
   public record View(
       String node,
-      Membership membership,
-      String clusterId,
+      InCluster cluster,
       Map<Role, RoleView> roles,
       Leadership leadership,
       Ballot promised,
       Progress progress,
-      Set<String> members,
-      Set<String> unreachable,
+      Reachability akka,
       boolean lowSpace,
       boolean stopping) {
+
+    public Membership membership() {
+      return cluster.membership;
+    }
+
+    /** See {@link InCluster#id}. */
+    public String clusterId() {
+      return cluster.id;
+    }
+
+    public Set<String> members() {
+      return akka.up;
+    }
+
+    public Set<String> unreachable() {
+      return akka.unreachable;
+    }
 
     /** See {@link Leadership#leader}. */
     public Ballot leader() {
@@ -171,8 +190,8 @@ public final class NodeStatus {
      * not ready, because its node cannot take over leadership yet.
      */
     public boolean ready() {
-      return membership != Membership.FORMING
-          && membership != Membership.REMOVED
+      return membership() != Membership.FORMING
+          && membership() != Membership.REMOVED
           && leadership.isHeard
           && hasCaughtUp()
           && !stopping
@@ -197,152 +216,64 @@ public final class NodeStatus {
 
     /** Whether two views differ only in the log's progress, which changes constantly under load. */
     public boolean isLikeButForProgress(View other) {
-      return with(other.progress).equals(other);
+      return with(leadership, other.progress).equals(other);
     }
 
     // Modified copies, for this node's actors
 
-    public View withMembership(Membership now, String id) {
-      return new View(
-          node,
-          now,
-          id,
-          roles,
-          leadership,
-          promised,
-          progress,
-          members,
-          unreachable,
-          lowSpace,
-          stopping);
+    public View withMembership(Membership membership, String id) {
+      InCluster now = new InCluster(membership, id);
+      return new View(node, now, roles, leadership, promised, progress, akka, lowSpace, stopping);
     }
 
     public View withRole(Role role, UnaryOperator<RoleView> change) {
       Map<Role, RoleView> changed = new EnumMap<>(roles);
       changed.computeIfPresent(role, (same, view) -> change.apply(view));
-      return new View(
-          node,
-          membership,
-          clusterId,
-          Map.copyOf(changed),
-          leadership,
-          promised,
-          progress,
-          members,
-          unreachable,
-          lowSpace,
-          stopping);
+      Map<Role, RoleView> now = Map.copyOf(changed);
+      return new View(node, cluster, now, leadership, promised, progress, akka, lowSpace, stopping);
     }
 
     public View withProposer(Ballot heard, boolean leads, boolean isElected) {
       long elections = leadership.elections + (isElected ? 1 : 0);
-      return with(new Leadership(leadership.highest(heard), leads, leadership.isHeard, elections));
+      return with(
+          new Leadership(leadership.highest(heard), leads, leadership.isHeard, elections),
+          progress);
     }
 
     public View withAcceptor(Ballot promise, long lastSlot) {
       Progress now =
           new Progress(lastSlot, progress.chosenSlot, progress.appliedSlot, progress.revision);
-      return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          leadership,
-          promise,
-          now,
-          members,
-          unreachable,
-          lowSpace,
-          stopping);
+      return new View(node, cluster, roles, leadership, promise, now, akka, lowSpace, stopping);
     }
 
     public View withLearner(
-        Ballot heard, boolean heardNow, long chosen, long applied, long storeRevision) {
-      return with(new Leadership(
-              leadership.highest(heard), leadership.isOwn, heardNow, leadership.elections))
-          .with(new Progress(progress.acceptedSlot, chosen, applied, storeRevision));
+        Ballot heard, boolean isHeard, long chosen, long applied, long revision) {
+      return with(
+          new Leadership(
+              leadership.highest(heard), leadership.isOwn, isHeard, leadership.elections),
+          new Progress(progress.acceptedSlot, chosen, applied, revision));
     }
 
-    private View with(Leadership now) {
-      return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          now,
-          promised,
-          progress,
-          members,
-          unreachable,
-          lowSpace,
-          stopping);
+    private View with(Leadership leading, Progress slots) {
+      return new View(node, cluster, roles, leading, promised, slots, akka, lowSpace, stopping);
     }
 
-    private View with(Progress now) {
+    public View withReachability(Reachability now) {
       return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          leadership,
-          promised,
-          now,
-          members,
-          unreachable,
-          lowSpace,
-          stopping);
-    }
-
-    public View withMembers(Set<String> up, Set<String> outOfReach) {
-      return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          leadership,
-          promised,
-          progress,
-          up,
-          outOfReach,
-          lowSpace,
-          stopping);
+          node, cluster, roles, leadership, promised, progress, now, lowSpace, stopping);
     }
 
     public View withLowSpace(boolean low) {
-      return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          leadership,
-          promised,
-          progress,
-          members,
-          unreachable,
-          low,
-          stopping);
+      return new View(node, cluster, roles, leadership, promised, progress, akka, low, stopping);
     }
 
     public View withStopping() {
-      return new View(
-          node,
-          membership,
-          clusterId,
-          roles,
-          leadership,
-          promised,
-          progress,
-          members,
-          unreachable,
-          lowSpace,
-          true);
+      return new View(node, cluster, roles, leadership, promised, progress, akka, lowSpace, true);
     }
   }
 
-  private View view;
-
-  /** Waiting callers by revision. Invariant: all of these revisions are above the view's. */
-  private final TreeMap<Long, Set<CompletableFuture<Boolean>>> awaited = new TreeMap<>();
+  private volatile View view;
+  private final RevisionWaiters waiters = new RevisionWaiters(() -> view().revision());
 
   private ReplicaView replica =
       new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, false, Set.of(), Map.of());
@@ -364,19 +295,17 @@ public final class NodeStatus {
     view =
         new View(
             node,
-            Membership.FORMING,
-            null,
+            new InCluster(Membership.FORMING, null),
             Map.copyOf(views),
             Leadership.NONE,
             Ballot.NONE,
             Progress.NONE,
-            Set.of(),
-            Set.of(),
+            new Reachability(Set.of(), Set.of()),
             false,
             false);
   }
 
-  public synchronized View view() {
+  public View view() {
     return view;
   }
 
@@ -456,36 +385,13 @@ public final class NodeStatus {
    * caller completes the future itself.
    */
   public CompletableFuture<Boolean> reached(long revision) {
-    CompletableFuture<Boolean> reached = new CompletableFuture<>();
-    synchronized (this) {
-      if (view.revision() < revision) {
-        awaited.computeIfAbsent(revision, unused -> new HashSet<>()).add(reached);
-        reached.whenComplete((result, failure) -> forget(revision, reached));
-        return reached;
-      }
-    }
-    reached.complete(true);
-    return reached;
-  }
-
-  private synchronized void forget(long revision, CompletableFuture<Boolean> waiting) {
-    awaited.computeIfPresent(
-        revision,
-        (same, others) -> {
-          others.remove(waiting);
-          return others.isEmpty() ? null : others;
-        });
+    return waiters.await(revision);
   }
 
   public void update(UnaryOperator<View> change) {
-    List<CompletableFuture<Boolean>> reached = new ArrayList<>();
     synchronized (this) {
       view = change.apply(view);
-      while (!awaited.isEmpty() && awaited.firstKey() <= view.revision()) {
-        reached.addAll(awaited.pollFirstEntry().getValue());
-      }
     }
-    // Complete outside the lock, because this runs the callers' callbacks.
-    reached.forEach(waiting -> waiting.complete(true));
+    waiters.wake();
   }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.model.FormatVersion;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;
@@ -43,7 +44,13 @@ class ChaosActorTest {
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<ChaosMessage.Answer> answers = kit.createTestProbe();
   private final NodeContext node =
-      new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> 0, () -> 0, new Random(1));
+      new NodeContext(
+          RoleActorTest.config(),
+          new FakeStorage(),
+          () -> 0,
+          () -> 0,
+          new Random(1),
+          FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
 
   @AfterEach

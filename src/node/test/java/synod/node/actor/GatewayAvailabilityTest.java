@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Gateway;
+import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -27,7 +28,13 @@ class GatewayAvailabilityTest {
   private static final long NOW = 1_000_000_000L;
 
   private final NodeContext node =
-      new NodeContext(RoleActorTest.config(), new FakeStorage(), () -> NOW, () -> 1, new Random(1));
+      new NodeContext(
+          RoleActorTest.config(),
+          new FakeStorage(),
+          () -> NOW,
+          () -> 1,
+          new Random(1),
+          FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
   private final TestInbox<LearnerMessage> learner = TestInbox.create();
   private final TestInbox<GatewayMessage.Replies> client = TestInbox.create();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.gateway.Gateway;
+import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -80,7 +81,13 @@ public class RoleActorTest {
   private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
   private final FakeStorage storage = new FakeStorage();
   private final NodeContext node =
-      new NodeContext(config(), storage, nanos::get, () -> nanos.get() / 1_000_000, new Random(1));
+      new NodeContext(
+          config(),
+          storage,
+          nanos::get,
+          () -> nanos.get() / 1_000_000,
+          new Random(1),
+          FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
   private final Participation participation = new Participation(node, roles);
   private final Peers peers = new Peers(kit.system(), node, roles, participation);

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import synod.model.FormatVersion;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
@@ -44,7 +45,8 @@ final class SingleNode implements AfterEachCallback {
   private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
   final FakeStorage disk = new FakeStorage();
   final NodeContext context =
-      new NodeContext(RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1));
+      new NodeContext(
+          RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
   final LocalRoles roles = new LocalRoles(context);
   final Participation participation = new Participation(context, roles);
   final Peers peers = new Peers(kit.system(), context, roles, participation);

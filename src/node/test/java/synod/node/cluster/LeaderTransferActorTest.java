@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.model.FormatVersion;
 import synod.node.NodeControls;
 import synod.node.actor.RoleActorTest;
 import synod.node.config.ConfigFiles;
@@ -43,7 +44,12 @@ class LeaderTransferActorTest {
   private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
   private final NodeContext node =
       new NodeContext(
-          RoleActorTest.config(), new FakeStorage(), nanos::get, () -> 0, new Random(1));
+          RoleActorTest.config(),
+          new FakeStorage(),
+          nanos::get,
+          () -> 0,
+          new Random(1),
+          FormatVersion.LATEST);
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LeaderMessage.Moved> asker = kit.createTestProbe("asker");
   private ActorRef<LeaderMessage> actor;

@@ -276,7 +276,7 @@ class ConfigReaderTest {
             "l");
 
     assertThat(copy.self().roles()).containsExactly(Role.LEARNER);
-    assertThat(copy.nodesWith(Role.LEARNER)).containsExactly("l", "p");
+    assertThat(Members.of(copy).nodesWith(Role.LEARNER)).containsExactly("l", "p");
     assertThat(copy.quorums().phase2()).isEqualTo(1);
   }
 

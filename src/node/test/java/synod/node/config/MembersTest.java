@@ -131,8 +131,8 @@ class MembersTest {
             "n1.lab:25520 is n1's Akka port, so n1's Akka port must be another",
             "n1.lab:8080 is n1's HTTP port, so n1's HTTP port must be another",
             "n1.lab:2379 is n1's etcd port, so n1's etcd port must be another",
-            "\"n 2\" is no name for a node",
-            "\"n 2.lab\" is no host",
+            "\"n 2\" is not a valid node name",
+            "\"n 2.lab\" is not a valid host",
             "n3 has no learner, which every member needs");
     assertThat(MembersCheck.problems(List.of(node("n1")))).isEmpty();
 
@@ -140,7 +140,7 @@ class MembersTest {
     NodeConfig.Node odd =
         new NodeConfig.Node("n1", "a_b:1", 25520, 8080, new NodeConfig.EtcdPort(-1, true), ALL);
     assertThat(MembersCheck.problems(List.of(odd)))
-        .containsExactly("\"a_b:1\" is no host", "n1 has a port -1");
+        .containsExactly("\"a_b:1\" is not a valid host", "n1 has the invalid port -1");
   }
 
   /**
@@ -163,9 +163,9 @@ class MembersTest {
                     new NodeConfig.Node("a", "host", 2380, -1, byDefault, ALL),
                     new NodeConfig.Node("b", "host", 2381, 65536, same, ALL))))
         .containsExactly(
-            "a has a port -1",
+            "a has the invalid port -1",
             "host:2380 is a's Akka port, so a's etcd port must be another",
-            "b has a port 65536");
+            "b has the invalid port 65536");
   }
 
   @Test
@@ -191,7 +191,7 @@ class MembersTest {
     Report n1 = new Report("d1", 4, 5_000, true, true, 4);
     assertThat(objection(next, Map.of("n1", n1, "n2", new Report("d2", 4, 5_000, false, true, 4))))
         .isEqualTo(
-            "2 acceptors must be fit to go on, and only n1 (n2 has a role that doesn't run, its log"
+            "2 acceptors must be healthy to continue, and only n1 (n2 has a role that doesn't run, its log"
                 + " says why)");
     assertThat(objection(next, Map.of()))
         .contains("none is (n1 doesn't answer; n2 doesn't answer)");

@@ -32,7 +32,7 @@ class GatewayBridgeTest {
   @BeforeEach
   void start() {
     NodeControls.update(status, view -> NodeControls.serving(view, new Ballot(1, "n1", 1)));
-    bridge = BehaviorTestKit.create(GatewayBridge.create(gateway.getRef(), status));
+    bridge = BehaviorTestKit.create(GatewayBridge.create(gateway.getRef(), status, Runnable::run));
   }
 
   @Test
@@ -111,7 +111,8 @@ class GatewayBridgeTest {
   private CompletableFuture<Outcome> submit() {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
-    bridge.run(new GatewayBridge.Submit(read, null, 1000, outcome));
+    bridge.run(
+        new GatewayBridge.SubmitAll(List.of(new GatewayBridge.Submit(read, null, 1000, outcome))));
     return outcome;
   }
 
