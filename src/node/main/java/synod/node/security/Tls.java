@@ -45,6 +45,7 @@ public final class Tls implements Encryption {
   private final Path certificateFile;
   private final Path keyFile;
   private final Path caFile;
+  private final boolean keyMayBeOpen;
   private final Reloadable<Contents> contents;
 
   /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
@@ -54,6 +55,7 @@ public final class Tls implements Encryption {
     certificateFile = certificate.toAbsolutePath();
     keyFile = key.toAbsolutePath();
     caFile = ca.toAbsolutePath();
+    this.keyMayBeOpen = keyMayBeOpen;
     contents = new Reloadable<>(certificate, () -> load(certificate, key, ca, keyMayBeOpen));
     context = context(contents.get());
   }
@@ -138,7 +140,9 @@ public final class Tls implements Encryption {
         AKKA + "rotating-keys-engine.key-file",
         keyFile.toString(),
         AKKA + "rotating-keys-engine.ca-cert-file",
-        caFile.toString());
+        caFile.toString(),
+        AKKA + "rotating-keys-engine.allow-open-key-file",
+        keyMayBeOpen);
   }
 
   /** Reads the files named in settings that {@link #akkaSettings} produced. */
@@ -147,7 +151,8 @@ public final class Tls implements Encryption {
     return read(
         Path.of(files.getString("cert-file")),
         Path.of(files.getString("key-file")),
-        Path.of(files.getString("ca-cert-file")));
+        Path.of(files.getString("ca-cert-file")),
+        files.getBoolean("allow-open-key-file"));
   }
 
   /** Creates an engine for one peer connection, on which both sides must present a certificate. */

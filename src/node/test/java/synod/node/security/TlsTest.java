@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -53,6 +54,17 @@ class TlsTest {
     assertThat(tls.akkaSettings()).containsEntry("akka.remote.artery.transport", "tls-tcp");
     assertThat(tls.engine("n2", 1, true).getEnabledProtocols()).containsExactly("TLSv1.3");
     assertThat(tls.own().key().getAlgorithm()).isEqualTo("EC");
+  }
+
+  @Test
+  void anOpenKeyFileThatIsAllowedIsAlsoAcceptedForAkkasConnections() throws IOException {
+    Path key = Files.copy(lab.key("n1"), directory.resolve("allowed.key"));
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+    Tls tls = Tls.read(lab.certificate("n1"), key, lab.ca(), true);
+
+    Tls forAkka = Tls.ofAkkaSettings(ConfigFactory.parseMap(tls.akkaSettings()));
+
+    assertThat(forAkka.own().chain()).isEqualTo(tls.own().chain());
   }
 
   /** Other CAs may issue RSA keys, although {@code scripts/certs} does not. */
