@@ -22,7 +22,7 @@ class AgreementClusterTest {
 
   @Tag("long")
   @Test
-  void aReplicaThatHoldsAnotherStateThanTheOthersIsFoundAndStopsServing() throws Exception {
+  void aDivergedReplicaIsDetectedAndStopsServing() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.compare-interval = 100 ms").startAll()) {
       putEverywhere(cluster);
@@ -56,7 +56,7 @@ class AgreementClusterTest {
 
   @Tag("long")
   @Test
-  void aRecordThatNobodyWritesAnyMoreIsFoundToo() throws Exception {
+  void damageToARecordThatIsNeverRewrittenIsDetected() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       putEverywhere(cluster);
       String fingerprint = cluster.node("n3").services().config().fingerprint();

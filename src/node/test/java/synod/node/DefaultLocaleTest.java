@@ -11,10 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A node runs in an application whose users write numbers with other digits, or lower case letters
- * otherwise.
- */
+/** A node works under default locales that have other digits or other rules for lower case. */
 @Tag("long")
 @Timeout(60)
 class DefaultLocaleTest {

@@ -12,11 +12,11 @@ import synod.node.config.ConfigFiles;
 
 /** The threads of Akka's connections and membership, as application.conf sets them up. */
 class DispatcherTest {
-  /** More than there can be threads. */
+  /** More than the dispatcher's maximum number of threads. */
   private static final int BUSY = 32;
 
   @Test
-  void whatComesFromAnotherThreadHasItsTurnWhileActorsKeepAllThreadsBusy() throws Exception {
+  void aTaskFromAnotherThreadRunsWhileActorsKeepAllThreadsBusy() throws Exception {
     ActorTestKit kit =
         ActorTestKit.create(
             ConfigFiles.DEFAULT.load().withOnlyPath("akka.actor.default-dispatcher"));

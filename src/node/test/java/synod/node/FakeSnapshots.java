@@ -6,7 +6,7 @@ import synod.storage.snapshot.MemorySnapshotStore;
 import synod.store.backend.MemoryStore;
 
 /**
- * Snapshots in memory, of a state in memory: everything is done at once, on the caller's thread.
+ * In-memory snapshots of an in-memory state. All work is done immediately, on the caller's thread.
  */
 public final class FakeSnapshots extends MemorySnapshotStore {
   private final MemoryStore state;

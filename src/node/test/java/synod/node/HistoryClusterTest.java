@@ -14,7 +14,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.status.ReplicaView;
 
-/** The history of changes that a cluster keeps by itself. */
+/** A cluster compacts its history automatically. */
 @Tag("slow")
 class HistoryClusterTest {
   @TempDir Path directory;
@@ -23,7 +23,8 @@ class HistoryClusterTest {
   @CsvSource({"50, 1000000", "1000, 2048"})
   void theLeaderCompactsTheOlderHalfWhenThereIsMoreThanConfigured(long revisions, long bytes)
       throws Exception {
-    // Compacted changes are deleted along with later entries, in an idle store the nodes' reports.
+    // Compacted changes are deleted as later entries are applied. In an idle store, these are the
+    // nodes' reports.
     String limits =
         """
         synod.history { max-revisions = %d, max-bytes = %d }

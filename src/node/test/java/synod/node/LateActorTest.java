@@ -51,7 +51,7 @@ class LateActorTest {
       AtomicLong heardLate = new AtomicLong();
       there.system().systemActorOf(counting(heardLate), "late", Props.empty());
       long start = System.nanoTime();
-      // Many times the interval in which addresses would be replaced by numbers.
+      // Much longer than the interval at which Artery would compress actor addresses.
       while (System.nanoTime() - start < 1_500_000_000L) {
         send(late, sent);
         long before = heardLate.get();

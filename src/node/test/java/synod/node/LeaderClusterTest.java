@@ -62,7 +62,7 @@ class LeaderClusterTest {
 
   @Tag("long")
   @Test
-  void aLeaderWhoseSuccessorIsAwayGoesOn() throws Exception {
+  void aLeaderKeepsLeadingIfItsSuccessorIsDown() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, PATIENT).startAll()) {
       assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).leader().proposer())
           .isEqualTo("n1");

@@ -21,8 +21,8 @@ class LeaseClusterTest {
   @TempDir Path directory;
 
   @Test
-  void keysEndInTimeThoughNobodyWrites() throws Exception {
-    // Nor do the nodes, to compare their replicas.
+  void leasedKeysExpireOnTimeWithoutWrites() throws Exception {
+    // The nodes don't write reports to compare their replicas either.
     String quiet = "synod.compare-interval = 1 h";
     try (TestCluster cluster = new TestCluster(directory, 3, quiet).startAll()) {
       long before = System.nanoTime();
@@ -40,7 +40,7 @@ class LeaseClusterTest {
   }
 
   @Test
-  void timeGoesOnAsSoonAsTheLeadersGatewayIsBack() throws Exception {
+  void logTimeAdvancesAsSoonAsTheLeadersGatewayRestarts() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.compare-interval = 1 h").startAll()) {
       write(cluster, new Command.GrantLease(7, TTL, ""));

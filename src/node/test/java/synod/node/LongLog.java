@@ -28,7 +28,7 @@ public final class LongLog {
     machine.apply(machine.applied() + 1, entries);
   }
 
-  /** Whether the stored records are what the log made of them. */
+  /** Whether the stored records match the log. */
   public static boolean isSound(KvStateMachine machine) {
     Optional<Boolean> sound = machine.scrub(1 << 20);
     while (sound.isEmpty()) {

@@ -29,13 +29,13 @@ import synod.node.status.NodeStatus;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
-/** Real nodes: machines are replaced while the store serves. */
+/** Members of a cluster of real nodes are replaced while it stays available. */
 @Tag("slow")
 class MembersClusterTest {
   @TempDir Path directory;
 
   @Test
-  void aNewMachineTakesTheVoteOfOneThatIsGone() throws Exception {
+  void aNewMachineReplacesAFailedAcceptor() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       put(cluster, "n1", "before");
       cluster.stop("n3");
@@ -43,7 +43,7 @@ class MembersClusterTest {
 
       List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
       nodes.add(asLearner(n4));
-      // While the answer of the one that is gone is awaited, the others go on.
+      // The other nodes keep serving while the change waits for the stopped node's answer.
       AtomicBoolean isChanged = new AtomicBoolean();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
@@ -55,7 +55,7 @@ class MembersClusterTest {
       assertDone(cluster.change("n1", nodes));
       isChanged.set(true);
       writer.get(10, TimeUnit.SECONDS);
-      // Until then machines that a change leaves out would still be needed.
+      // Until then, the machines that a change removes would still be needed.
       assertThat(cluster.status("n1").leader().epoch()).as("a leader of epoch 1").isEqualTo(1);
       long written = cluster.status("n2").appliedSlot();
       cluster.join(n4, cluster.members("n1"));
@@ -66,12 +66,12 @@ class MembersClusterTest {
       assertDone(cluster.change("n2", nodes));
       put(cluster, "n4", "replaced");
 
-      // A quorum of n2 and n4 now, the latter with what was written before it came.
+      // Now n2 and n4 form the quorum, and n4 has the data that was written before it joined.
       cluster.stop("n1");
       put(cluster, "n2", "after");
       assertThat(cluster.get("n4", "a")).isEqualTo("after");
 
-      // The old machine hears that it is out, and serves nobody.
+      // The old machine learns that it was removed, and refuses requests.
       cluster.start("n3");
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.REMOVED, "n3 is out");
@@ -110,7 +110,7 @@ class MembersClusterTest {
       cluster.stop("n1");
       put(cluster, "n3", "after");
 
-      // Also when it starts with the disk that was admitted.
+      // The same holds after a restart with the admitted disk.
       cluster.stop("n3");
       cluster.start("n3");
       put(cluster, "n2", "at last");
@@ -156,7 +156,7 @@ class MembersClusterTest {
               });
       List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
 
-      // None is needed while the log is whole, nor for a change that brings no node.
+      // No snapshot is needed while the log is untrimmed, or for a change that adds no node.
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
       put(cluster, "n1", "before");
@@ -173,7 +173,7 @@ class MembersClusterTest {
   }
 
   @Test
-  void manyWhoAskForTheMembersAtOnceCostOneRound() throws Exception {
+  void concurrentRequestsForTheMembersShareOnePoll() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 1, "")) {
       cluster.start("n1"); // n2 stays away, so that the round lasts until others have asked
       NodeServices services = cluster.node("n1").services();

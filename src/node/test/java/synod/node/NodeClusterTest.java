@@ -122,7 +122,7 @@ class NodeClusterTest {
     }
   }
 
-  /** As happens to Akka's connections with TLS. */
+  /** Simulates Akka's TLS connections, which sometimes never close. */
   @Test
   void aNodeEndsThoughItsActorSystemDoesNot() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
@@ -284,7 +284,7 @@ class NodeClusterTest {
 
   @Tag("long")
   @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskStopsWhenOneIsBackThatKnowsBetter() throws Exception {
+  void anAcceptorWithAnOlderCopyOfItsDiskStopsWhenAPeerReportsALaterState() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       cluster.stop("n2");
       putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> cluster.stop("n1"));
@@ -310,9 +310,9 @@ class NodeClusterTest {
   }
 
   /**
-   * Copied while n3 was stopped; n3 has run on since.
+   * Replaces n3's data directory with a copy that was made during an earlier stop.
    *
-   * @param before done before n3 starts with the copy
+   * @param before runs before n3 starts with the copy
    */
   private static void putBackAnOlderCopy(TestCluster cluster, Path latest, Step before)
       throws Exception {

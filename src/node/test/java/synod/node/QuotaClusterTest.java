@@ -51,10 +51,10 @@ class QuotaClusterTest {
     }
   }
 
-  /** Neither the log nor the history nor a table's merge waits for anything but the deletes. */
+  /** Deletes alone must trigger log trimming, compaction and the merging of tables. */
   @Tag("long")
   @Test
-  void deletesAloneBringPutsBack() throws Exception {
+  void putsAreAcceptedAgainAfterDeletesAlone() throws Exception {
     String value = "v".repeat(1_000_000);
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.storage.quota = 128 MiB").startAll()) {
@@ -79,7 +79,7 @@ class QuotaClusterTest {
     }
   }
 
-  /** Makes a sparse file: it takes no disk space, but counts. */
+  /** Makes a sparse file: it takes no disk space, but counts toward the quota. */
   private static void fill(Path file) throws IOException {
     try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
       sparse.setLength(QUOTA + 1);

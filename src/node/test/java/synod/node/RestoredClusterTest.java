@@ -33,7 +33,7 @@ class RestoredClusterTest {
   @TempDir Path directory;
 
   @Test
-  void nothingOfTheOldClusterPassesForSomethingElse() throws Exception {
+  void sessionsAndRevisionsOfTheOldClusterAreNotConfusedWithNewOnes() throws Exception {
     Path file = directory.resolve("backup");
     Request.Stamp lateSession;
     long lateRevision;
@@ -82,7 +82,7 @@ class RestoredClusterTest {
     }
   }
 
-  /** They may be at different slots for a moment. */
+  /** The replicas may briefly be at different slots. */
   private static boolean isLike(TestCluster cluster, String one, String other) {
     LearnerMessage.StateDigest first = cluster.digest(one);
     LearnerMessage.StateDigest second = cluster.digest(other);

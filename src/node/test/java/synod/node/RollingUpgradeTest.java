@@ -31,7 +31,7 @@ class RollingUpgradeTest {
           name -> TestCluster.await(() -> cluster.status(name).ready(), name + " serves"));
       write(cluster, "n1", "a");
 
-      // Node by node, the others serving all the while.
+      // Upgrade one node at a time while the other nodes keep serving.
       for (String name : List.of("n3", "n1")) {
         cluster.stop(name);
         write(cluster, "n2", "while " + name + " is away");
@@ -91,7 +91,7 @@ class RollingUpgradeTest {
       write(cluster, "n1", "a");
       cluster.stop("n3");
       cluster.start("n3");
-      // A role that isn't up yet doesn't hear what it is asked.
+      // A role that isn't up yet drops its messages.
       TestCluster.await(
           () -> !cluster.status("n3").live() && cluster.status("n3").isUp(Role.GATEWAY),
           "n3 stops its learner, and has a gateway");

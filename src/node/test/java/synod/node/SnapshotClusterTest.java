@@ -20,7 +20,7 @@ class SnapshotClusterTest {
   @TempDir Path directory;
 
   @Test
-  void aReplicaWithoutItsStateGoesOnFromASnapshot() throws Exception {
+  void aReplicaWithoutItsStateRecoversFromASnapshot() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.snapshots.after-bytes = 64 KiB").startAll()) {
       Queue<ProtocolEvent> n1 = events(cluster.node("n1"));
@@ -44,7 +44,8 @@ class SnapshotClusterTest {
               .mapToLong(event -> ((ProtocolEvent.SnapshotInstalled) event).slot())
               .findFirst()
               .orElseThrow();
-      // It can pass on what it got at once: others may need it before there is another entry.
+      // The node can offer the snapshot immediately, since other nodes may need it before the next
+      // entry.
       TestCluster.await(
           () ->
               n3.stream()
@@ -98,7 +99,7 @@ class SnapshotClusterTest {
   private static boolean hasForgottenItsFirstSlots(Queue<ProtocolEvent> events) {
     long snapshots =
         events.stream().filter(event -> event instanceof ProtocolEvent.SnapshotTaken).count();
-    // The log is kept from the last snapshot but one on.
+    // The log is kept from the second newest snapshot onward.
     return snapshots > 2
         && events.stream().anyMatch(event -> event instanceof ProtocolEvent.EntriesTrimmed);
   }

@@ -26,7 +26,7 @@ class StrangersTest {
 
   @Tag("long")
   @Test
-  void whateverTheySendTheNodeGoesOnAndItsPeersCanConnect() throws Exception {
+  void aNodeSurvivesArbitraryInputAndItsPeersCanConnect() throws Exception {
     Process process = Programs.start(Victim.class, temporary.toString());
     try {
       List<String> lines = process.inputReader().lines().toList();
@@ -58,7 +58,7 @@ class StrangersTest {
       } catch (Exception e) {
         e.printStackTrace();
       } finally {
-        // A node that has suffered may not stop by itself.
+        // A node that was damaged by the test may fail to stop.
         Runtime.getRuntime().halt(0);
       }
     }
@@ -114,7 +114,7 @@ class StrangersTest {
           throw new IllegalStateException("a stranger got an answer");
         }
       } catch (SocketException reset) {
-        // It has ended, too.
+        // This also means that the connection has ended.
       }
     }
 

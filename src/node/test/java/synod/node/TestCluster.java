@@ -149,9 +149,7 @@ public final class TestCluster implements AutoCloseable {
         Set.of(Role.values()));
   }
 
-  /**
-   * Starts a new node with a configuration that names these members, and itself as one that votes.
-   */
+  /** Starts a new node with a configuration that names these members, and itself as an acceptor. */
   Node join(NodeConfig.Node newcomer, Members present) {
     List<Map<String, Object>> nodes = new ArrayList<>();
     Stream.concat(
@@ -285,7 +283,7 @@ public final class TestCluster implements AutoCloseable {
     return node(name).services().members().get();
   }
 
-  /** Replaces the members, asked at a node. */
+  /** Replaces the members through the given node. */
   MembersMessage.Changed change(String name, List<NodeConfig.Node> nodes) {
     NodeServices services = node(name).services();
     return AskPattern.<MembersMessage, MembersMessage.Changed>ask(

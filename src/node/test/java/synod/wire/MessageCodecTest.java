@@ -23,7 +23,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void everyMessageOfTheProtocolHasAForm() {
+  void everyMessageOfTheProtocolHasAnEncoding() {
     Set<Class<?>> tested = messages().map(Object::getClass).collect(Collectors.toSet());
     assertThat(tested).containsExactlyInAnyOrder(Message.class.getPermittedSubclasses());
   }
@@ -67,7 +67,7 @@ class MessageCodecTest {
       try {
         MessageCodec.read(new ByteReader(garbage));
       } catch (CodecException expected) {
-        // Anything else fails the test.
+        // Any other exception fails the test.
       }
     }
     assertThatThrownBy(() -> MessageCodec.read(new ByteReader(new byte[] {0, 99})))

@@ -172,14 +172,14 @@ class PeerChannelsTest {
   }
 
   @Test
-  void aNodeOfAnotherClusterOrNameIsNotTalkedTo() throws IOException {
+  void aNodeWithAnotherClusterOrNameIsRefused() throws IOException {
     Peer a = new Peer("a", "cluster");
     Peer stranger = new Peer("b", "another cluster");
     a.channels.listens("b", stranger.channels.port());
     Peer misled = new Peer("b", "cluster");
     misled.channels.listens("a", stranger.channels.port());
 
-    // Both have retried several times by the time a third, created later, is connected.
+    // Both peers have retried several times by the time a third peer, created later, is connected.
     Peer friend = new Peer("b", "cluster");
     friend.channels.listens("a", a.channels.port());
     await(() -> friend.reaches("a"));
@@ -265,7 +265,7 @@ class PeerChannelsTest {
     await(() -> b.slots().contains(1L));
     assertThat(b.received).containsOnlyOnce(heartbeat);
 
-    // More than Netty reads in one go.
+    // The value is larger than a single read by Netty.
     a.channels.send("b", Role.ACCEPTOR, accept(2, 1_500_000));
     await(() -> b.slots().contains(2L));
     assertThat(b.received).filteredOn(heartbeat::equals).hasSizeGreaterThan(1);

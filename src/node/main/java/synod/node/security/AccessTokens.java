@@ -21,6 +21,9 @@ public final class AccessTokens {
   /** RFC 6750 bearer token syntax, with a minimum length that prevents guessing. */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{16,500}={0,2}");
 
+  /** A line of a tokens file. */
+  private record Line(String token, Set<Permission> permissions) {}
+
   private record Entry(byte[] hash, Set<Permission> permissions) {
     boolean isLike(Entry other) {
       return MessageDigest.isEqual(hash, other.hash) && permissions.equals(other.permissions);
@@ -75,9 +78,7 @@ public final class AccessTokens {
   }
 
   private static List<Entry> entries(Path file) throws IOException {
-    List<Entry> entries = new ArrayList<>();
-    read(file, (words, place) -> entries.add(entry(words, place, entries)));
-    return List.copyOf(entries);
+    return lines(file).stream().map(line -> new Entry(hash(line.token), line.permissions)).toList();
   }
 
   /**
@@ -87,44 +88,38 @@ public final class AccessTokens {
    * @throws IOException as for {@link #read}
    */
   static String first(Path file, Permission wanted) throws IOException {
-    List<String> tokens = new ArrayList<>();
-    List<String> allowing = new ArrayList<>();
-    read(
-        file,
-        (words, place) -> {
-          tokens.add(words[1]);
-          if (permissions(words[0], place).contains(wanted)) {
-            allowing.add(words[1]);
-          }
-        });
-    return allowing.isEmpty() ? tokens.get(0) : allowing.get(0);
+    List<Line> lines = lines(file);
+    return lines.stream()
+        .filter(line -> line.permissions.contains(wanted))
+        .findFirst()
+        .orElse(lines.get(0))
+        .token;
   }
 
-  /** Handles each line that holds a token. */
-  private interface Line {
-    /**
-     * @param words the permissions and the token
-     * @param place the file and line, for error messages
-     */
-    void take(String[] words, String place) throws IOException;
-  }
-
-  private static void read(Path file, Line each) throws IOException {
+  private static List<Line> lines(Path file) throws IOException {
+    List<Line> lines = new ArrayList<>();
     int number = 0;
-    boolean empty = true;
-    for (String line : SecretFile.read(file).lines().map(String::strip).toList()) {
+    for (String text : SecretFile.read(file).lines().map(String::strip).toList()) {
       number++;
-      if (!line.isEmpty() && !line.startsWith("#")) {
-        empty = false;
-        each.take(words(line, file + ": line " + number), file + ": line " + number);
+      String place = file + ": line " + number;
+      if (!text.isEmpty() && !text.startsWith("#")) {
+        Line line = parse(text, place);
+        if (lines.stream().anyMatch(earlier -> earlier.token.equals(line.token))) {
+          throw new IOException(place + " repeats a token from above");
+        }
+        lines.add(line);
       }
     }
-    if (empty) {
+    if (lines.isEmpty()) {
       throw new IOException(file + ": holds no token");
     }
+    return lines;
   }
 
-  private static String[] words(String line, String place) throws IOException {
+  /**
+   * @param place the file and line, for error messages
+   */
+  private static Line parse(String line, String place) throws IOException {
     String[] words = line.split("\\s+");
     if (words.length != 2) {
       throw new IOException(place + " must hold permissions and a token, as in: read,write TOKEN");
@@ -134,15 +129,7 @@ public final class AccessTokens {
           place
               + ": a token has 16 to 500 letters, digits or . _ ~ + / -; openssl rand -hex 32 makes one");
     }
-    return words;
-  }
-
-  private static Entry entry(String[] words, String place, List<Entry> before) throws IOException {
-    Entry entry = new Entry(hash(words[1]), permissions(words[0], place));
-    if (before.stream().anyMatch(other -> MessageDigest.isEqual(other.hash, entry.hash))) {
-      throw new IOException(place + " repeats a token from above");
-    }
-    return entry;
+    return new Line(words[1], permissions(words[0], place));
   }
 
   private static Set<Permission> permissions(String words, String place) throws IOException {
@@ -154,14 +141,12 @@ public final class AccessTokens {
       }
       Optional<Permission> permission =
           Stream.of(Permission.values()).filter(known -> known.label().equals(word)).findAny();
-      permissions.add(
-          permission.orElseThrow(
-              () ->
-                  new IOException(
-                      place
-                          + ": permissions are read, write, admin, chaos, members, backup and root")));
+      if (permission.isEmpty()) {
+        throw new IOException(
+            place + ": permissions are read, write, admin, chaos, members, backup and root");
+      }
+      permissions.add(permission.get());
     }
-
     return Set.copyOf(permissions);
   }
 

@@ -105,7 +105,7 @@ class ChaosActorTest {
     assertThat(downtimes()).isEqualTo(downtimes()).doesNotHaveDuplicates();
   }
 
-  /** Of the acceptor, until the tenth stop. */
+  /** Records the acceptor's first ten stops. */
   private List<Duration> downtimes() {
     TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
     roles.acceptor().bind(acceptor.getRef());

@@ -24,7 +24,7 @@ class DigestsTest {
   }
 
   @Test
-  void theStateGoesOnWhileItsDigestIsComputed() {
+  void entriesAreAppliedWhileADigestIsComputed() {
     for (byte i = 0; i < 5; i++) {
       store.commit(List.of(new Change(new byte[] {'k', i}, new byte[1 << 20])));
     }

@@ -47,7 +47,7 @@ class GatewayAvailabilityTest {
     gateway = new GatewayActor(node, roles.learner());
   }
 
-  /** As the actor does it with each message. */
+  /** Handles a message in the same steps as the actor. */
   private void receive(GatewayMessage message) {
     gateway.onMessage(message, NOW);
     gateway.settle();
@@ -59,7 +59,7 @@ class GatewayAvailabilityTest {
         new GatewayMessage.Requests(List.of(new Request(id, read, null, 5_000)), client.getRef()));
   }
 
-  /** The learner answers what the gateway asked it last. */
+  /** Answers the gateway's latest read, as the learner would. */
   private void answer() {
     Gateway.LocalRead asked = ((LearnerMessage.ReadHere) learner.receiveMessage()).read();
     receive(

@@ -68,17 +68,17 @@ class LearnerReplicaTest {
   }
 
   @Test
-  void theNextStepOfAScrubWaitsBehindOtherMessages() {
+  void theNextStepOfAScrubIsQueuedAfterOtherMessages() {
     assertThat(toItselfAfterScrub(100, 3)).containsExactly(new LearnerMessage.Scrub(2));
   }
 
   @Test
-  void aScrubRestsAfterItsLastStep() {
+  void aScrubPausesAfterItsLastStep() {
     assertThat(toItselfAfterScrub(100, 1)).isEmpty();
   }
 
   @Test
-  void aScrubRestsWhenItHasReadAllRecords() {
+  void aScrubPausesWhenItHasReadAllRecords() {
     assertThat(toItselfAfterScrub(1, 3)).isEmpty();
   }
 

@@ -209,7 +209,10 @@ public class RoleActorTest {
     passUntil(role, NodeStatus.RoleState.UP);
   }
 
-  /** In few steps: at each, the testkit sleeps so that the actors can finish their work. */
+  /**
+   * Use few steps, because at each step the testkit sleeps so that the actors can finish their
+   * work.
+   */
   private void passUntil(Role role, NodeStatus.RoleState state) {
     TestCluster.await(
         () -> {
@@ -322,7 +325,7 @@ public class RoleActorTest {
     for (int i = 0; i < 3; i++) {
       assertThat(received()).isInstanceOf(Message.Promise.class);
     }
-    // The status is shown between two pieces of blocking work, and so not between those two.
+    // The status is published between batches of blocking work, so not between those two messages.
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
@@ -748,7 +751,7 @@ public class RoleActorTest {
   }
 
   @Test
-  void anAcceptorThatIsFoundToHaveForgottenSaysNothingMore() {
+  void anAcceptorWhoseDataLossIsDetectedSendsNothingMore() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     storage.hold();
     acceptor.tell(prepare(LOW));

@@ -28,7 +28,7 @@ import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
-/** Renewed files are taken while a node runs; those that can't be used change nothing. */
+/** A running node reloads renewed files, and ignores invalid files. */
 class CredentialRenewalTest {
   private static final String OLD = "old-token-0123456789";
   private static final String NEW = "new-token-0123456789";
@@ -56,7 +56,7 @@ class CredentialRenewalTest {
   }
 
   @Test
-  void changedTokensCountAndThoseThatMakeNoSenseChangeNothing() throws IOException {
+  void changedTokensTakeEffectAndAnInvalidFileIsIgnored() throws IOException {
     Path file =
         Files.createFile(
             directory.resolve("tokens"),
@@ -83,7 +83,7 @@ class CredentialRenewalTest {
   }
 
   @Test
-  void aRenewedCertificateIsShownAndAHalfCopiedPairIsNot() throws IOException {
+  void aRenewedCertificateIsPresentedAndAHalfCopiedPairIsNot() throws IOException {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "n2=127.0.0.1");
     Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
     X509Certificate before = shown(tls);

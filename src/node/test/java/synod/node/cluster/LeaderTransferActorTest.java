@@ -102,7 +102,7 @@ class LeaderTransferActorTest {
   }
 
   @Test
-  void whenAnotherLeadsMeanwhileItIsTheOneThatIsToHandOver() {
+  void theRequestNamesTheNewLeaderIfLeadershipChangesMeanwhile() {
     move();
     expectHandover(OTHER);
 
@@ -114,7 +114,7 @@ class LeaderTransferActorTest {
   }
 
   @Test
-  void aNodeThatDoesNotTakeOverIsGivenUp() {
+  void theTransferTimesOutIfTheNodeDoesNotTakeOver() {
     move();
     expectHandover(OTHER);
 
@@ -134,7 +134,7 @@ class LeaderTransferActorTest {
   }
 
   @Test
-  void withoutALeaderThatIsHeardNobodyIsAsked() {
+  void noNodeIsAskedWhileThereIsNoLeader() {
     node.status().update(NodeControls::unheard);
     move();
 

@@ -39,7 +39,7 @@ class ReclaimScheduleTest {
   }
 
   @Test
-  void betweenRoundsThereIsTime() {
+  void roundsAreSeparatedByAPause() {
     assertThat(isDue(true, 1)).isTrue();
     assertThat(schedule.isDue(true, 2, now + INTERVAL - 1)).isFalse();
     assertThat(schedule.isAtWork()).isTrue();

@@ -99,7 +99,7 @@ class ConfigFilesTest {
   }
 
   @Test
-  void aReferenceToNothingIsNamed() throws IOException {
+  void anUnresolvedSubstitutionIsNamed() throws IOException {
     Path file = write("mine.conf", "synod.data-directory = ${no.such.setting}");
 
     assertThatThrownBy(() -> new ConfigFiles(file, null, Map.of()).load())

@@ -325,7 +325,7 @@ class ConfigReaderTest {
         "[::1]           | [::1]     | true",
         "fe80::1         |           | false",
       })
-  void onlyOnLoopbackANodeMayGoWithoutTlsAndTokens(String host, String bindHost, boolean allowed) {
+  void aNodeMayRunWithoutTlsAndTokensOnlyOnLoopback(String host, String bindHost, boolean allowed) {
     String settings =
         """
         synod.listen.host = "%s"

@@ -158,7 +158,7 @@ class MessageSerializationTest {
         .forEach(sent -> assertSame(transported(sent), sent));
   }
 
-  /** Field by field; without a description of megabytes if they differ. */
+  /** Compares field by field, so that a failure does not print megabytes of data. */
   private static void assertSame(Object arrived, Object sent) {
     try {
       assertThat(difference(arrived, sent, "message")).isEmpty();

@@ -86,7 +86,7 @@ class PreciseSchedulerTest {
   }
 
   @Test
-  void onceClosedItRunsOnlyWhatEndsAkkasThreads() throws Exception {
+  void closingRunsOnlyAkkasShutdownTasks() throws Exception {
     after(LONG, "never");
     TaskRunOnClose last = () -> fired.add("last");
     scheduler.scheduleOnce(LONG, last, here);

@@ -23,7 +23,7 @@ class SupervisionTest {
   @TempDir private Path directory;
 
   @Test
-  void anExceptionDoesNotEndAnActorBesideTheRoles() throws Exception {
+  void anExceptionDoesNotStopAnAuxiliaryActor() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
       NodeServices node = cluster.node("n1").services();
 

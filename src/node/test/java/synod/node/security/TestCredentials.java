@@ -11,14 +11,14 @@ import synod.node.config.NodeConfig;
 public final class TestCredentials {
   private TestCredentials() {}
 
-  /** The security of node n1 with these settings. */
+  /** Reads node n1's security configuration from these settings. */
   public static NodeConfig.Security read(String settings) {
     return ConfigReader.read(
             ConfigFactory.parseString(settings).withFallback(ConfigFiles.DEFAULT.load()), "n1")
         .security();
   }
 
-  /** Does what a running node does every ten seconds. */
+  /** Reloads the credentials, as a running node does every ten seconds. */
   public static void renew(NodeConfig.Security security) {
     new CredentialRenewal(security).look(Instant.now());
   }

@@ -157,7 +157,7 @@ class TlsTest {
     refused(lab.key("n1"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not a certificate");
   }
 
-  /** As after a full disk or an interrupted copy. */
+  /** A full disk or an interrupted copy can leave such files. */
   @Test
   void filesThatAreCutOffOrDamagedAreRefused() throws IOException {
     for (int percent : new int[] {0, 5, 50, 95}) {

@@ -100,7 +100,7 @@ class GatewayBridgeTest {
   }
 
   @Test
-  void closingEndsWhatIsOpen() {
+  void closingEndsTheOpenRequests() {
     CompletableFuture<Outcome> open = submit();
     bridge.run(new GatewayBridge.Close());
 
