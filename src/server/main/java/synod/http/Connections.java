@@ -194,7 +194,7 @@ final class Connections {
       return true;
     }
     if (wire.version() == HttpVersion.HTTP_1_1 && wire.headers().getAll("Host").size() != 1) {
-      refuse(wire, Problem.invalid("header Host must be given, and once").toResponse());
+      refuse(wire, Problem.invalid("a request needs exactly one Host header").toResponse());
       return true;
     }
     return false;

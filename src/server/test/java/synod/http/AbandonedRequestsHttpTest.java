@@ -14,7 +14,7 @@ import synod.server.MemoryBudget;
 
 /** Requests take bounded memory, also after their clients have disconnected. */
 class AbandonedRequestsHttpTest {
-  /** More large requests than one address has room for. */
+  /** A number of large requests that exceeds the memory limit of one client address. */
   private static final int TOO_MANY = 400;
 
   private static final String LARGE_HEADERS = ("a: " + "x".repeat(70) + "\r\n").repeat(95);

@@ -59,7 +59,7 @@ public final class ChaosHandler {
         .handle(
             (bytes, failure) -> {
               if (failure != null) {
-                throw new Problem(Problem.Type.UNAVAILABLE, node + " gave no answer in time");
+                throw new Problem(Problem.Type.UNAVAILABLE, node + " did not answer in time");
               }
               ChaosOrder.Answer answer = Json.parse(bytes, ChaosOrder.Answer.class);
               if (answer.problem() != null) {

@@ -104,7 +104,7 @@ final class EventMetrics {
     countEach(
         ProtocolEvent.PreCampaignStarted.class,
         "synod.precampaigns",
-        "Times that this node missed the leader");
+        "Times that this node timed out waiting for the leader");
     countEach(
         ProtocolEvent.CampaignStarted.class, "synod.campaigns", "Ballots prepared by this node");
     countEach(ProtocolEvent.LeaderElected.class, "synod.elections", "Elections won by this node");
@@ -123,7 +123,7 @@ final class EventMetrics {
     countEach(
         ProtocolEvent.CatchingUp.class,
         "synod.catch.ups",
-        "Times that the learner asked others for missing slots");
+        "Times that the learner asked other nodes for missing slots");
     countEach(
         ProtocolEvent.SnapshotTaken.class,
         "synod.snapshots.taken",

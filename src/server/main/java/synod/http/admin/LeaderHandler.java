@@ -76,13 +76,13 @@ public final class LeaderHandler {
       case NO_LEADER ->
           throw new Problem(
               Problem.Type.UNAVAILABLE,
-              "no leader with a quorum is heard, so leadership can't be transferred");
+              "this node has no contact with a leader, so leadership can't be transferred");
       case NOT_IN_TIME ->
           throw new Problem(
               Problem.Type.OUTCOME_UNKNOWN,
               String.format(
                   Locale.ROOT,
-                  "%s did not take over within %d ms%s; the last leader heard of is %s",
+                  "%s did not take over within %d ms%s; the last known leader is %s",
                   node,
                   timeout.toMillis(),
                   hint(node),

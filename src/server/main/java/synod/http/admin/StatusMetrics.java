@@ -102,7 +102,7 @@ final class StatusMetrics {
         now -> now.promised().round());
     view(
         "synod.leader.heard",
-        "1 if a leader with a quorum was heard just now",
+        "1 if this node has recently heard from a leader with a quorum",
         now -> flag(now.leadership().isHeard()));
   }
 
@@ -140,7 +140,7 @@ final class StatusMetrics {
   private void queues() {
     load(
         "synod.requests.in.flight",
-        "Requests that the gateway has taken and not answered",
+        "Requests that the gateway has accepted but not answered",
         NodeLoad::requestsInFlight);
     load(
         "synod.requests.waiting",
@@ -148,22 +148,22 @@ final class StatusMetrics {
         NodeLoad::requestsWaiting);
     load(
         "synod.proposer.queue",
-        "Batches of gateways that wait for a slot at this node's proposer",
+        "Batches that wait for a slot at this node's proposer",
         NodeLoad::submissionsQueued);
     load(
         "synod.slots.in.flight",
-        "Slots that this node has proposed a value for that isn't chosen yet",
+        "Slots proposed by this node that are not chosen yet",
         NodeLoad::slotsInFlight);
     load(
         "synod.log.queue",
-        "Writes that wait for the acceptor's log, those being written not counted",
+        "Writes queued for the acceptor's log, excluding writes in progress",
         NodeLoad::writesQueued);
   }
 
   private void disk(long quotaBytes) {
     load(
         "synod.log.slots",
-        "Slots from the first one that the acceptor's log still holds to the last",
+        "Number of slots from the first to the last in the acceptor's log",
         NodeLoad::slotsInLog);
     view("synod.space.low", "1 while the disk is nearly full", now -> flag(now.lowSpace()));
     of(
@@ -183,7 +183,7 @@ final class StatusMetrics {
         use -> flag(use.overQuota()));
     of(
         "synod.puts.refused.for",
-        "Nodes known to exceed their quota, for which this gateway refuses puts",
+        "Nodes whose exceeded quota makes this gateway refuse puts",
         status::overQuota,
         nodes -> nodes.size());
   }

@@ -33,7 +33,7 @@ public final class Actors {
         .exceptionally(
             failure -> {
               throw new Problem(
-                  Problem.Type.UNAVAILABLE, "the " + who + " of this node gave no answer in time");
+                  Problem.Type.UNAVAILABLE, "the " + who + " of this node did not answer in time");
             });
   }
 

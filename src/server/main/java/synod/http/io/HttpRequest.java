@@ -13,7 +13,7 @@ public final class HttpRequest {
     /** The length announced by the client; -1 if unknown. */
     long announced();
 
-    /** Whether the protocol leaves it unknown if the client is sending a body. */
+    /** Whether the request is HTTP/1.0 without a length, so that its body cannot be delimited. */
     default boolean lacksLength() {
       return false;
     }

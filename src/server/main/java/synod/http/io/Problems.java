@@ -117,7 +117,7 @@ public final class Problems {
     }
     if (result instanceof Result.LeaseExists) {
       return new Problem(
-          Problem.Type.CONFLICT, "there is a lease with this id already; nothing was changed");
+          Problem.Type.CONFLICT, "a lease with this ID already exists; nothing was changed");
     }
     if (result instanceof Result.TooManyLeases) {
       return new Problem(
@@ -166,7 +166,7 @@ public final class Problems {
       return "the cluster has not formed yet, or has not been found";
     }
     if (view.membership() == NodeStatus.Membership.REMOVED) {
-      return "this node is no member any more: it may be switched off";
+      return "this node is no longer a member and can be shut down";
     }
     for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
       if (!view.roles().containsKey(role)) {

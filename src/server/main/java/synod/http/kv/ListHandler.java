@@ -178,7 +178,7 @@ public final class ListHandler {
   /** Requires a prefix or range, even an empty one, to prevent deleting all keys by accident. */
   public CompletionStage<HttpResponse> delete(HttpRequest request, RequestTarget target) {
     if (!target.has("prefix") && !target.has("from") && !target.has("to")) {
-      throw Problem.invalid("query parameter prefix is missing: it says which keys to delete");
+      throw Problem.invalid("query parameter prefix is missing: it selects the keys to delete");
     }
     Transaction delete =
         new Transaction(

@@ -43,7 +43,7 @@ public final class WatchHandler {
 
   public WatchHandler(SharedResources shared) {
     this.shared = shared;
-    // The progress is then up to date at every keep-alive.
+    // Half the interval, so that every keep-alive has a recent revision to report.
     Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
     watches =
         new Watches(

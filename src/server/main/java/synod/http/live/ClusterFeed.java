@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -195,28 +196,20 @@ final class ClusterFeed {
       }
     }
     // Readers are almost always near the end, so the search begins there.
-    List<Entry> behind = new ArrayList<>();
-    var backwards = entries.descendingIterator();
-    while (backwards.hasNext()) {
-      Entry entry = backwards.next();
-      if (entry.id < from) {
-        break;
-      }
-      behind.add(entry);
+    Deque<Entry> unread = new ArrayDeque<>();
+    Iterator<Entry> backwards = entries.descendingIterator();
+    for (long id = next - 1; id >= from && backwards.hasNext(); id--) {
+      unread.addFirst(backwards.next());
     }
     int size = 0;
-    long upTo = Math.max(from, next);
-    for (int i = behind.size() - 1; i >= 0; i--) {
-      Entry entry = behind.get(i);
-      if (size > CHUNK_BYTES) {
-        upTo = entry.id;
-        break;
-      }
+    while (!unread.isEmpty() && size <= CHUNK_BYTES) {
+      Entry entry = unread.removeFirst();
       if (filter.test(entry.event)) {
         events.add(entry);
         size += entry.event.bytes();
       }
     }
+    long upTo = unread.isEmpty() ? Math.max(from, next) : unread.getFirst().id;
     return new Chunk(upTo, gone, events);
   }
 

@@ -43,12 +43,12 @@ class LeaderHttpTest {
     assertThat(late.status()).isEqualTo(504);
     assertThat(late.problem()).isEqualTo("outcome-unknown");
     assertThat(late.detail())
-        .isEqualTo("n1 did not take over within 700 ms; the last leader heard of is n2");
+        .isEqualTo("n1 did not take over within 700 ms; the last known leader is n2");
 
     Answer leaderless = move(Result.NO_LEADER, "?node=n1");
     assertThat(leaderless.status()).isEqualTo(503);
     assertThat(leaderless.problem()).isEqualTo("unavailable");
-    assertThat(leaderless.detail()).startsWith("no leader with a quorum is heard");
+    assertThat(leaderless.detail()).startsWith("this node has no contact with a leader");
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ import synod.model.request.Outcome;
 import synod.node.message.LearnerMessage;
 import synod.paxos.Snapshot;
 
-/** A snapshot is sent at the client's pace, and either arrives whole or breaks the connection. */
+/** A snapshot is sent at the client's pace. If it can't be completed, the connection is closed. */
 class SnapshotHttpTest {
   private static final String NAME = "ab".repeat(32);
 

@@ -170,6 +170,24 @@ class WatchHttpTest {
   }
 
   @Test
+  void aReaderThatFallsBehindACompactionGetsACompactedEvent() throws Exception {
+    try (BufferedReader events = watch("/v1/watch?prefix=late/")) {
+      long last = 0;
+      for (int i = 0; i < 24; i++) {
+        last = put("late/a", "x".repeat(1_000_000));
+      }
+      send("POST", "/v1/compact?revision=" + last, "");
+
+      Event event = next(events);
+      while (!event.type().equals("compacted") && !event.id().equals(Long.toString(last))) {
+        event = next(events);
+      }
+      assertThat(event.data().path("compacted").asLong()).isEqualTo(last);
+      assertThat(events.readLine()).isNull();
+    }
+  }
+
+  @Test
   void badInputIsNamed() {
     assertThat(detail("GET", "/v1/watch?from=0")).contains("from");
     assertThat(detail("GET", "/v1/watch?form=1")).contains("unknown query parameter form");
