@@ -134,7 +134,7 @@ public final class LocalMembers {
       DurableFiles.replace(note, name);
       admit(name, HOST, Ports.free(1).get(0));
       cluster().node(name).start();
-      progress.accept("starting " + name + ", which gets its vote when it has caught up");
+      progress.accept("starting " + name + ", which becomes a voter once it has caught up");
       giveVote.accept(name);
       Files.delete(note);
       return name;

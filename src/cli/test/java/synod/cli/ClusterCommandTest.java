@@ -101,7 +101,7 @@ class ClusterCommandTest {
 
   @Tag("long")
   @Test
-  void aRollingRestartTakesTheLeaderLast() {
+  void aRollingRestartRestartsTheLeaderLast() {
     run("start", "--nodes", "3", "--free-ports");
     List<Long> before = pids();
 

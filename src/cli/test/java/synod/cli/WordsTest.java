@@ -41,19 +41,19 @@ class WordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"put k \"a", "put k 'a", "put k a\\", "put k \"a\\\"", "'"})
-  void aLineThatGoesOnHasNoWordsYet(String line) {
+  void anIncompleteLineHasNoWordsYet(String line) {
     assertThat(Words.of(line)).isEmpty();
   }
 
   @Property(tries = 300)
-  void whatIsQuotedComesOutAsItWas(@ForAll @NotEmpty List<String> words) {
+  void quotedTextIsPreserved(@ForAll @NotEmpty List<String> words) {
     String line =
         String.join(" ", words.stream().map(w -> "'" + w.replace("'", "'\\''") + "'").toList());
     assertThat(words(line)).isEqualTo(words);
   }
 
   @Property(tries = 300)
-  void noLineDoesAnyHarm(@ForAll String line) {
+  void arbitraryInputNeverThrows(@ForAll String line) {
     assertThat(Words.of(line)).isNotNull();
   }
 }

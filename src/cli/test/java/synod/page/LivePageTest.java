@@ -208,7 +208,7 @@ class LivePageTest {
 
   @Tag("long")
   @Test
-  void theLogGoesOnWhenASlotWasChosenAndThePointerHasLeft() throws Exception {
+  void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
     open("n1");
     browser.id("follow").click();
     browser.await("steps", "is chosen", TIMEOUT);
@@ -224,7 +224,7 @@ class LivePageTest {
   }
 
   @Test
-  void theFiguresOfAllNodesAreOfOneMoment() {
+  void progressOfAllNodesIsShownForTheSameMoment() {
     open("n1");
     Object shown =
         browser

@@ -138,7 +138,7 @@ class LivePageTokensTest {
   }
 
   @Test
-  void theTokenIsKeptForTheTabAlone() {
+  void theTokenIsStoredPerTab() {
     open();
     give(READ);
     browser.await("connection", "live", TIMEOUT);

@@ -69,7 +69,7 @@ public final class ChaosCommand {
         paramLabel = "WORDS",
         description =
             "[ROLES|all] [every TIME] [for TIME[..TIME]]: acceptors if no role is named; the"
-                + " node's configuration has the other defaults.")
+                + " other defaults come from the node's configuration.")
     private List<String> words = List.of();
 
     @Override

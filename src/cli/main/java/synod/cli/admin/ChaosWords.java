@@ -55,7 +55,7 @@ final class ChaosWords {
   /** {@code ROLE on NODE [for TIME]}. */
   static Kill kill(List<String> words) {
     if (words.size() != 3 && words.size() != 5 || !words.get(1).equals("on")) {
-      throw new UsageException("say ROLE on NODE [for TIME], as in acceptor on n3 for 2s");
+      throw new UsageException("expected ROLE on NODE [for TIME], as in acceptor on n3 for 2s");
     }
     Duration downtime = null;
     if (words.size() == 5) {
@@ -75,7 +75,7 @@ final class ChaosWords {
     }
     throw new UsageException(
         name
-            + " is none of acceptor, proposer, learner, gateway"
+            + " is not a role: the roles are acceptor, proposer, learner, gateway"
             + (name.toLowerCase(Locale.ROOT).equals(ALL) ? ", all" : ""));
   }
 
@@ -88,7 +88,7 @@ final class ChaosWords {
     Duration min = time(text.substring(0, dots));
     Duration max = time(text.substring(dots + 2));
     if (min.compareTo(max) > 0) {
-      throw new UsageException("the shortest downtime in " + text + " is above the longest");
+      throw new UsageException("the minimum downtime in " + text + " exceeds the maximum");
     }
     return new Duration[] {min, max};
   }

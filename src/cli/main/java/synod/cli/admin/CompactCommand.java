@@ -9,7 +9,7 @@ import synod.cli.remote.StoreCommand;
 @Command(
     name = "compact",
     description = {
-      "Delete the history of changes up to a revision on all nodes: they can no longer be watched.",
+      "Delete the history of changes up to a revision on all nodes. Those changes can no longer be watched.",
       "Keys keep their values. The leader's node also compacts automatically when the history grows too long"
           + " (synod.history in application.conf)."
     },

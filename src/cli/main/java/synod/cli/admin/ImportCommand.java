@@ -40,7 +40,7 @@ import synod.model.Query.KeyAnswer;
       "1:failed; imported keys stay",
       "2:wrong usage",
       "4:some keys differ, and were left as they are",
-      "5:outcome unknown: repeat it"
+      "5:outcome unknown: run the command again"
     })
 public final class ImportCommand extends StoreCommand {
   private static final int BATCH_KEYS = 128;

@@ -28,15 +28,15 @@ import synod.node.security.Tls;
     name = "import-etcd",
     description = {
       "Copy all keys with their leases from a running etcd, as of one revision.",
-      "It can be repeated: only what is missing is written. Keys that differ here stay as they are, unless"
+      "It can be repeated: only what is missing is written. Existing keys with other values are kept unless"
           + " --mirror is given."
     },
     exitCodeList = {
       "0:this store has all keys of etcd",
-      "1:failed, or some keys are too large; what was copied stays",
+      "1:failed, or some keys are too large; copied keys remain",
       "2:wrong usage",
       "4:some keys differ, and were left as they are",
-      "5:outcome unknown: repeat it"
+      "5:outcome unknown: run the command again"
     })
 public final class ImportEtcdCommand extends StoreCommand {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
@@ -91,14 +91,14 @@ public final class ImportEtcdCommand extends StoreCommand {
 
   @Override
   public String whenCancelled() {
-    return ": what was copied stays, and repeating the command resumes the import";
+    return ": copied keys remain, and repeating the command resumes the import";
   }
 
   @Override
   public int run() {
     EtcdSource source = new EtcdSource(address(), tls(), Text.utf8(prefix), timeout());
     if ((user == null) != (passwordFile == null)) {
-      throw new UsageException("--etcd-user and --etcd-password-file go together");
+      throw new UsageException("--etcd-user and --etcd-password-file must be given together");
     }
     if (user != null) {
       source.logIn(user, password());
@@ -134,12 +134,13 @@ public final class ImportEtcdCommand extends StoreCommand {
     } catch (IllegalArgumentException e) {
       // The message below is more helpful than the parser's.
     }
-    throw new UsageException("ENDPOINT is HOST:PORT or a URL with a port, not " + endpoint);
+    throw new UsageException("ENDPOINT must be HOST:PORT or a URL with a port, not " + endpoint);
   }
 
   private Optional<SSLContext> tls() {
     if ((certificate == null) != (key == null) || certificate != null && ca == null) {
-      throw new UsageException("--etcd-cert and --etcd-key go together, with --etcd-ca");
+      throw new UsageException(
+          "--etcd-cert and --etcd-key must be given together, and need --etcd-ca");
     }
     try {
       return ca == null
@@ -205,7 +206,7 @@ public final class ImportEtcdCommand extends StoreCommand {
       exitCode =
           fail(
               ExitCode.SOFTWARE,
-              "not copied, since a key has at most 4 KiB and a value 1.5 MiB: "
+              "not copied, because keys are limited to 4 KiB and values to 1.5 MiB:  "
                   + report.tooLarge());
     }
     return exitCode;

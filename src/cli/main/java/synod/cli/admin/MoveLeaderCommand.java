@@ -11,9 +11,13 @@ import synod.cli.remote.StoreCommand;
     name = "move-leader",
     description = {
       "Move leadership to another node, for example before maintenance.",
-      "The current leader keeps serving until the other has taken over: clients notice nothing."
+      "The current leader keeps serving until the new leader has taken over, so clients are not affected."
     },
-    exitCodeList = {"0:the node leads", "1:the node isn't known to lead", "2:wrong usage"})
+    exitCodeList = {
+      "0:the node is the leader",
+      "1:the transfer failed or was not confirmed",
+      "2:wrong usage"
+    })
 public final class MoveLeaderCommand extends StoreCommand {
   @Parameters(
       paramLabel = "NODE",

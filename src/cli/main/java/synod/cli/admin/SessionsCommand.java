@@ -35,7 +35,7 @@ public final class SessionsCommand extends StoreCommand {
   @Option(
       names = "--client",
       paramLabel = "ADDRESS",
-      description = "Only sessions of this client, as the list names it.")
+      description = "Only sessions of this client, as shown in the list.")
   private String client;
 
   @Option(

@@ -7,7 +7,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Aborts a stream from a node when it stalls, and reports how many bytes it received. */
+/**
+ * Aborts a download that stalls. If the connection breaks, the error states how many bytes arrived.
+ */
 final class StallGuard extends FilterInputStream {
   private static final long TIMEOUT_SECONDS = 30;
 
@@ -19,10 +21,10 @@ final class StallGuard extends FilterInputStream {
 
   StallGuard(InputStream in) {
     super(in);
-    watch.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+    watch.scheduleWithFixedDelay(this::abortIfStalled, 1, 1, TimeUnit.SECONDS);
   }
 
-  private void look() {
+  private void abortIfStalled() {
     if (reading && System.nanoTime() - readBegan > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
       stalled = true;
       try {

@@ -52,7 +52,7 @@ public final class StatusCommand extends StoreCommand {
     int needed = Math.max(quorums.path("phase1").asInt(), quorums.path("phase2").asInt());
     String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
     if (up < needed) {
-      return Optional.of(present + "writes wait until more are, and nothing is lost");
+      return Optional.of(present + "writes are blocked until a quorum is up, and no data is lost");
     }
     return Optional.of(
         present
@@ -112,7 +112,7 @@ public final class StatusCommand extends StoreCommand {
 
   private static String differing(JsonNode status) {
     String others = names(status.path("differing"));
-    return others.isEmpty() ? "" : ", holds another state than " + others;
+    return others.isEmpty() ? "" : ", its state differs from that of " + others;
   }
 
   private static String overQuota(JsonNode status) {

@@ -51,7 +51,7 @@ public final class DeleteCommand extends WriteCommand {
 
   private int deleteAll() {
     if (revision != null || wantsPrevious()) {
-      throw new UsageException("--prefix goes with neither --if-revision nor --prev");
+      throw new UsageException("--prefix cannot be combined with --if-revision or --prev");
     }
     String target = "/v1/kv?prefix=" + Text.percentEncoded(key);
     JsonNode answer = access().nodes().write("DELETE", target, null, timeout());

@@ -34,7 +34,7 @@ public final class ListCommand extends StoreCommand {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "100",
-      description = "At most this many, 1 to 1000 (${DEFAULT-VALUE}).")
+      description = "Maximum number of keys, 1 to 1000 (${DEFAULT-VALUE}).")
   private int limit;
 
   @Option(
@@ -47,10 +47,13 @@ public final class ListCommand extends StoreCommand {
   @Option(
       names = "--from",
       paramLabel = "KEY",
-      description = "Instead of PREFIX: from this key on.")
+      description = "Instead of PREFIX: start at this key.")
   private String from;
 
-  @Option(names = "--to", paramLabel = "KEY", description = "Instead of PREFIX: before this key.")
+  @Option(
+      names = "--to",
+      paramLabel = "KEY",
+      description = "Instead of PREFIX: stop before this key.")
   private String to;
 
   @Option(names = "--keys-only", description = "Leave out the values.")

@@ -77,7 +77,6 @@ abstract class OwnerCommand extends StoreCommand {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
       // The hook is already running, and its latch has been released.
-      return;
     }
   }
 

@@ -18,7 +18,7 @@ import synod.cli.remote.StoreCommand;
       "Change several keys in one revision, or none of them.",
       "For example: txn if value stock = 4 absent order/7 then put stock 3 put order/7 ann else get stock",
       "CONDITION: exists KEY, absent KEY, or value, revision, created or version KEY with =, !=, '<' or"
-          + " '>' and what it is compared with.",
+          + " '>' and an operand.",
       "STEP: put KEY VALUE, get KEY, delete KEY, list PREFIX, delete-all PREFIX."
     },
     exitCodeList = {
@@ -65,7 +65,7 @@ public final class TxnCommand extends StoreCommand {
       streams().line(key + "\t" + Text.printable(JsonOutput.bytes(entry.path("value64"))));
     }
     if (result.path("more").asBoolean()) {
-      say("more keys follow than one answer can hold");
+      say("the list was truncated, because it exceeds the size of one response");
     }
   }
 }

@@ -68,7 +68,7 @@ final class TxnWords {
               + kind);
     }
     String relation = next("=, !=, < or > after " + kind + " " + key);
-    String wanted = next("what " + kind + " " + key + " is compared with");
+    String wanted = next("the operand of " + kind + " " + key);
     condition.put("is", relation);
     if (kind.equals("value")) {
       condition.put(field, wanted);

@@ -1,7 +1,6 @@
 package synod.cli.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 
 /** A snapshot of a local cluster's status: each node's process state and reported status. */
@@ -96,8 +96,7 @@ public record ClusterStatus(Path directory, List<Row> rows) {
 
   /** Renders one JSON object that includes each node's reported status. */
   public String json() {
-    ObjectMapper mapper = new ObjectMapper();
-    ObjectNode json = mapper.createObjectNode().put("directory", directory.toString());
+    ObjectNode json = JsonOutput.object().put("directory", directory.toString());
     ArrayNode nodes = json.putArray("nodes");
     for (Row row : rows) {
       ObjectNode node =

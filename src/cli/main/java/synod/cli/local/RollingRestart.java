@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import synod.cli.io.CommandFailedException;
 
@@ -62,13 +63,9 @@ public final class RollingRestart {
 
   private List<LocalNode> leaderLast() {
     List<LocalNode> order = new ArrayList<>(cluster.nodes());
-    cluster
-        .leader()
-        .ifPresent(
-            leader -> {
-              order.remove(leader);
-              order.add(leader);
-            });
+    Optional<LocalNode> leader = cluster.leader();
+    leader.ifPresent(order::remove);
+    leader.ifPresent(order::add);
     return order;
   }
 

@@ -22,7 +22,7 @@ abstract class MemberChange extends StoreCommand {
 
   @Option(
       names = "--wait",
-      order = 55,
+      order = 45,
       paramLabel = "TIME",
       defaultValue = "10m",
       converter = Durations.class,
@@ -31,14 +31,14 @@ abstract class MemberChange extends StoreCommand {
 
   @Option(
       names = "--phase1",
-      order = 56,
+      order = 46,
       paramLabel = "N",
       description = "Size of a phase-1 quorum, if it isn't a majority.")
   private Integer phase1;
 
   @Option(
       names = "--phase2",
-      order = 57,
+      order = 47,
       paramLabel = "N",
       description = "Size of a phase-2 quorum, if it isn't a majority.")
   private Integer phase2;
@@ -101,7 +101,7 @@ abstract class MemberChange extends StoreCommand {
   /** Adds a node as a learner, and prints how to start it. */
   final MemberList addLearner(MemberList members, String name, AddressOptions address) {
     if (!address.hasHost()) {
-      throw new UsageException(name + " is not a member yet: --host names its address");
+      throw new UsageException(name + " is not a member yet: give its address with --host");
     }
     address.applyTo(members.addLearner(name));
     MemberList changed = submit(members);

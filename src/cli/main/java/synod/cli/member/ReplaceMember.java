@@ -54,7 +54,7 @@ final class ReplaceMember extends MemberChange {
    */
   private MemberList admitDisk(MemberList before) {
     if (!before.require(old).hasVote()) {
-      throw new UsageException(old + " has no vote to get back: member promote gives it one");
+      throw new UsageException(old + " is not a voter: use member promote");
     }
     if (address.applyTo(before.require(old))) {
       submit(before);

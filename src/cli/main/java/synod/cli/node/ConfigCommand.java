@@ -70,10 +70,8 @@ public final class ConfigCommand {
         if (fingerprint != null) {
           out.println();
           out.println(
-              node.name()
-                  + " can be started with this. Fingerprint "
-                  + fingerprint
-                  + ", the same on every node of the cluster.");
+              "%s can be started with this configuration. Its fingerprint is %s, which must be the same on every node."
+                  .formatted(node.name(), fingerprint));
         }
         problems.forEach(problem -> err.println("synod: " + problem));
       }

@@ -1,16 +1,18 @@
 package synod.cli.node;
 
-import static synod.cli.node.EtcdSettings.quoted;
+import static com.typesafe.config.ConfigUtil.quoteString;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,16 +89,10 @@ final class EtcdCluster {
     if (isKept()) {
       return kept(settings);
     }
-    List<Member> founders =
-        members.entrySet().stream()
-            .map(
-                member ->
-                    new Member(
-                        member.getKey(),
-                        Hosts.bare(member.getValue().getHost()),
-                        member.getValue().getPort(),
-                        true))
-            .toList();
+    List<Member> founders = new ArrayList<>();
+    members.forEach(
+        (founder, url) ->
+            founders.add(new Member(founder, Hosts.bare(url.getHost()), url.getPort(), true)));
     Config formed = config(settings, Optional.empty(), founders);
     if (!isRunning || Files.exists(data.resolve(name))) {
       return formed;
@@ -138,8 +134,8 @@ final class EtcdCluster {
   private Config config(Map<String, String> others, Optional<String> joins, List<Member> members) {
     List<String> voters = members.stream().filter(Member::hasVote).map(Member::name).toList();
     Map<String, String> settings = new HashMap<>(others);
-    settings.put("synod.cluster.name", quoted(clusterName));
-    joins.ifPresent(cluster -> settings.put("synod.cluster.joins", quoted(cluster)));
+    settings.put("synod.cluster.name", quoteString(clusterName));
+    joins.ifPresent(cluster -> settings.put("synod.cluster.joins", quoteString(cluster)));
     settings.put(
         NODES, members.stream().map(this::node).collect(Collectors.joining(",", "[", "]")));
     settings.put("synod.cluster.acceptors", list(voters));
@@ -152,23 +148,19 @@ final class EtcdCluster {
   }
 
   private static String list(List<String> names) {
-    return names.stream().map(EtcdSettings::quoted).collect(Collectors.joining(",", "[", "]"));
+    return names.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(",", "[", "]"));
   }
 
   /** Renders a member. This node has one port for all clients; other members' ports are unknown. */
   private String node(Member member) {
     boolean isSelf = member.name().equals(node);
-    return "{ name = "
-        + quoted(member.name())
-        + ", host = "
-        + quoted(member.host())
-        + ", akka-port = "
-        + member.akkaPort()
-        + ", http-port = "
-        + (isSelf ? clientPort + ", etcd-port = " + clientPort : 0)
-        + ", roles = ["
-        + (isSelf || member.hasVote() ? "acceptor, proposer, " : "")
-        + "learner, gateway] }";
+    return "{ name = %s, host = %s, akka-port = %s, http-port = %s, roles = [%slearner, gateway] }"
+        .formatted(
+            quoteString(member.name()),
+            quoteString(member.host()),
+            member.akkaPort(),
+            isSelf ? clientPort + ", etcd-port = " + clientPort : 0,
+            isSelf || member.hasVote() ? "acceptor, proposer, " : "");
   }
 
   /**
@@ -196,7 +188,7 @@ final class EtcdCluster {
                     new CommandFailedException(
                         "--initial-cluster-state existing: no member answers at "
                             + (others.isEmpty() ? "any other URL" : String.join(", ", others))
-                            + " (in --initial-cluster); do they run, with --initial-cluster-token "
+                            + " (in --initial-cluster); are they running with --initial-cluster-token "
                             + clusterName
                             + "?"));
     Member self =
@@ -214,7 +206,7 @@ final class EtcdCluster {
       throw new CommandFailedException(
           "the member at "
               + own
-              + " has started before, with data that aren't in "
+              + " has started before, but its data is not in "
               + data
               + ": remove it with etcdctl member remove, and add it again");
     }
@@ -239,12 +231,12 @@ final class EtcdCluster {
     }
     String text =
         """
-        # Written when this node had joined its cluster. From then on --initial-cluster has no effect, as with etcd.
+        # Written when this node had joined its cluster. --initial-cluster now has no effect, as with etcd.
         node = %s
         synod.cluster = %s
         """
             .formatted(
-                quoted(node),
+                quoteString(node),
                 config.getValue("synod.cluster").render(ConfigRenderOptions.concise()));
     try {
       DurableFiles.replace(file, text);

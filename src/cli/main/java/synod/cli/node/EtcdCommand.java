@@ -75,7 +75,7 @@ public final class EtcdCommand implements Runnable {
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
     PrintWriter err = spec.commandLine().getErr();
     if (!given.ignored().isEmpty()) {
-      err.println("synod: without effect here: " + String.join(", ", given.ignored()));
+      err.println("synod: these flags have no effect:  " + String.join(", ", given.ignored()));
       err.flush();
     }
     EtcdSettings settings = new EtcdSettings(given);

@@ -3,7 +3,6 @@ package synod.cli.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -291,8 +290,6 @@ final class EtcdFlags {
 
   /** Returns the elements of a comma-separated flag. */
   List<String> list(String name) {
-    List<String> list = new ArrayList<>();
-    text(name).ifPresent(value -> list.addAll(List.of(value.strip().split("\\s*,\\s*"))));
-    return list;
+    return text(name).map(value -> List.of(value.strip().split("\\s*,\\s*"))).orElse(List.of());
   }
 }

@@ -1,5 +1,7 @@
 package synod.cli.node;
 
+import static com.typesafe.config.ConfigUtil.quoteString;
+
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.net.URI;
@@ -14,10 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Durations;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
@@ -38,8 +39,6 @@ final class EtcdSettings {
 
   /** The subdirectory of --data-dir in which etcd stores its data. */
   private static final String DATA_OF_ETCD = "member";
-
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
 
   private final EtcdFlags flags;
   private final String name;
@@ -145,8 +144,8 @@ final class EtcdSettings {
   }
 
   /**
-   * Names each URL that serves the store without TLS although the flags ask for certificates, and
-   * each key file that is open to every user.
+   * Warns about each URL that has no TLS although certificates are given, and about each
+   * world-readable key file.
    */
   List<String> warnings() {
     boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
@@ -168,8 +167,8 @@ final class EtcdSettings {
     try {
       return SecretFile.exposure(Path.of(file));
     } catch (IOException e) {
-      return Optional
-          .empty(); // If the file is needed, reading the configuration reports the error.
+      // If the file is needed, reading the configuration reports the error.
+      return Optional.empty();
     }
   }
 
@@ -192,8 +191,8 @@ final class EtcdSettings {
               + " has data of etcd, which can't be read here; docs/etcd.md shows how to move it");
     }
     Map<String, String> settings = new HashMap<>();
-    settings.put("synod.data-directory", quoted(data.toString()));
-    settings.put("synod.listen.host", quoted(Hosts.bare(peerUrl.getHost())));
+    settings.put("synod.data-directory", quoteString(data.toString()));
+    settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
     settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
     // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
@@ -201,31 +200,27 @@ final class EtcdSettings {
     settings.put("synod.security.allow-open-key-files", "on");
     addPeerTls(settings);
     addClientTls(settings);
-    flags
-        .number("quota-backend-bytes")
-        .filter(bytes -> bytes > 0)
-        .ifPresent(
-            bytes ->
-                settings.put(
-                    "synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, bytes))));
-    flags
-        .number("auth-token-ttl")
-        .filter(seconds -> seconds > 0)
-        .ifPresent(
-            seconds ->
-                settings.put(
-                    "synod.security.user-token-ttl", Math.min(seconds, MAX_TOKEN_SECONDS) + " s"));
+    addLimits(settings);
+    return cluster.config(settings);
+  }
+
+  private void addLimits(Map<String, String> settings) {
+    long quota = flags.number("quota-backend-bytes").orElse(0L);
+    if (quota > 0) {
+      settings.put("synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, quota)));
+    }
+    long tokenTtl = flags.number("auth-token-ttl").orElse(0L);
+    if (tokenTtl > 0) {
+      settings.put("synod.security.user-token-ttl", Math.min(tokenTtl, MAX_TOKEN_SECONDS) + " s");
+    }
     flags
         .number("heartbeat-interval")
         .ifPresent(millis -> settings.put("synod.timing.heartbeat-interval", millis + " ms"));
-    flags
-        .number("election-timeout")
-        .ifPresent(
-            millis -> {
-              settings.put("synod.timing.election-timeout-min", millis + " ms");
-              settings.put("synod.timing.election-timeout-max", 2 * millis + " ms");
-            });
-    return cluster.config(settings);
+    Optional<Long> election = flags.number("election-timeout");
+    if (election.isPresent()) {
+      settings.put("synod.timing.election-timeout-min", election.get() + " ms");
+      settings.put("synod.timing.election-timeout-max", 2 * election.get() + " ms");
+    }
   }
 
   /** Derives the cluster name from the token, replacing characters that a name cannot contain. */
@@ -246,16 +241,11 @@ final class EtcdSettings {
 
   private void addClientTls(Map<String, String> settings) {
     String tls = "synod.security.client-tls.";
-    Map.of(
-            "tls-min-version",
-            "min-version",
-            "tls-max-version",
-            "max-version",
-            "cipher-suites",
-            "cipher-suites")
-        .forEach(
-            (flag, setting) ->
-                flags.text(flag).ifPresent(value -> settings.put(tls + setting, quoted(value))));
+    for (String flag : List.of("tls-min-version", "tls-max-version", "cipher-suites")) {
+      flags
+          .text(flag)
+          .ifPresent(value -> settings.put(tls + flag.replace("tls-", ""), quoteString(value)));
+    }
     if (listeners.stream().noneMatch(Listener::hasTls)) {
       return;
     }
@@ -265,17 +255,13 @@ final class EtcdSettings {
       settings.put(
           tls + "ca", required("trusted-ca-file", "--client-cert-auth and --client-crl-file need"));
       settings.put(tls + "require-certificate", "on");
-      flags.text("client-crl-file").ifPresent(file -> settings.put(tls + "crl", quoted(file)));
+      flags.text("client-crl-file").ifPresent(file -> settings.put(tls + "crl", quoteString(file)));
     }
   }
 
   private String required(String flag, String reason) {
-    return quoted(
+    return quoteString(
         flags.text(flag).orElseThrow(() -> new CommandFailedException(reason + " --" + flag)));
-  }
-
-  static String quoted(String text) {
-    return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
   /** Returns the options of the node's etcd server. */
@@ -298,16 +284,10 @@ final class EtcdSettings {
   }
 
   private static Duration duration(String flag, String text) {
-    Matcher duration = DURATION.matcher(text);
-    if (!duration.matches()) {
-      throw new CommandFailedException("--" + flag + ": " + text + " must be like 10m or 500ms");
-    }
-    long number = Long.parseLong(duration.group(1));
-    return switch (duration.group(2)) {
-      case "ms" -> Duration.ofMillis(number);
-      case "s" -> Duration.ofSeconds(number);
-      case "m" -> Duration.ofMinutes(number);
-      default -> Duration.ofHours(number);
-    };
+    return Durations.parse(text)
+        .orElseThrow(
+            () ->
+                new CommandFailedException(
+                    "--" + flag + ": " + text + " must be like 10m or 500ms"));
   }
 }

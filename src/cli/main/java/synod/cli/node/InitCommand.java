@@ -39,15 +39,14 @@ public final class InitCommand implements Runnable {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "The cluster's id, as printed by the first init (a new random one).")
+      description = "The cluster's id, as printed by the first init (default: a new random id).")
   private UUID clusterId;
 
   @Override
   public void run() {
     NodeConfig config = ConfigReader.read(node.load(), node.name());
     if (!config.has(Role.ACCEPTOR)) {
-      throw new CommandFailedException(
-          node.name() + " runs no acceptor: it finds its cluster by itself");
+      throw new CommandFailedException(node.name() + " runs no acceptor, so it needs no init");
     }
     config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
     String id =
@@ -60,11 +59,11 @@ public final class InitCommand implements Runnable {
       Identity identity = directory.identity();
       if (identity.standing() != Standing.UNFORMED) {
         throw new CommandFailedException(
-            config.dataDirectory()
-                + " is in use already: it is "
-                + identity.standing()
-                + " of the cluster "
-                + identity.clusterId().orElse("(none)"));
+            "%s is already initialized as %s of the cluster %s"
+                .formatted(
+                    config.dataDirectory(),
+                    identity.standing(),
+                    identity.clusterId().orElse("(none)")));
       }
       // Create the log. A member without a log is assumed to have lost it and refuses to start.
       directory.openAcceptor().close();

@@ -30,13 +30,13 @@ final class NodeProcess {
    * @param whenReady called once the node is ready
    * @throws CommandFailedException if the node stops unexpectedly
    */
-  static void run(NodeConfig config, Config akka, HttpEndpoint face, Runnable whenReady) {
+  static void run(NodeConfig config, Config akka, HttpEndpoint endpoint, Runnable whenReady) {
     String name = config.self().name();
     // The log names the node in each line.
     System.setProperty("synod.node", name);
     NodeProcess process =
         new NodeProcess(
-            Synod.start(config, akka, face), STOP_TIMEOUT.plus(config.timing().drainTime()));
+            Synod.start(config, akka, endpoint), STOP_TIMEOUT.plus(config.timing().drainTime()));
     Signals.register("TERM", process::stop);
     Signals.register("INT", process::stop);
     if (process.node.awaitReady()) {

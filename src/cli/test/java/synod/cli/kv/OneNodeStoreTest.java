@@ -412,11 +412,12 @@ class OneNodeStoreTest {
   // Members
 
   @Test
-  void membersComeAndGo() throws Exception {
+  void membersAreAddedUpdatedAndRemoved() throws Exception {
     assertThat(run("member", "list").out())
         .containsPattern("n1 +127.0.0.1 +%d +%d +yes +up".formatted(ports.akka(), ports.http()))
         .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
-    assertThat(run("member", "add", "n2").err()).contains("n2 is not a member yet: --host names");
+    assertThat(run("member", "add", "n2").err())
+        .contains("n2 is not a member yet: give its address");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
         .contains("127.0.0.1:%d is n1's Akka port, so ".formatted(ports.akka()));
 

@@ -252,7 +252,7 @@ class OneShotTest {
     "400, invalid-request,   1",
     "413, too-large,         1"
   })
-  void eachWayToFailHasItsExitCodeAndItsLine(int status, String type, int exitCode) {
+  void eachFailureHasAnExitCodeAndOneErrorLine(int status, String type, int exitCode) {
     FakeNode node = node(Reply.problem(status, type, ""));
     assertThat(run("txn", "then", "put", "k", "v")).isEqualTo(exitCode);
     assertThat(printed()).isEmpty();
@@ -567,7 +567,7 @@ class OneShotTest {
   }
 
   @Test
-  void commandsForAllNodesReachThePresentMembersThoughTheFileIsOld(@TempDir Path files)
+  void clusterWideCommandsReachCurrentMembersDespiteAnOutdatedFile(@TempDir Path files)
       throws IOException {
     FakeNode successor = node(Reply.json(200, "{\"ready\":true}"));
     String members =
@@ -618,7 +618,7 @@ class OneShotTest {
   }
 
   @Test
-  void aKillGoesToItsNodeAlone() {
+  void aKillIsSentOnlyToTheNamedNode() {
     FakeNode first = node(Reply.json(200, "{\"detail\":\"stopped\"}"));
     FakeNode second = node(Reply.problem(409, "conflict", ""));
     assertThat(run("chaos", "kill", "learner", "on", first.address(), "for", "2s")).isZero();
@@ -690,7 +690,7 @@ class OneShotTest {
   }
 
   @Test
-  void theTokenOfTheFileGoesWithEveryRequest() throws IOException {
+  void theTokenIsSentWithEveryRequest() throws IOException {
     FakeNode gateway = gateway(STORED);
     Path file = tokenFile("0123456789abcdef\n", "rw-------");
     assertThat(run("put", "k", "v", "--token-file", file.toString())).isZero();
@@ -711,7 +711,7 @@ class OneShotTest {
         "write 0123456789abcdef            | rw------- | must hold one token and nothing else",
         "''                                | rw------- | must hold one token and nothing else",
       })
-  void aTokenFileThatIsNoneIsRefusedWithoutShowingIt(String content, String mode, String why)
+  void anInvalidTokenFileIsRefusedWithoutPrintingIt(String content, String mode, String why)
       throws IOException {
     FakeNode node = node(APPLIED);
     Path file = tokenFile(content, mode);

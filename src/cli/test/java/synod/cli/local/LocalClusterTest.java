@@ -37,7 +37,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aStartedClusterServesAndAStoppedOneIsGone() {
+  void aClusterServesAfterStartAndHasNoProcessesAfterStop() {
     cluster.start(TIMEOUT, said::add);
 
     assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.RUNNING);

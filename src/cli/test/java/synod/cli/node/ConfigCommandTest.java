@@ -41,7 +41,9 @@ class ConfigCommandTest {
         .anyMatch(line -> line.matches("synod\\.timing\\.drain-time +command line: 1 +\"700ms\""))
         .anyMatch(
             line -> line.matches("synod\\.cluster\\.name +\\S*cluster\\.conf: \\d+ +\"synod\""))
-        .anyMatch(line -> line.startsWith("n2 can be started with this. Fingerprint "));
+        .anyMatch(
+            line ->
+                line.startsWith("n2 can be started with this configuration. Its fingerprint is "));
     assertThat(err.toString()).isEmpty();
   }
 

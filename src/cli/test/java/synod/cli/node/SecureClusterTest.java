@@ -200,7 +200,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void theNodesPortTakesNoConnectionWithoutAValidCertificate() throws Exception {
+  void thePeerPortRefusesConnectionsWithoutAValidCertificate() throws Exception {
     assertThat(isLetIn(lab, "n2", Duration.ofMillis(500))).isTrue();
 
     assertThat(isLetIn(null, "", TIMEOUT)).isFalse();
@@ -342,7 +342,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void theConsoleTakesATokenOverHttps() {
+  void theConsoleUsesATokenOverHttps() {
     String[] nodesAndTrust = {
       "--cluster", clusterFile.toString(), "--node", "n1", "--ca", lab.ca().toString()
     };
