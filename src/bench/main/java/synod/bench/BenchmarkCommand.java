@@ -55,7 +55,7 @@ abstract class BenchmarkCommand<R extends Report> implements Callable<Integer> {
           "Parent directory of the servers' data during the run: choose a directory on the disk to be measured (default: the system's temporary directory).")
   private Path parent;
 
-  // Set before play is called.
+  // These fields are set before play() is called.
   RunDirectory directory;
   ProgressBar progress;
   volatile R report;

@@ -70,7 +70,7 @@ final class LoadOptions {
       split = ",",
       paramLabel = "RATE",
       description =
-          "Start this many operations per second instead (an open loop), whether or not earlier ones have finished. Latency counts from the time when an operation was due.")
+          "Start operations at this fixed rate per second (an open loop), whether or not earlier operations have finished. Latency counts from the time when an operation was due.")
   private List<Integer> rates = List.of();
 
   @Option(
@@ -115,7 +115,8 @@ final class LoadOptions {
       names = "--zipf-exponent",
       paramLabel = "S",
       defaultValue = "0.99",
-      description = "Exponent of the Zipf distribution: larger is more uneven (${DEFAULT-VALUE}).")
+      description =
+          "Exponent of the Zipf distribution: larger values are more skewed (${DEFAULT-VALUE}).")
   private double zipfExponent;
 
   @Option(

@@ -108,7 +108,7 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
       description = "Puts of 100 bytes in flight while a node catches up (${DEFAULT-VALUE}).")
   private int outstanding;
 
-  /** Parses sizes as in the configuration. */
+  /** Parses sizes in the configuration file's syntax, such as 100MiB. */
   static final class Bytes implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

@@ -24,7 +24,7 @@ final class RoundOptions {
       names = "--seconds",
       paramLabel = "SECONDS",
       defaultValue = "5",
-      description = "Duration of each measurement, without any ramp-up (${DEFAULT-VALUE}).")
+      description = "Duration of each measurement, not counting the ramp-up (${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(

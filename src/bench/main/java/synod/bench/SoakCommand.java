@@ -94,7 +94,7 @@ final class SoakCommand extends BenchmarkCommand<SoakReport> {
       names = "--rate",
       paramLabel = "RATE",
       description =
-          "Start this many puts per second instead (an open loop). Latency counts from the time when a put was due.")
+          "Start puts at this fixed rate per second (an open loop). Latency counts from the time when a put was due.")
   private Integer rate;
 
   @Override

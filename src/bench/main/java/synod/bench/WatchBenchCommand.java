@@ -55,7 +55,7 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
       names = "--idle",
       paramLabel = "N",
       defaultValue = "10000",
-      description = "Watches without changes, whose memory is measured (${DEFAULT-VALUE}).")
+      description = "Idle watches, whose memory use is measured (${DEFAULT-VALUE}).")
   private int idle;
 
   @Option(

@@ -1,7 +1,6 @@
 /**
- * The load generator: runs the same loads in turn on Synod and on stores to compare it with, and
- * reports results as tables, JSON and plots. Starts all servers that it needs, and stops only those
- * servers.
+ * The benchmark commands. They run the same loads in turn on Synod and on etcd, and report the
+ * results as tables and JSON. They start the servers that they need, and stop only those servers.
  *
  * <p>Internal API: may change in any release.
  */

@@ -18,7 +18,7 @@ public final class ClosedLoop implements Generator {
 
   /**
    * @param clients the clients, which share the operations in flight evenly
-   * @param sources one for each operation in flight
+   * @param sources one sequence for each operation in flight
    */
   public ClosedLoop(List<Driver> clients, List<Workload.Source> sources, OutcomeCounts outcomes) {
     this.clients = clients;

@@ -1,7 +1,7 @@
 package synod.bench.load;
 
 /**
- * One operation.
+ * One operation of a load, with its keys and value.
  *
  * @param other a second key that a transaction puts; null otherwise
  * @param value the value of a put, or of both puts of a transaction; null otherwise

@@ -10,8 +10,7 @@ import java.util.Locale;
  *     open one
  * @param rate operations per second of an open loop; 0 for a closed one
  * @param clients independent clients, among which the operations in flight are divided
- * @param varied the size that distinguishes it from the run's other loads; null if there is only
- *     one size
+ * @param varied the quantity that varies between the run's sizes; null if there is only one size
  */
 public record Load(
     String operation, Mix mix, int outstanding, int rate, int clients, Size.Varied varied) {
@@ -33,7 +32,7 @@ public record Load(
     return new Load(operation, mix, outstanding, rate, number, varied);
   }
 
-  /** The same load on one of several sizes. */
+  /** The same load for one of several cluster or data sizes. */
   public Load at(Size.Varied size) {
     return new Load(operation, mix, outstanding, rate, clients, size);
   }

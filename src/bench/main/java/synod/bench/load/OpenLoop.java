@@ -104,7 +104,7 @@ public final class OpenLoop implements Generator {
     }
   }
 
-  /** Sends at most one operation at a time. */
+  /** A slot for one operation in flight. */
   private final class Worker implements Driver.Reply {
     private static final long IDLE = Long.MIN_VALUE;
 

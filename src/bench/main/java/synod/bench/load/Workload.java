@@ -20,7 +20,7 @@ public final class Workload {
   /** A sequence of operations. */
   public interface Source {
     /**
-     * @return null if there are no more
+     * @return the next operation, or null at the end of the sequence
      */
     KeyAccess next();
   }
@@ -56,7 +56,7 @@ public final class Workload {
     return values[0].length;
   }
 
-  /** An endless sequence, for one thread at a time. */
+  /** Returns an endless sequence of operations, which is not thread-safe. */
   public synchronized Source draw(Mix mix) {
     SplittableRandom random = seeds.split();
     return () -> {
@@ -65,7 +65,7 @@ public final class Workload {
     };
   }
 
-  /** A sequence that puts every key once, for any number of threads. */
+  /** Returns a thread-safe sequence that puts every key once. */
   public Source fill() {
     AtomicInteger next = new AtomicInteger();
     return () -> {

@@ -32,7 +32,7 @@ final class Gaps {
     lastOfClient[client] = Math.max(lastOfClient[client], nanos);
   }
 
-  /** Resets the maximum and the counts; a current gap continues. */
+  /** Resets the longest gaps and the counts. A gap in progress keeps its start time. */
   synchronized void restart() {
     Arrays.fill(counts, 0);
     longest = 0;
@@ -49,7 +49,7 @@ final class Gaps {
     return taken;
   }
 
-  /** The number of successes of the client with the fewest. */
+  /** The smallest number of successes of any client. */
   synchronized long fewest() {
     return Arrays.stream(counts).min().orElse(0);
   }

@@ -139,7 +139,7 @@ final class Meter implements AutoCloseable {
   /**
    * Checks that the target is still available.
    *
-   * @param otherwise the evidence if the condition doesn't hold, following the target's name
+   * @param otherwise the symptom to report after the target's name
    * @throws LostException if the condition doesn't hold or a server has exited
    */
   void require(boolean holds, String otherwise) throws LostException {

@@ -72,7 +72,7 @@ public final class ProgressBar {
     step("");
   }
 
-  /** Starts a part of the current step. */
+  /** Starts a substep, which is shown only on a terminal. */
   public void step(String what) {
     doing = what.isEmpty() ? stage : stage + ": " + what;
     show();

@@ -28,7 +28,7 @@ import synod.cli.io.Http;
  * that has lost its disk.
  *
  * @param servers running servers without data
- * @param small the writes during the measurements, on other keys than those of the state
+ * @param small the writes during the measurements, which don't touch the state's keys
  */
 public record Recovery(
     LocalSynodServers servers,

@@ -19,7 +19,7 @@ import synod.bench.load.KeyAccess;
 
 /**
  * Driver for etcd's gRPC API, as served by etcd or Synod. It uses the generated stubs on one
- * connection and handles replies on the network thread, which is the cheapest access from Java.
+ * connection and handles replies on the network thread, which uses the least CPU time in Java.
  */
 public final class EtcdDriver implements Driver {
   private final ManagedChannel channel;
@@ -28,7 +28,7 @@ public final class EtcdDriver implements Driver {
 
   /**
    * @param server the address of the server to use
-   * @param stale whether reads are what etcd calls serializable
+   * @param stale whether reads may be stale ("serializable" in etcd's terms)
    */
   public EtcdDriver(InetSocketAddress server, boolean stale) {
     channel = NettyChannelBuilder.forAddress(server).usePlaintext().directExecutor().build();

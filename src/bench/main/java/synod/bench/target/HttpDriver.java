@@ -17,8 +17,7 @@ import synod.bench.load.OperationKind;
 
 /**
  * Driver for the nodes' HTTP interface over persistent connections, one request at a time on each,
- * all served by one thread. A general-purpose client would use more processor time than the
- * servers.
+ * all served by one thread. A general-purpose client would use more CPU time than the servers.
  */
 public final class HttpDriver implements Driver {
   private static final long CLOSING_MILLIS = 5_000;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import synod.bench.load.Driver;
 
-/** A measured target: servers and clients for them. Not thread-safe. */
+/** A cluster under test, together with the clients that send it the load. Not thread-safe. */
 public final class Target implements AutoCloseable {
   private final String name;
   private final Servers servers;
