@@ -60,7 +60,7 @@ class DocumentLinksTest {
     for (MatchResult link : METHOD.matcher(withoutBlocks(document)).results().toList()) {
       assertThat(link.group(1)).isEqualTo(link.group(4));
       assertThat(Files.readString(document.resolveSibling(link.group(3))))
-          .containsPattern("(?m)^  \\w[^=;]* " + link.group(2) + "\\(");
+          .containsPattern("(?m)^  [\\w@][^=;]* " + link.group(2) + "\\(");
     }
   }
 
