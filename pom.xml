@@ -85,6 +85,8 @@
     <junit.version>5.14.4</junit.version>
 
     <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
+    <!-- The newest that runs on JDK 17. -->
+    <errorprone.version>2.42.0</errorprone.version>
     <google.java.format.version>1.28.0</google.java.format.version>
     <jacoco.version>0.8.16</jacoco.version>
     <maven.assembly.plugin.version>3.7.1</maven.assembly.plugin.version>
@@ -100,6 +102,7 @@
     <maven.shade.plugin.version>3.6.1</maven.shade.plugin.version>
     <maven.source.plugin.version>3.4.0</maven.source.plugin.version>
     <maven.surefire.plugin.version>3.5.4</maven.surefire.plugin.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <pitest.junit5.plugin.version>1.2.3</pitest.junit5.plugin.version>
     <pitest.plugin.version>1.22.0</pitest.plugin.version>
     <!-- The newest that runs on Maven 3.8. -->
@@ -929,6 +932,58 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <configuration>
                   <outputDirectory>${project.build.directory}/doclint</outputDirectory>
                   <staleDataPath>${project.build.directory}/doclint-stale-data.txt</staleDataPath>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!--
+        Runs Error Prone while the main code is compiled, and NullAway in the packages that are @NullMarked. The flags in .mvn/jvm.config
+        give Error Prone access to javac's internals. All checks that are errors by default are on. Its warnings are off, except for the
+        checks listed below: most concern style, and together they would double the time of the analysis.
+      -->
+      <id>errorprone</id>
+      <activation>
+        <property>
+          <name>env.SYNOD_LINT</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>
+                      -Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepDisableAllWarnings
+                      -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR
+                      -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NarrowCalculation:ERROR
+                      -Xep:NonAtomicVolatileUpdate:ERROR -Xep:NullAway:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR
+                      -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR
+                      -Xep:WaitNotInLoop:ERROR
+                    </arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>
