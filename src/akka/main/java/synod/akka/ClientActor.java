@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.request.Operation;
@@ -29,7 +30,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
    *
    * @param timeout the operation's timeout, or null for the client's default
    */
-  public record Execute(Operation operation, Duration timeout, ActorRef<Outcome> replyTo)
+  public record Execute(Operation operation, @Nullable Duration timeout, ActorRef<Outcome> replyTo)
       implements Command {}
 
   /** Ends unfinished operations, closes the session and stops the actor. */

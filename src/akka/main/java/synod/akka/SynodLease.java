@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
 import synod.concurrent.Causes;
 import synod.model.Command;
@@ -38,9 +39,9 @@ public final class SynodLease extends Lease {
   private CompletionStage<?> last = CompletableFuture.completedStage(null);
 
   /** The Synod lease, or null while this owner does not hold the Akka lease. */
-  private volatile synod.client.Lease held;
+  private volatile synod.client.@Nullable Lease held;
 
-  private volatile Consumer<Optional<Throwable>> whenLost;
+  private volatile Consumer<Optional<Throwable>> whenLost = reason -> {};
 
   /** Called by Akka. */
   public SynodLease(LeaseSettings settings, ExtendedActorSystem system) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
@@ -41,7 +42,7 @@ public final class Lease implements AutoCloseable {
   private volatile boolean isReleased;
 
   /** When {@link #giveBack} was called; null while the lease is in use. */
-  private volatile Long spareSince;
+  private volatile @Nullable Long spareSince;
 
   Lease(SynodClient client, long id, Duration ttl, long grantedAt) {
     this.client = client;

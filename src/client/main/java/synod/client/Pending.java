@@ -1,5 +1,7 @@
 package synod.client;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -92,20 +94,21 @@ public final class Pending<T> extends CompletableFuture<T> {
       cancel(false);
       throw new UnknownOutcomeException("the thread was interrupted while it waited", e);
     } catch (ExecutionException e) {
-      throw asSeenHere(e.getCause());
+      throw asSeenHere(requireNonNull(e.getCause()));
     }
   }
 
   /** Wraps the failure so that it has the stack trace of the waiting thread. */
   private static RuntimeException asSeenHere(Throwable failure) {
+    String detail = String.valueOf(failure.getMessage());
     if (failure instanceof CompactedException compacted) {
-      return new CompactedException(compacted.getMessage(), compacted.compacted(), compacted);
+      return new CompactedException(detail, compacted.compacted(), compacted);
     } else if (failure instanceof LeaseEndedException) {
-      return new LeaseEndedException(failure.getMessage(), failure);
+      return new LeaseEndedException(detail, failure);
     } else if (failure instanceof RefusedException refused) {
-      return new RefusedException(refused.reason(), refused.getMessage(), refused);
+      return new RefusedException(refused.reason(), detail, refused);
     } else if (failure instanceof UnknownOutcomeException) {
-      return new UnknownOutcomeException(failure.getMessage(), failure);
+      return new UnknownOutcomeException(detail, failure);
     }
     return new CompletionException(failure);
   }

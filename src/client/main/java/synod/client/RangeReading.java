@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
@@ -22,7 +23,7 @@ final class RangeReading {
   private final SynodClient client;
   private final Query.Range query;
   private final Selection selection;
-  private final Duration timeout;
+  private final @Nullable Duration timeout;
   private final List<KeyValue> entries = new ArrayList<>();
   private boolean more;
   private long count;
@@ -31,7 +32,7 @@ final class RangeReading {
   /**
    * @param timeout the timeout for each page, or null for the client's default
    */
-  RangeReading(SynodClient client, Query.Range query, Duration timeout) {
+  RangeReading(SynodClient client, Query.Range query, @Nullable Duration timeout) {
     this.client = client;
     this.query = query;
     this.selection = query.selection();

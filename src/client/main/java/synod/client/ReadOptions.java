@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.model.Query;
@@ -18,7 +19,8 @@ import synod.model.request.Operation;
  * @param revision the revision to read at, or {@link Range#PRESENT} for the current revision
  * @param timeout the timeout, or null for the client's default
  */
-public record ReadOptions(boolean stale, long minRevision, long revision, Duration timeout) {
+public record ReadOptions(
+    boolean stale, long minRevision, long revision, @Nullable Duration timeout) {
   public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.PRESENT, null);
 
   /** Reads the current state of any replica. The response includes that replica's revision. */

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LeaseEndedException;
@@ -216,7 +217,7 @@ public final class SynodClient implements AutoCloseable {
    *
    * @param timeout the timeout, or null for the client's default
    */
-  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
+  public Pending<TxnResult> transact(Transaction transaction, @Nullable Duration timeout) {
     Pending<CompletionStage<TxnResult>> committed =
         write(
             new Command.Transact(transaction),
@@ -311,7 +312,7 @@ public final class SynodClient implements AutoCloseable {
    * @param timeout the timeout, or null for the client's default
    * @param whenDone called once, on the client's thread
    */
-  public void execute(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void execute(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     submit(whenDone, caller -> worker.submit(operation, timeout, caller));
   }
 
@@ -397,7 +398,7 @@ public final class SynodClient implements AutoCloseable {
   /**
    * @param timeout the timeout, or null for the client's default
    */
-  <T> Pending<T> write(Command command, Duration timeout, ResultReader<T> reader) {
+  <T> Pending<T> write(Command command, @Nullable Duration timeout, ResultReader<T> reader) {
     return submit(
         new Operation.Write(command),
         timeout,
@@ -411,7 +412,8 @@ public final class SynodClient implements AutoCloseable {
    * @param timeout the timeout, or null for the client's default
    * @param reader converts the answer, or throws if it is an error
    */
-  <T> Pending<T> answer(Operation read, Duration timeout, Function<Query.Answer, T> reader) {
+  <T> Pending<T> answer(
+      Operation read, @Nullable Duration timeout, Function<Query.Answer, T> reader) {
     return submit(read, timeout, outcome -> reader.apply(((Outcome.Answered) outcome).answer()));
   }
 
@@ -419,7 +421,7 @@ public final class SynodClient implements AutoCloseable {
    * @param answer converts an outcome that is neither a refusal nor unknown
    */
   private <T> Pending<T> submit(
-      Operation operation, Duration timeout, Function<Outcome, T> answer) {
+      Operation operation, @Nullable Duration timeout, Function<Outcome, T> answer) {
     Pending<T> stage = new Pending<>();
     execute(operation, timeout, outcome -> complete(stage, outcome, answer));
     return stage;

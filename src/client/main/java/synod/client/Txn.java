@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
@@ -36,7 +37,7 @@ public final class Txn {
   private final List<Step> success = new ArrayList<>();
   private final List<Step> failure = new ArrayList<>();
   private List<Step> steps = success;
-  private Duration timeout;
+  private @Nullable Duration timeout;
 
   Txn(SynodClient client) {
     this.client = client;

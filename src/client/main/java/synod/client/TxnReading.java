@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.client.TxnResult.StepResult;
 import synod.model.Query;
 import synod.model.Result;
@@ -19,7 +20,7 @@ import synod.model.Transaction.Step;
 final class TxnReading {
 
   private final SynodClient client;
-  private final Duration timeout;
+  private final @Nullable Duration timeout;
   private final Result.Transacted done;
   private final Iterator<Boolean> succeeded;
   private final Iterator<Integer> deleted;
@@ -27,7 +28,10 @@ final class TxnReading {
   private final List<CompletableFuture<StepResult>> steps = new ArrayList<>();
 
   TxnReading(
-      SynodClient client, Transaction transaction, Result.Transacted done, Duration timeout) {
+      SynodClient client,
+      Transaction transaction,
+      Result.Transacted done,
+      @Nullable Duration timeout) {
     this.client = client;
     this.timeout = timeout;
     this.done = done;

@@ -2,6 +2,7 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.Command.Condition;
 
 /**
@@ -12,7 +13,8 @@ import synod.model.Command.Condition;
  * @param lease the id of the lease to attach the key to in a put; 0 for none
  * @param timeout the timeout, or null for the client's default
  */
-public record WriteOptions(Condition condition, boolean previous, long lease, Duration timeout) {
+public record WriteOptions(
+    Condition condition, boolean previous, long lease, @Nullable Duration timeout) {
   public static final WriteOptions DEFAULT = new WriteOptions(Condition.NONE, false, 0, null);
 
   public WriteOptions {

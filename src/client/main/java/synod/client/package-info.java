@@ -9,4 +9,7 @@
  * }
  * }</pre>
  */
+@NullMarked
 package synod.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -2,6 +2,7 @@ package synod.junit;
 
 import java.net.URI;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -36,7 +37,7 @@ public final class SynodExtension
   /** Number of test classes, including nested classes, and tests that are using the cluster. */
   private int users;
 
-  private volatile TestCluster cluster;
+  private volatile @Nullable TestCluster cluster;
 
   private SynodExtension(int count) {
     this.count = count;

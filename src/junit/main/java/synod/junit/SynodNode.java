@@ -1,5 +1,7 @@
 package synod.junit;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import java.net.URI;
 import java.time.Duration;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
@@ -25,7 +28,7 @@ public final class SynodNode {
   private volatile Duration delay = Duration.ZERO;
 
   /** Null while the node is stopped. */
-  private volatile Synod replica;
+  private volatile @Nullable Synod replica;
 
   /**
    * @param all nodes of the cluster, by name
@@ -114,7 +117,7 @@ public final class SynodNode {
 
   /** Null while the node is stopped. */
   Synod replica() {
-    return replica;
+    return requireNonNull(replica, "the node is stopped");
   }
 
   private void carry(SynodNode to, Runnable transmission) {

@@ -1,2 +1,5 @@
 /** A cluster inside the JVM of an application's tests. */
+@NullMarked
 package synod.junit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package synod.client.exception;
 
+import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
 /**
@@ -22,7 +23,7 @@ public final class CompactedException extends RefusedException {
         null);
   }
 
-  public CompactedException(String detail, long compacted, Throwable cause) {
+  public CompactedException(String detail, long compacted, @Nullable Throwable cause) {
     super(Outcome.Reason.INVALID, detail, cause);
     this.compacted = compacted;
   }

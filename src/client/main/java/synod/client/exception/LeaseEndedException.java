@@ -1,12 +1,13 @@
 package synod.client.exception;
 
+import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
 /** The lease has expired or was revoked, and its keys are deleted. Grant a new lease. */
 public final class LeaseEndedException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
-  public LeaseEndedException(String detail, Throwable cause) {
+  public LeaseEndedException(String detail, @Nullable Throwable cause) {
     super(Outcome.Reason.INVALID, detail, cause);
   }
 }

@@ -1,5 +1,6 @@
 package synod.client.exception;
 
+import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
 /** The operation was not applied and never will be; {@link #reason()} says why. */
@@ -12,7 +13,7 @@ public class RefusedException extends RuntimeException {
     this(reason, detail, null);
   }
 
-  public RefusedException(Outcome.Reason reason, String detail, Throwable cause) {
+  public RefusedException(Outcome.Reason reason, String detail, @Nullable Throwable cause) {
     super(detail, cause);
     this.reason = reason;
   }

@@ -1,5 +1,7 @@
 package synod.client.exception;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The write may or may not be applied, now or later. A blind retry may apply it twice; a write that
  * is conditional on a freshly read revision is safe.
@@ -11,7 +13,7 @@ public final class UnknownOutcomeException extends RuntimeException {
     this(detail, null);
   }
 
-  public UnknownOutcomeException(String detail, Throwable cause) {
+  public UnknownOutcomeException(String detail, @Nullable Throwable cause) {
     super(detail, cause);
   }
 }

@@ -67,10 +67,7 @@ final class Call {
           ? Optional.of("the client manages its session itself")
           : KvLimits.check(command);
     }
-    Query query =
-        operation instanceof Operation.LinearizableRead read
-            ? read.query()
-            : ((Operation.StaleRead) operation).query();
+    Query query = ((Operation.Read) operation).query();
     return KvLimits.check(query);
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.Pending;
@@ -64,7 +65,7 @@ public final class Cache implements AutoCloseable {
   private final NavigableMap<String, KeyValue> entries = new TreeMap<>();
   private final List<Awaited> awaited = new ArrayList<>();
   private long revision;
-  private Watch watch;
+  private @Nullable Watch watch;
 
   private record Awaited(long revision, Pending<Void> reached) {}
 
@@ -194,7 +195,7 @@ public final class Cache implements AutoCloseable {
     synchronized (this) {
       for (KeyChange change : changes) {
         String key = new String(change.key(), UTF_8);
-        if (change.isDelete()) {
+        if (change.value() == null) {
           entries.remove(key);
         } else {
           entries.put(

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.client.Pending;
 import synod.client.SynodClient;
+import synod.model.KeyValue;
 
 /** A counter shared between processes, stored as decimal text in one key. Thread-safe. */
 public final class Counter {
@@ -30,9 +31,9 @@ public final class Counter {
         .get(key)
         .thenCompose(
             read -> {
-              boolean isNew = read.found() == null;
-              long next = number + (isNew ? 0 : Long.parseLong(read.found().text()));
-              long revision = isNew ? 0 : read.found().modRevision();
+              KeyValue found = read.found();
+              long next = number + (found == null ? 0 : Long.parseLong(found.text()));
+              long revision = found == null ? 0 : found.modRevision();
               return client
                   .compareAndSet(key, revision, Long.toString(next))
                   .thenCompose(

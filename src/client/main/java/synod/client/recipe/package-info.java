@@ -4,4 +4,7 @@
  * synod.client.recipe.Counter}. Locks and elections interoperate with the {@code lock} and {@code
  * elect} commands of {@code scripts/client} and {@code etcdctl}.
  */
+@NullMarked
 package synod.client.recipe;
+
+import org.jspecify.annotations.NullMarked;
