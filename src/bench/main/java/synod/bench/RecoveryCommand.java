@@ -172,7 +172,7 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
   /** Fails early instead of filling a disk that other programs may use. */
   private void requireSpace(Path directory) {
     try {
-      long needed = SPACE_PER_BYTE * nodes * stateBytes;
+      long needed = stateBytes * nodes * SPACE_PER_BYTE;
       long usable = Files.getFileStore(directory).getUsableSpace();
       if (usable < needed) {
         throw new CommandFailedException(

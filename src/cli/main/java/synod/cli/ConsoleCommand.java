@@ -61,6 +61,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
+  @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 
   private final Streams streams;

@@ -1,11 +1,13 @@
 package synod.bench.load;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * The keys of a run: distinct, of equal length, in lower-case hexadecimal digits, and scrambled, so
  * that consecutive numbers aren't neighbours in the store.
  */
 public final class KeyGenerator {
-  private static final byte[] DIGITS = "0123456789abcdef".getBytes();
+  private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
   private static final int BITS_PER_DIGIT = 4;
   private static final int DIGITS_MAX = Long.SIZE / BITS_PER_DIGIT;
   private static final long FACTOR = 0x9E3779B97F4A7C15L;

@@ -1,6 +1,7 @@
 package synod.cli.local;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -81,7 +82,7 @@ record StartedProcess(long pid, String birth) {
         new ProcessBuilder("sh", "-c", "kill -\"$1\" \"$2\"", "kill", signal, Long.toString(pid))
             .redirectErrorStream(true)
             .start();
-    String said = new String(kill.getInputStream().readAllBytes());
+    String said = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (kill.waitFor() != 0 && isAlive()) {
         throw new IOException(

@@ -47,6 +47,7 @@ public abstract class StoreCommand implements Callable<Integer> {
       usageHelp = true,
       order = 62,
       description = "Show this help.")
+  @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 
   @Option(names = "--json", order = 61, description = "Print one JSON object.")

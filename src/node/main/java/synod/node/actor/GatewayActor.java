@@ -13,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
@@ -39,7 +37,6 @@ import synod.storage.file.StorageFailure;
  * replies.
  */
 public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
-  private static final Logger LOG = LoggerFactory.getLogger(GatewayActor.class);
 
   private static final Outcome.Refused STOPPING =
       new Outcome.Refused(
