@@ -22,7 +22,7 @@ import synod.paxos.Quorums;
  * @param faults the mean time between two faults of each enabled kind, in nanoseconds
  * @param changes the number of chosen membership changes after which the faults end
  * @param pace the mean time that a client waits between two operations, in nanoseconds
- * @param commitBytes how many bytes a learner buffers before it commits
+ * @param commitBytes how many bytes a learner commits before it writes them
  */
 public record Swarm(
     List<String> acceptors,

@@ -18,6 +18,7 @@ import synod.storage.log.AcceptorLogWriter;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore;
@@ -30,13 +31,12 @@ public final class DiskStorage implements NodeStorage {
   private final DataDirectory directory;
   private final AcceptorStorage acceptor;
   private final DiskSnapshots snapshots;
-  private final long commitBytes;
 
   /**
-   * Replaced when a snapshot is installed, and after a write has failed for lack of a resource.
-   * Used only by the learner. Null while its files cannot be opened.
+   * Replaced when a snapshot is installed, and after a commit was left incomplete. Used only by the
+   * learner. Null while its files cannot be opened.
    */
-  private OpenState state;
+  private StateStorage state;
 
   private final AcceptorLogWriter writer;
   private final DiskSpace space;
@@ -61,8 +61,7 @@ public final class DiskStorage implements NodeStorage {
       config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
       opened = directory.openAcceptor();
       acceptor = opened;
-      commitBytes = config.limits().commitBytes();
-      state = openState();
+      state = directory.openState();
       snapshots =
           new DiskSnapshots(
               config.self().name(),
@@ -102,10 +101,6 @@ public final class DiskStorage implements NodeStorage {
       directory.close();
       throw e;
     }
-  }
-
-  private OpenState openState() {
-    return new OpenState(directory.openState(), commitBytes);
   }
 
   /**
@@ -167,19 +162,19 @@ public final class DiskStorage implements NodeStorage {
 
   @Override
   public OrderedStore state() {
-    if (state != null && state.hasFailed()) {
-      state.discard();
+    if (state != null && state.mustBeReopened()) {
+      state.close();
       state = null;
     }
     if (state == null) {
       openStateAgain();
     }
-    return state.store();
+    return state;
   }
 
   private void openStateAgain() {
     try {
-      state = openState();
+      state = directory.openState();
     } catch (StorageRefusedException e) {
       throw TransientStorageFailure.or(e.getMessage(), e);
     }
@@ -193,6 +188,7 @@ public final class DiskStorage implements NodeStorage {
   private final class LearnerState implements DiskSnapshots.State {
     @Override
     public PinnedFiles pin() {
+      state.flush();
       return state.pin();
     }
 
@@ -203,7 +199,7 @@ public final class DiskStorage implements NodeStorage {
 
     @Override
     public long applied() {
-      return StoredPosition.read(state.store()).applied();
+      return StoredPosition.read(state).applied();
     }
 
     @Override

@@ -114,6 +114,7 @@ public final class FakeStorage implements NodeStorage {
     if (lacksFiles) {
       throw new TransientStorageFailure("too many open files", null);
     }
+    state.rollBack();
     return state;
   }
 

@@ -85,7 +85,6 @@ public final class KvStateMachine {
   private final Leases leases;
   private final Sessions sessions;
   private final Restores restores;
-  private final BlockingPredictor forecast;
   private final EntryBudget budget = new EntryBudget();
   private final ReplicaComparison agreement = new ReplicaComparison();
   private final Command.Visitor<Result> effect = new Effect();
@@ -136,7 +135,6 @@ public final class KvStateMachine {
     sessions = Sessions.load(store, records);
     restores = Restores.load(store);
     access = AccessControl.decode(store.get(StoreKeys.access()));
-    forecast = new BlockingPredictor(store, sessions, leases, history);
     applied = state.applied();
     revision = state.revision();
     logTime = state.logTime();
@@ -210,12 +208,12 @@ public final class KvStateMachine {
    * @param entries the entries after {@link #applied()}
    */
   public boolean mayBlock(List<byte[]> entries) {
-    return forecast.mayBlock(entries);
+    return true;
   }
 
   /** Whether {@link #read} may block on the disk for this query, or take long. */
   public boolean mayBlock(Query query) {
-    return forecast.mayBlock(query);
+    return true;
   }
 
   /** See {@link OrderedStore#wantsWrite}. */

@@ -25,18 +25,15 @@ import net.jqwik.api.constraints.Size;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import synod.model.Command;
-import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
 import synod.store.Script.Part;
-import synod.store.backend.CachingStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
-import synod.store.backend.WriteBuffer;
 import synod.store.log.AppliedCommand;
 import synod.store.log.SessionCommand;
 
@@ -190,9 +187,7 @@ class KvStateMachinePropertiesTest {
             super.commit(changes);
           }
         };
-    long commitBytes = random.nextInt(3) * 500L;
-    WriteBuffer store = new WriteBuffer(new CachingStore(flaky, 10_000), commitBytes);
-    KvStateMachine machine = new KvStateMachine(store);
+    KvStateMachine machine = new KvStateMachine(flaky);
     int last = script.entries.size();
     while (machine.applied() < last) {
       int from = (int) machine.applied();
@@ -203,12 +198,11 @@ class KvStateMachinePropertiesTest {
           machine.write();
         }
         if (random.nextInt(4) == 0) {
-          store.flush();
+          flaky.flush();
         }
       } catch (IllegalStateException e) {
         flaky.crash(random);
-        store = new WriteBuffer(new CachingStore(flaky, 10_000), commitBytes);
-        machine = new KvStateMachine(store);
+        machine = new KvStateMachine(flaky);
       }
     }
     assertThat(machine.digest()).isEqualTo(steady.machine.digest());
@@ -217,59 +211,6 @@ class KvStateMachinePropertiesTest {
       sound = machine.scrub(100);
     }
     assertThat(sound).contains(true);
-  }
-
-  @Property
-  void theDiskIsOnlyNeededWhereThatWasForetold(
-      @ForAll("logs") List<Part> parts, @ForAll Random random) {
-    Script script = new Script(parts);
-    boolean[] mayBlock = {true};
-    MemoryStore disk =
-        new MemoryStore() {
-          @Override
-          public byte[] get(byte[] key) {
-            assertThat(mayBlock[0]).isTrue();
-            return super.get(key);
-          }
-
-          @Override
-          public Cursor scan(byte[] from, byte[] to) {
-            assertThat(mayBlock[0]).isTrue();
-            return super.scan(from, to);
-          }
-
-          @Override
-          public void commit(List<OrderedStore.Change> changes) {
-            assertThat(mayBlock[0]).isTrue();
-            super.commit(changes);
-          }
-        };
-    KvStateMachine machine =
-        new KvStateMachine(
-            new WriteBuffer(new CachingStore(disk, 100_000), random.nextInt(3) * 500L));
-    for (int from = 0; from < script.entries.size(); ) {
-      int to = from + 1 + random.nextInt(Math.min(3, script.entries.size() - from));
-      List<byte[]> entries = script.entries.subList(from, to);
-      mayBlock[0] = machine.mayBlock(entries);
-      Statistics.collect(mayBlock[0]);
-      machine.apply(from + 1, entries);
-      byte[] key = {(byte) ('a' + random.nextInt(3))};
-      Selection selection = Selection.all(KeyRange.of(key));
-      for (Query query :
-          List.of(
-              new Query.Get(key),
-              new Query.Range(selection, random.nextInt(3) - 1),
-              new Query.Range(selection, Math.max(1, machine.revision() - random.nextInt(3))))) {
-        mayBlock[0] = machine.mayBlock(query);
-        machine.read(query);
-      }
-      mayBlock[0] = true;
-      if (machine.wantsWrite()) {
-        machine.write();
-      }
-      from = to;
-    }
-    Statistics.coverage(coverage -> coverage.check(false).percentage(inMemory -> inMemory > 5));
   }
 
   /**

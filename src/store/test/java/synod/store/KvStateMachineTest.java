@@ -219,30 +219,10 @@ class KvStateMachineTest {
   }
 
   /** Empty, and refuses to commit. */
-  private static final class FailingStore implements OrderedStore {
-    private final MemoryStore empty = new MemoryStore();
-
-    @Override
-    public byte[] get(byte[] key) {
-      return empty.get(key);
-    }
-
-    @Override
-    public Cursor scan(byte[] from, byte[] to) {
-      return empty.scan(from, to);
-    }
-
+  private static final class FailingStore extends MemoryStore {
     @Override
     public void commit(List<Change> changes) {
       throw new IllegalStateException("disk failed");
     }
-
-    @Override
-    public void deleteRange(byte[] from, byte[] to) {
-      throw new AssertionError("nothing is trimmed here");
-    }
-
-    @Override
-    public void flush() {}
   }
 }

@@ -14,7 +14,6 @@ import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
@@ -23,8 +22,6 @@ import org.openjdk.jmh.annotations.Warmup;
 import synod.storage.DataDirectory;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
-import synod.store.backend.CachingStore;
-import synod.store.backend.WriteBuffer;
 import synod.store.log.AppliedCommand;
 
 /**
@@ -40,16 +37,6 @@ import synod.store.log.AppliedCommand;
 public class StateMachineBenchmark {
   static final int ENTRIES = 500;
 
-  /**
-   * Size at which the write buffer is written to RocksDB, in bytes; 0 to write every entry at once.
-   */
-  @Param({"0", "262144"})
-  public long commitBytes;
-
-  /** Size of the cache for RocksDB reads, in bytes; 0 to disable it. */
-  @Param({"0", "8388608"})
-  public int cacheBytes;
-
   private final Puts puts = new Puts();
   private final byte[][] entries = new byte[ENTRIES][];
   private int next;
@@ -63,8 +50,7 @@ public class StateMachineBenchmark {
     path = Files.createTempDirectory("synod-jmh");
     directory = DataDirectory.open(path, "jmh", "n1", "0");
     storage = directory.openState();
-    machine =
-        new KvStateMachine(new WriteBuffer(new CachingStore(storage, cacheBytes), commitBytes));
+    machine = new KvStateMachine(storage);
     machine.apply(1, List.of(Puts.opening()));
   }
 

@@ -1,17 +1,22 @@
 package synod.lab.workload;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import synod.cli.local.LocalNode;
 import synod.model.Query;
 import synod.storage.DataDirectory;
+import synod.storage.file.DurableFiles;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
-import synod.store.backend.WriteBuffer;
 
 /**
  * Audit of a stopped node's disk: the state's digest, recomputed from every key, its metadata, the
@@ -29,18 +34,18 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
 
   /**
    * Audits the disks of a cluster that was idle and then stopped. Entries that a node missed during
-   * shutdown are applied to its state in memory, so that all nodes are compared at the same slot.
-   * Blocks until every state has been read in full.
+   * shutdown are applied to its state in a temporary copy, so that all nodes are compared at the
+   * same slot. Blocks until every state has been read in full.
    */
   public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged) {
     List<StateStorage> states = new ArrayList<>();
+    Path copies = temporaryDirectory();
     try {
       List<KvStateMachine> machines = new ArrayList<>();
       for (LocalNode node : nodes) {
-        StateStorage state = DataDirectory.openStateReadOnly(node.dataDirectory());
+        StateStorage state = openCopy(node.dataDirectory(), copies.resolve(node.name()));
         states.add(state);
-        // Applied entries stay in the buffer and never reach the disk.
-        machines.add(new KvStateMachine(new WriteBuffer(state, Long.MAX_VALUE)));
+        machines.add(new KvStateMachine(state));
       }
       KvStateMachine last =
           Collections.max(machines, Comparator.comparingLong(KvStateMachine::applied));
@@ -51,7 +56,35 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       return audits;
     } finally {
       states.forEach(StateStorage::close);
+      try {
+        DurableFiles.deleteTree(copies);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
+  }
+
+  private static Path temporaryDirectory() {
+    try {
+      return Files.createTempDirectory("synod-audit");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static StateStorage openCopy(Path data, Path copy) {
+    // Opening the original fails if its node is running, and keeps the node from starting.
+    StateStorage original = DataDirectory.openStateReadOnly(data);
+    try (original;
+        Stream<Path> files = Files.list(data.resolve(StateStorage.DIRECTORY))) {
+      Files.createDirectory(copy);
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(file.getFileName()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return StateStorage.openBriefly(copy);
   }
 
   static DiskAudit of(

@@ -253,7 +253,6 @@ final class ActorSimulation extends Schedule {
             Math.max(LEAST_PART_BYTES, settings.partBytes()),
             0,
             0,
-            swarm().commitBytes(),
             1 << 20,
             1 << 20),
         isHealed() ? calm() : chaos,

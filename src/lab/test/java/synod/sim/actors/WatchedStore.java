@@ -28,8 +28,23 @@ final class WatchedStore implements OrderedStore {
   }
 
   @Override
-  public boolean isInMemory(byte[] key) {
-    return host.sim().random().nextBoolean();
+  public void stage(List<Change> changes) {
+    store.stage(changes);
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return store.snapshot();
+  }
+
+  @Override
+  public boolean wantsWrite() {
+    return store.wantsWrite();
+  }
+
+  @Override
+  public void write() {
+    store.write();
   }
 
   @Override
@@ -46,6 +61,7 @@ final class WatchedStore implements OrderedStore {
       make(changes);
     }
     if (fails) {
+      store.stage(List.of()); // An incomplete commit makes the disk reopen the state.
       throw new TransientStorageFailure(NO_FILE, null);
     }
   }

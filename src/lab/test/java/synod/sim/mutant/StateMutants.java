@@ -106,6 +106,26 @@ final class StateMutants {
         }
 
         @Override
+        public void stage(List<Change> changes) {
+          store.stage(changes);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+          return store.snapshot();
+        }
+
+        @Override
+        public boolean wantsWrite() {
+          return store.wantsWrite();
+        }
+
+        @Override
+        public void write() {
+          store.write();
+        }
+
+        @Override
         public void commit(List<Change> changes) {
           store.commit(changes.stream().filter(change -> !isState(change)).toList());
           store.commit(changes.stream().filter(AppliedSlotApart::isState).toList());

@@ -14,10 +14,8 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.sim.Schedule;
 import synod.storage.NodeStorage;
 import synod.storage.file.DiskUse;
-import synod.store.backend.CachingStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
-import synod.store.backend.WriteBuffer;
 
 /**
  * A node's disk, in memory. Writes to the acceptor's log that queue up during a write form the next
@@ -27,8 +25,6 @@ import synod.store.backend.WriteBuffer;
  * starts.
  */
 public final class SimDisk implements NodeStorage {
-  /** Small enough to cause evictions. */
-  private static final int CACHE_BYTES = 16 << 10;
 
   private final Schedule sim;
   private final Computer computer;
@@ -38,7 +34,7 @@ public final class SimDisk implements NodeStorage {
   private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
 
   /** The current process's view of the state; null until it is first requested. */
-  private WriteBuffer buffer;
+  private OrderedStore opened;
 
   private final Deque<Write> queue = new ArrayDeque<>();
   private List<Write> inFlight = List.of();
@@ -225,15 +221,15 @@ public final class SimDisk implements NodeStorage {
   /** The learner's state. After a failed commit it is reopened and may lack unflushed writes. */
   @Override
   public OrderedStore state() {
-    if (buffer != null && buffer.hasFailed()) {
+    if (state.hasStaged()) {
       state.crash(sim.random());
-      buffer = null;
+      opened = null;
     }
-    if (buffer == null) {
-      OrderedStore opened = new CachingStore(computer.opened(state), CACHE_BYTES);
-      buffer = new WriteBuffer(opened, sim.swarm().commitBytes());
+    if (opened == null) {
+      state.wantWriteAfter(sim.swarm().commitBytes());
+      opened = computer.opened(state);
     }
-    return buffer;
+    return opened;
   }
 
   @Override
@@ -251,7 +247,7 @@ public final class SimDisk implements NodeStorage {
   void become(MemoryStore other) {
     sim.mutant().installing(state, other);
     state.become(other);
-    buffer = null;
+    opened = null;
   }
 
   // The machine
@@ -274,7 +270,7 @@ public final class SimDisk implements NodeStorage {
     failNext = false;
     state.crash(sim.random());
     snapshots.crash();
-    buffer = null;
+    opened = null;
   }
 
   /** Runs an action halfway through the next write. */

@@ -255,9 +255,6 @@ public final class ConfigReader {
             (int) settings.bytes(PART, 1 << 10, 16 << 20),
             settings.bytes("synod.limits.low-space-bytes", 0, Long.MAX_VALUE),
             settings.bytesOrOff("synod.storage.quota", MIN_QUOTA_BYTES, Long.MAX_VALUE),
-            // A commit must be small relative to the state's write buffer, which is rotated
-            // manually.
-            settings.bytes("synod.limits.commit-bytes", 0, 4 << 20),
             settings.bytes("synod.snapshots.after-bytes", 64 << 10, 1L << 40),
             settings.bytes("synod.snapshots.fetch-rate", 1 << 20, 1L << 40));
     long frame = settings.bytes(FRAME, 32 << 10, Integer.MAX_VALUE);

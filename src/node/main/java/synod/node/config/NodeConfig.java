@@ -140,7 +140,6 @@ public record NodeConfig(
    * @param maxRequestsInFlight maximum number of requests in flight at a gateway
    * @param lowSpaceBytes free disk space below which the acceptor refuses accepts
    * @param quotaBytes data directory size above which all gateways refuse puts; 0 for no quota
-   * @param commitBytes how much the state buffers before it commits to disk
    * @param snapshotAfterBytes bytes of the log that are applied between two snapshots
    * @param snapshotFetchRate maximum bytes per second when fetching a peer's snapshot
    */
@@ -151,7 +150,6 @@ public record NodeConfig(
       int partBytes,
       long lowSpaceBytes,
       long quotaBytes,
-      long commitBytes,
       long snapshotAfterBytes,
       long snapshotFetchRate) {}
 

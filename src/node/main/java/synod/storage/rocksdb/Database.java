@@ -25,7 +25,8 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.backend.OrderedStore.Change;
-import synod.store.backend.OrderedStore.Cursor;
+import synod.store.backend.OrderedStore.Snapshot;
+import synod.store.backend.StoreReader.Cursor;
 
 /**
  * A safe wrapper around one RocksDB database. It opens only if it contains all acknowledged writes,
@@ -48,6 +49,7 @@ public final class Database implements AutoCloseable {
   private final WriteOptions unsynced = new WriteOptions();
   private final SpaceReclaimer reclaimer = new SpaceReclaimer(this::dropFiles, this::mergeSome);
   private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
+  private final Set<org.rocksdb.Snapshot> snapshots = ConcurrentHashMap.newKeySet();
 
   /** Shared while native memory is in use, exclusive to free it. */
   private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
@@ -341,30 +343,47 @@ public final class Database implements AutoCloseable {
 
   /** A cursor over {@code [from, to)} on the database as it is now. */
   public Cursor scan(byte[] from, byte[] to) {
+    return scan(null, from, to);
+  }
+
+  private Cursor scan(org.rocksdb.Snapshot at, byte[] from, byte[] to) {
     return call(
         "read",
         () -> {
-          RocksCursor cursor = new RocksCursor(from, to);
+          RocksCursor cursor = new RocksCursor(at, from, to);
           cursors.add(cursor);
           return cursor;
         });
   }
 
-  /** The last key in {@code [from, to)}, null if there is none. */
-  byte[] lastKey(byte[] from, byte[] to) {
-    return call(
-        "read",
-        () -> {
-          try (Slice lower = new Slice(from);
-              Slice upper = new Slice(to);
-              ReadOptions read =
-                  new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
-              RocksIterator iterator = opened.rocks.newIterator(read)) {
-            iterator.seekToLast();
-            iterator.status();
-            return iterator.isValid() ? iterator.key() : null;
+  Snapshot snapshot() {
+    org.rocksdb.Snapshot at = call("read", opened.rocks::getSnapshot);
+    snapshots.add(at);
+    return new Snapshot() {
+      @Override
+      public byte[] get(byte[] key) {
+        try (ReadOptions read = new ReadOptions().setSnapshot(at)) {
+          return call("read", () -> opened.rocks.get(read, key));
+        }
+      }
+
+      @Override
+      public Cursor scan(byte[] from, byte[] to) {
+        return Database.this.scan(at, from, to);
+      }
+
+      @Override
+      public void close() {
+        use.readLock().lock();
+        try {
+          if (snapshots.remove(at)) {
+            opened.rocks.releaseSnapshot(at);
           }
-        });
+        } finally {
+          use.readLock().unlock();
+        }
+      }
+    };
   }
 
   private interface Call<T> {
@@ -448,6 +467,8 @@ public final class Database implements AutoCloseable {
       closed = true;
       cursors.forEach(RocksCursor::free);
       cursors.clear();
+      snapshots.forEach(opened.rocks::releaseSnapshot);
+      snapshots.clear();
       opened.close();
       unsynced.close();
       options.close();
@@ -467,10 +488,10 @@ public final class Database implements AutoCloseable {
     private byte[] from;
     private boolean standing;
 
-    RocksCursor(byte[] from, byte[] to) {
+    RocksCursor(org.rocksdb.Snapshot at, byte[] from, byte[] to) {
       this.from = from.clone();
       upper = new Slice(to);
-      read = new ReadOptions().setIterateUpperBound(upper);
+      read = new ReadOptions().setSnapshot(at).setIterateUpperBound(upper);
       iterator = opened.rocks.newIterator(read);
     }
 

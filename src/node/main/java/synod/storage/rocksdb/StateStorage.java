@@ -38,6 +38,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   private final DirectoryLock lock;
 
   private long sinceRoll;
+  private boolean staged;
 
   private StateStorage(Database database, DirectoryLock lock) {
     this.database = database;
@@ -73,8 +74,25 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   @Override
+  public Snapshot snapshot() {
+    return database.snapshot();
+  }
+
+  @Override
+  public void stage(List<Change> changes) {
+    staged = true;
+    database.write(changes);
+  }
+
+  /** Whether a write has failed or a commit was left incomplete. */
+  public boolean mustBeReopened() {
+    return hasFailed() || staged;
+  }
+
+  @Override
   public void commit(List<Change> changes) {
     database.write(changes);
+    staged = false;
     for (Change change : changes) {
       int value = change.value() == null ? 0 : change.value().length;
       sinceRoll += OVERHEAD + change.key().length + value;

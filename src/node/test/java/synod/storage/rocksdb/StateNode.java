@@ -21,7 +21,7 @@ import synod.storage.snapshot.IncomingSnapshot;
 import synod.store.KvStateMachine;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore.Change;
-import synod.store.backend.OrderedStore.Cursor;
+import synod.store.backend.StoreReader.Cursor;
 
 /** A node's data directory whose state tests fill by hand. */
 public final class StateNode implements AutoCloseable {

@@ -20,7 +20,7 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.OrderedStore.Change;
-import synod.store.backend.OrderedStore.Cursor;
+import synod.store.backend.StoreReader.Cursor;
 
 class StateStorageTest {
   @TempDir Path temporary;

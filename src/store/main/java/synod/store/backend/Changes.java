@@ -70,11 +70,6 @@ public final class Changes {
     return change == null ? store.get(key) : change.value();
   }
 
-  /** Whether {@link #get} would answer without waiting for the disk. */
-  boolean isInMemory(byte[] key) {
-    return pending.containsKey(new Key(key)) || store.isInMemory(key);
-  }
-
   /**
    * The keys in {@code [from, to)} as they will be after the commit; to be closed by the caller.
    * Later changes don't show in it.
@@ -104,21 +99,12 @@ public final class Changes {
 
   /** Deletes a key that is only ever put once. */
   void deletePutOnce(byte[] key) {
-    add(new Change(key, null, true));
+    add(new Change(key, null));
   }
 
-  /** Deleting a key that is only ever put once cancels the put if that is still pending. */
-  void add(Change change) {
-    Key key = new Key(change.key());
-    Change old = pending.get(key);
-    boolean undone = change.putOnce() && old != null && old.value() != null;
-    if (undone) {
-      pending.remove(key);
-      bytes -= size(old);
-    } else {
-      pending.put(key, change);
-      bytes += size(change) - (old == null ? 0 : size(old));
-    }
+  private void add(Change change) {
+    Change old = pending.put(new Key(change.key()), change);
+    bytes += size(change) - (old == null ? 0 : size(old));
   }
 
   private static long size(Change change) {

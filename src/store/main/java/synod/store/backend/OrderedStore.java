@@ -4,31 +4,27 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The ordered map of bytes that the replicated state lives in. One owner at a time; calls may block
- * on the disk, except for {@link #isInMemory}, {@link #wantsWrite} and a {@link #get} of what is in
- * memory. Keys are compared as unsigned bytes.
+ * The ordered map of bytes that holds the replicated state. A crash may lose the latest commits,
+ * but never a part of a commit and never an earlier commit alone.
+ *
+ * <p>It has one owner at a time; only its snapshots are for other threads. After a failure between
+ * {@link #stage} and {@link #commit} the store must be reopened, which discards the staged steps.
  */
-public interface OrderedStore {
-  /** The value of a key, or null. Nobody may write to it. */
-  byte[] get(byte[] key);
-
-  /** Whether {@link #get} would answer for this key without waiting for the disk. */
-  default boolean isInMemory(byte[] key) {
-    return false;
-  }
-
+public interface OrderedStore extends StoreReader {
   /**
-   * A cursor over the keys in {@code [from, to)}, in order, on the state as it is now; to be closed
-   * by the caller.
+   * Adds a step to the next commit, so that a large commit need not be held on the heap. {@link
+   * #get} and {@link #scan} see it at once. It survives a crash only if that commit does.
    */
-  Cursor scan(byte[] from, byte[] to);
+  void stage(List<Change> changes);
 
   /**
-   * Commits the changes atomically: a crash may lose the latest commits, but never a part of one
-   * and never an earlier one alone. On return they can be read; they are not durable before {@link
-   * #flush()}.
+   * Completes the staged steps with these changes, atomically. Does not wait for the disk: the
+   * commit is not durable before {@link #flush()}.
    */
   void commit(List<Change> changes);
+
+  /** The current contents, which later commits do not change. Cheap. Only between commits. */
+  Snapshot snapshot();
 
   /**
    * Deletes all keys in {@code [from, to)}, as a commit of its own. Only for keys whose puts are
@@ -36,50 +32,34 @@ public interface OrderedStore {
    */
   void deleteRange(byte[] from, byte[] to);
 
-  /** Whether so much is buffered in memory that it is time for a {@link #write()}. */
+  /** Whether it is time for a {@link #write()}. Does not block. */
   default boolean wantsWrite() {
     return false;
   }
 
-  /** Hands what is buffered in memory to the disk, which need not make it durable. */
+  /**
+   * Starts writing the commits that are only in memory. Blocks while the disk lags. Only between
+   * commits.
+   */
   default void write() {}
 
-  /** On return every earlier commit is durable. */
+  /** On return every earlier commit is durable. Only between commits. */
   void flush();
+
+  /** The contents of a store after one commit. Any thread may read and close it. */
+  interface Snapshot extends StoreReader, AutoCloseable {
+    @Override
+    void close();
+  }
 
   /**
    * One change of a commit.
    *
-   * @param value null to delete the key; kept as it is: nobody may write to it
-   * @param putOnce of a deletion: the key is only ever put once, so if that put isn't written yet,
-   *     neither has to be
+   * @param value null to delete the key; not copied, so it must not be modified
    */
-  record Change(byte[] key, byte[] value, boolean putOnce) {
+  record Change(byte[] key, byte[] value) {
     public Change {
       Objects.requireNonNull(key, "key");
     }
-
-    public Change(byte[] key, byte[] value) {
-      this(key, value, false);
-    }
-  }
-
-  /** Stands on an entry after each {@link #next()} that returned true. */
-  interface Cursor extends AutoCloseable {
-    boolean next();
-
-    /**
-     * Goes to another place: the next entry is the first one at or behind this key.
-     *
-     * @param key one of those that the cursor is over
-     */
-    void seek(byte[] key);
-
-    byte[] key();
-
-    byte[] value();
-
-    @Override
-    void close();
   }
 }

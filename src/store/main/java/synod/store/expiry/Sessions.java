@@ -239,26 +239,6 @@ public final class Sessions {
     return session != null && session.keeps(sequence);
   }
 
-  /**
-   * Whether all results that an acknowledgement up to this sequence number would delete are in
-   * memory.
-   */
-  public boolean areResultsInMemory(SessionId id, long upTo, OrderedStore store) {
-    Session session = open.get(id);
-    if (session == null) {
-      return true;
-    }
-    for (long before = session.acknowledged(); before < Math.min(upTo, session.windowEnd()); ) {
-      long sequence = ++before;
-      if (session.keeps(sequence)
-          && session.endsRecord(sequence)
-          && !store.isInMemory(StoreKeys.result(id, sequence))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Retains a command's result for retries. */
   public void record(Session session, long sequence, Result result) {
     int bytes = expectedSize(result);

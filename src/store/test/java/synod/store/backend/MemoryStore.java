@@ -22,29 +22,80 @@ public class MemoryStore implements OrderedStore {
   /** The changes that undo each commit since the last flush, newest first. */
   private final Deque<Deque<Change>> undo = new ArrayDeque<>();
 
+  /** The changes that undo the staged steps, newest first; null between commits. */
+  private Deque<Change> staged;
+
+  /** The end of the list of replaced values. Only snapshots refer to its earlier links. */
+  private Replaced latest = new Replaced(null);
+
+  private long writeBytes = Long.MAX_VALUE;
+  private long unwrittenBytes;
+
+  private static final class Replaced {
+    final Change before;
+    Replaced next;
+
+    Replaced(Change before) {
+      this.before = before;
+    }
+  }
+
   @Override
-  public byte[] get(byte[] key) {
+  public synchronized byte[] get(byte[] key) {
     byte[] value = contents.get(key);
     return value == null ? null : value.clone();
   }
 
   @Override
-  public Cursor scan(byte[] from, byte[] to) {
-    List<Change> found = new ArrayList<>();
-    for (Map.Entry<byte[], byte[]> entry : contents.subMap(from, to).entrySet()) {
-      found.add(new Change(entry.getKey(), entry.getValue()));
-    }
-    return new ListCursor(found);
+  public synchronized Cursor scan(byte[] from, byte[] to) {
+    return new ListCursor(contents.subMap(from, to));
   }
 
   @Override
-  public void commit(List<Change> changes) {
-    Deque<Change> before = new ArrayDeque<>(changes.size());
-    for (Change change : changes) {
-      before.push(new Change(change.key(), contents.get(change.key())));
-      apply(change);
+  public void stage(List<Change> changes) {
+    add(changes);
+  }
+
+  @Override
+  public synchronized void commit(List<Change> changes) {
+    add(changes);
+    undo.push(staged);
+    staged = null;
+  }
+
+  private synchronized void add(List<Change> changes) {
+    if (staged == null) {
+      staged = new ArrayDeque<>(changes.size());
     }
-    undo.push(before);
+    for (Change change : changes) {
+      staged.push(apply(change));
+      unwrittenBytes += change.key().length + (change.value() == null ? 0 : change.value().length);
+    }
+  }
+
+  /** Whether a commit was begun and not completed. */
+  public synchronized boolean hasStaged() {
+    return staged != null;
+  }
+
+  /** Discards the staged steps, as reopening a store does. */
+  public synchronized void rollBack() {
+    if (staged != null) {
+      staged.forEach(this::apply);
+      staged = null;
+    }
+  }
+
+  private void requireCommitted() {
+    if (staged != null) {
+      throw new IllegalStateException("a commit is incomplete");
+    }
+  }
+
+  @Override
+  public synchronized Snapshot snapshot() {
+    requireCommitted();
+    return new Frozen();
   }
 
   @Override
@@ -52,8 +103,25 @@ public class MemoryStore implements OrderedStore {
     commit(contents.subMap(from, to).keySet().stream().map(key -> new Change(key, null)).toList());
   }
 
+  /** Makes it ask for a write whenever more than this many bytes were committed. */
+  public void wantWriteAfter(long bytes) {
+    writeBytes = bytes;
+  }
+
   @Override
-  public void flush() {
+  public synchronized boolean wantsWrite() {
+    return unwrittenBytes > writeBytes;
+  }
+
+  @Override
+  public synchronized void write() {
+    requireCommitted();
+    unwrittenBytes = 0;
+  }
+
+  @Override
+  public synchronized void flush() {
+    write();
     undo.clear();
   }
 
@@ -65,9 +133,10 @@ public class MemoryStore implements OrderedStore {
   }
 
   /** Replaces its contents with those of another store, durably. */
-  public void become(MemoryStore other) {
-    contents.clear();
-    contents.putAll(other.contents);
+  public synchronized void become(MemoryStore other) {
+    staged = null;
+    List.copyOf(contents.keySet()).forEach(key -> apply(new Change(key, null)));
+    other.contents.forEach((key, value) -> apply(new Change(key, value)));
     undo.clear();
   }
 
@@ -101,7 +170,8 @@ public class MemoryStore implements OrderedStore {
   }
 
   /** Loses exactly this many of the latest commits since the last flush. */
-  public void crash(int lostCommits) {
+  public synchronized void crash(int lostCommits) {
+    rollBack();
     for (int i = 0; i < lostCommits; i++) {
       undo.pop().forEach(this::apply);
     }
@@ -113,20 +183,70 @@ public class MemoryStore implements OrderedStore {
     return undo.size();
   }
 
-  private void apply(Change change) {
-    if (change.value() == null) {
-      contents.remove(change.key());
-    } else {
-      contents.put(change.key(), change.value());
+  /** Returns the change that undoes this one. */
+  private Change apply(Change change) {
+    Change before = new Change(change.key(), apply(change, contents));
+    latest.next = new Replaced(before);
+    latest = latest.next;
+    return before;
+  }
+
+  private static byte[] apply(Change change, Map<byte[], byte[]> map) {
+    return change.value() == null
+        ? map.remove(change.key())
+        : map.put(change.key(), change.value());
+  }
+
+  /** Reads the current contents, except for the keys that have changed since it was taken. */
+  private final class Frozen implements Snapshot {
+    private final TreeMap<byte[], Change> before = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Null once closed. */
+    private Replaced seen = latest;
+
+    private void catchUp() {
+      if (seen == null) {
+        throw new IllegalStateException("the snapshot is closed");
+      }
+      while (seen.next != null) {
+        seen = seen.next;
+        before.putIfAbsent(seen.before.key(), seen.before);
+      }
+    }
+
+    @Override
+    public byte[] get(byte[] key) {
+      synchronized (MemoryStore.this) {
+        catchUp();
+        byte[] value = before.containsKey(key) ? before.get(key).value() : contents.get(key);
+        return value == null ? null : value.clone();
+      }
+    }
+
+    @Override
+    public Cursor scan(byte[] from, byte[] to) {
+      synchronized (MemoryStore.this) {
+        catchUp();
+        TreeMap<byte[], byte[]> found = new TreeMap<>(contents.subMap(from, to));
+        before.subMap(from, to).values().forEach(change -> apply(change, found));
+        return new ListCursor(found);
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (MemoryStore.this) {
+        seen = null;
+      }
     }
   }
 
   private static final class ListCursor implements Cursor {
-    private final List<Change> entries;
+    private final List<Change> entries = new ArrayList<>();
     private int position = -1;
 
-    ListCursor(List<Change> entries) {
-      this.entries = entries;
+    ListCursor(Map<byte[], byte[]> found) {
+      found.forEach((key, value) -> entries.add(new Change(key, value)));
     }
 
     @Override

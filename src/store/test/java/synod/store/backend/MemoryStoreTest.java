@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import synod.store.backend.OrderedStore.Change;
-import synod.store.backend.OrderedStore.Cursor;
+import synod.store.backend.StoreReader.Cursor;
 
 class MemoryStoreTest {
   private final MemoryStore store = new MemoryStore();
@@ -32,6 +32,20 @@ class MemoryStoreTest {
       assertThat(cursor.value()).isEqualTo(bytes("1"));
       assertThat(cursor.next()).isFalse();
     }
+  }
+
+  @Test
+  void aSnapshotSeesNeitherLaterCommitsNorStagedStepsWhichACrashLoses() {
+    commit("a", "1");
+    try (OrderedStore.Snapshot snapshot = store.snapshot()) {
+      commit("a", null, "b", "2");
+      store.stage(List.of(new Change(bytes("c"), bytes("3"))));
+      assertThat(scan("a", "z")).containsExactly("b=2", "c=3");
+      assertThat(snapshot.get(bytes("a"))).isEqualTo(bytes("1"));
+      assertThat(snapshot.scan(bytes("b"), bytes("z")).next()).isFalse();
+    }
+    store.crash(0);
+    assertThat(scan("a", "z")).containsExactly("b=2");
   }
 
   @Test
