@@ -56,11 +56,15 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       return audits;
     } finally {
       states.forEach(StateStorage::close);
-      try {
-        DurableFiles.deleteTree(copies);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      delete(copies);
+    }
+  }
+
+  private static void delete(Path directory) {
+    try {
+      DurableFiles.deleteTree(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
