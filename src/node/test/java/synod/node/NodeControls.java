@@ -42,7 +42,7 @@ public final class NodeControls {
   /** Sets the replica's users and roles; null if they are not known yet. */
   public static void access(NodeStatus status, AccessControl present) {
     status.access(present);
-    status.accessIsCurrent(present != null);
+    status.confirmCurrent(present != null);
   }
 
   /** The view of a member that has a leader and whose roles are all up. */

@@ -22,6 +22,7 @@ import synod.model.AccessControl.User;
 import synod.model.Command;
 import synod.model.Principal;
 import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.node.NodeControls;
 import synod.node.message.LearnerMessage;
 import synod.node.service.ClientGateway;
@@ -132,11 +133,17 @@ class UsersHttpTest {
                 assertThat(status(route)).as(route).isEqualTo(503);
               }
             });
+    server.gateway.answer =
+        request ->
+            request.operation() instanceof Operation.LinearizableRead
+                ? new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum")
+                : server.gateway.serve(request);
     assertThat(server.get("/v1/kv/a?consistency=stale").problem()).isEqualTo("unavailable");
     assertThat(server.get("/v1/watch?from=1").problem()).isEqualTo("unavailable");
     assertThat(status("GET /health/live")).isEqualTo(200);
 
     // A linearizable read shows that the replica is up to date.
+    server.gateway.answer = server.gateway::serve;
     assertThat(status("GET /v1/kv/a")).isEqualTo(404);
     assertThat(status("GET /v1/status")).isEqualTo(200);
   }

@@ -26,7 +26,8 @@ public sealed interface Operation {
   }
 
   /**
-   * A read of the local replica's current state, which may be out of date.
+   * A read of the local replica's current state, which may be out of date. After a node has
+   * started, it answers only once it has caught up with a leader.
    *
    * @param minRevision the revision that the replica must reach before it answers; 0 to answer
    *     immediately

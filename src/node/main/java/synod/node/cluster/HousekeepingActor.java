@@ -266,16 +266,17 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   // Whether users are enabled
 
-  /** Finds out with a linearizable read, and then informs the nodes that cannot read. */
+  /** Catches up with a linearizable read, and informs the nodes that cannot read. */
   private void shareAccess() {
     if (!node.config().has(Role.GATEWAY)) {
       return;
     }
-    if (!node.status().knowsAccess()) {
+    if (!node.status().hasBeenCurrent()) {
       Operation read = new Operation.LinearizableRead(new Query.Revisions());
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
       roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
-    } else {
+    }
+    if (node.status().knowsAccess()) {
       AccessControl access = node.status().access();
       UsersState state =
           new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
@@ -290,7 +291,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         && state.revision() >= usersRevision
         && !node.config().has(Role.GATEWAY)) {
       usersRevision = state.revision();
-      node.status().accessIsCurrent(!state.enabled());
+      node.status().confirmCurrent(!state.enabled());
     }
     return this;
   }
@@ -326,7 +327,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     for (Reply reply : answer.replies().replies()) {
       getContext().getLog().debug("housekeeping command {}: {}", reply.id(), reply.outcome());
       if (reply.id() == CATCH_UP && reply.outcome() instanceof Outcome.Answered) {
-        node.status().accessIsCurrent(true);
+        node.status().confirmCurrent(true);
         shareAccess();
       } else if (reply.id() == lastId) {
         busyUntil = node.now();

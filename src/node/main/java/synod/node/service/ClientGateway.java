@@ -69,14 +69,9 @@ public final class ClientGateway {
 
   private CompletionStage<Outcome> checked(
       Principal client, Query query, Outcome outcome, Duration timeout) {
-    boolean isKnown = status.knowsAccess() || client.equals(Principal.NODE);
     AccessControl access = status.access();
     NotPermittedException.require(access.judge(client, query));
     if (outcome instanceof Outcome.Answered answered) {
-      if (!isKnown) {
-        return CompletableFuture.completedFuture(
-            new Outcome.Refused(Outcome.Reason.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN));
-      }
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
         requireReadable(client, lease.keys());
       }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import synod.model.Principal;
+import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -85,16 +86,44 @@ public final class LocalGateway implements AutoCloseable {
       // A removed node's replica is no longer updated, and neither are its users and roles.
       return refused("this node is no member any more; send the request to one that is");
     }
+    return operation instanceof Operation.StaleRead && !status.hasBeenCurrent()
+        ? afterCatchingUp(operation, session, timeout)
+        : forward(operation, session, timeout);
+  }
+
+  /**
+   * Delays a stale read until a linearizable read has succeeded. A restarted replica may have lost
+   * its latest changes, so it could return an older state than it returned before the restart.
+   */
+  private CompletionStage<Outcome> afterCatchingUp(
+      Operation read, Request.Stamp session, Duration timeout) {
+    long start = System.nanoTime();
+    return forward(new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
+        .thenCompose(
+            outcome -> {
+              if (outcome instanceof Outcome.Answered) {
+                long left = timeout.minusNanos(System.nanoTime() - start).toMillis();
+                return forward(read, session, Duration.ofMillis(Math.max(1, left)));
+              }
+              return outcome instanceof Outcome.Refused refusal
+                      && refusal.reason() == Outcome.Reason.UNAVAILABLE
+                  ? refused("this node has not caught up since its start: " + refusal.detail())
+                  : CompletableFuture.completedFuture(outcome);
+            });
+  }
+
+  private CompletionStage<Outcome> forward(
+      Operation operation, Request.Stamp session, Duration timeout) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     gather(new GatewayBridge.Submit(operation, session, timeout.toMillis(), outcome));
     // A repeated command of a client's session may be answered by a replica that is behind.
-    if (status.knowsAccess() || operation instanceof Operation.StaleRead || session != null) {
+    if (status.hasBeenCurrent() || session != null) {
       return outcome;
     }
     return outcome.thenApply(
         done -> {
           if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
-            status.accessIsCurrent(true);
+            status.confirmCurrent(true);
           }
           return done;
         });

@@ -285,7 +285,7 @@ public final class NodeStatus {
   /** Null until the replica has opened its state, and always null on a node without a replica. */
   private volatile AccessControl access;
 
-  private volatile boolean isAccessCurrent;
+  private volatile boolean hasBeenCurrent;
 
   private final NodeLoad load = new NodeLoad();
 
@@ -334,10 +334,7 @@ public final class NodeStatus {
     memberStates = found;
   }
 
-  /**
-   * The nodes, possibly including this node, that exceed their disk quota. Puts are refused while
-   * the set is not empty.
-   */
+  /** The nodes that exceed their disk quota. Puts are refused while there are any. */
   public SortedSet<String> overQuota() {
     return overQuota;
   }
@@ -360,12 +357,17 @@ public final class NodeStatus {
    * lagging, so it is trusted only once it has been up to date since this node started.
    */
   public boolean knowsAccess() {
-    return isAccessCurrent || access().isEnabled();
+    return hasBeenCurrent || access().isEnabled();
   }
 
-  /** Sets whether {@link #access} has been confirmed by a quorum or by an up-to-date node. */
-  public void accessIsCurrent(boolean isCurrent) {
-    isAccessCurrent = isCurrent;
+  /** Whether the replica has caught up with a leader since the node started. Stale reads wait. */
+  public boolean hasBeenCurrent() {
+    return hasBeenCurrent;
+  }
+
+  /** Records a quorum's confirmation or, on a node without a gateway, another node's report. */
+  public void confirmCurrent(boolean isCurrent) {
+    hasBeenCurrent = isCurrent;
   }
 
   public void access(AccessControl present) {

@@ -3,6 +3,7 @@ package synod.node.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,11 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.AccessControl;
 import synod.model.Command;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.node.TestCluster;
 import synod.node.config.FreePorts;
+import synod.node.service.LocalGateway;
 import synod.paxos.Role;
 
-/** When a node knows whether users are enabled. Node n2 is only an acceptor. */
+/** When a node trusts its replica, for users and for stale reads. Node n2 is only an acceptor. */
 @Tag("long")
 class AccessKnowledgeTest {
   @TempDir Path directory;
@@ -36,6 +41,34 @@ class AccessKnowledgeTest {
 
   private static boolean knows(TestCluster cluster, String name) {
     return cluster.node(name).services().status().knowsAccess();
+  }
+
+  private static Outcome readStale(TestCluster cluster, Duration timeout) {
+    try (LocalGateway gateway =
+        new LocalGateway(cluster.node("n1").services(), Runnable::run, Runnable::run)) {
+      Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
+      return gateway.submit(read, null, timeout).toCompletableFuture().join();
+    }
+  }
+
+  @Test
+  void aRestartedNodeServesStaleReadsOnlyOnceItHasCaughtUp() throws Exception {
+    try (TestCluster cluster = cluster()) {
+      cluster.start("n1");
+      cluster.start("n2");
+      TestCluster.await(() -> knows(cluster, "n1") && knows(cluster, "n2"), "both know");
+      assertThat(readStale(cluster, Duration.ofSeconds(20))).isInstanceOf(Outcome.Answered.class);
+      cluster.stop("n2");
+      assertThat(readStale(cluster, Duration.ofSeconds(20))).isInstanceOf(Outcome.Answered.class);
+      cluster.stop("n1");
+
+      cluster.start("n1");
+      TestCluster.await(
+          () -> cluster.status("n1").isUp(Role.LEARNER) && cluster.status("n1").isUp(Role.GATEWAY),
+          "n1 has its replica");
+
+      assertThat(readStale(cluster, Duration.ofMillis(300)).toString()).contains("not caught up");
+    }
   }
 
   @Test

@@ -15,8 +15,10 @@ import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.request.Operation;
 import synod.node.message.LearnerMessage;
 import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
 import synod.paxos.Snapshot;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
@@ -44,11 +46,7 @@ public final class SnapshotHandler {
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
-    // A linearizable read ensures that this replica has applied all acknowledged writes.
-    return shared
-        .gateway()
-        .submit(Principal.NODE, options.read(target, new Query.Revisions()), null, timeout)
-        .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
+    return awaitState(options.read(target, new Query.Revisions()), timeout)
         .thenCompose(upToDate -> takeSnapshot(timeout))
         .thenApply(
             answer -> {
@@ -59,6 +57,23 @@ public final class SnapshotHandler {
               request.checkAccess();
               return response(answer.snapshot());
             });
+  }
+
+  /**
+   * Waits until the replica has what the read must see. Unlike other stale reads, a stale backup
+   * does not wait for a restarted node to catch up, because its quorum may be lost permanently.
+   */
+  private CompletionStage<?> awaitState(Operation read, Duration timeout) {
+    if (read instanceof Operation.StaleRead stale
+        && !services.status().hasBeenCurrent()
+        && services.status().view().membership() != NodeStatus.Membership.REMOVED
+        && services.status().view().revision() >= stale.minRevision()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return shared
+        .gateway()
+        .submit(Principal.NODE, read, null, timeout)
+        .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class));
   }
 
   private CompletionStage<LearnerMessage.SnapshotReply> takeSnapshot(Duration timeout) {
