@@ -27,7 +27,7 @@ import synod.storage.snapshot.IncomingSnapshot;
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its id
  * identity     the node and cluster that the data belongs to ({@link Identity})
- * acceptor/    the acceptor's log and the proposer's round ({@link AcceptorStorage})
+ * acceptor/    the log: votes, chosen values and the proposer's round ({@link AcceptorStorage})
  * state/       the learner's state ({@link StateStorage})
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
@@ -38,7 +38,8 @@ import synod.storage.snapshot.IncomingSnapshot;
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
-  static final String ACCEPTOR = "acceptor";
+  /** The name of the directory that holds the log. */
+  public static final String ACCEPTOR = "acceptor";
 
   /** The standings in which a missing acceptor log does not indicate data loss. */
   private static final Set<Standing> MAY_LACK_LOG =
@@ -213,8 +214,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the state of a stopped node for reading. The directory is locked until the result is
-   * closed.
+   * Opens the state of a stopped node for reading. After a crash it lacks the entries since its
+   * last flush, which are in the log. The directory is locked until the result is closed.
    *
    * @throws StorageRefusedException if the node is running, or there is no readable state
    */

@@ -16,6 +16,7 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorLogWriter;
 import synod.storage.log.AcceptorStorage;
+import synod.storage.log.LearnerLog;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
@@ -39,6 +40,7 @@ public final class DiskStorage implements NodeStorage {
   private StateStorage state;
 
   private final AcceptorLogWriter writer;
+  private final LearnerLog learnerLog;
   private final DiskSpace space;
   private volatile Consumer<Throwable> onFailure = cause -> {};
   private volatile AcceptorLogWriter.Listener onWrite = (writes, records, nanos) -> {};
@@ -74,7 +76,7 @@ public final class DiskStorage implements NodeStorage {
           new AcceptorLogWriter(
               "acceptor-log-" + config.self().name(),
               acceptor,
-              cause -> onFailure.accept(cause),
+              this::writeFailed,
               new AcceptorLogWriter.Listener() {
                 @Override
                 public void written(int writes, int records, long nanos) {
@@ -86,6 +88,7 @@ public final class DiskStorage implements NodeStorage {
                   onWrite.delayed(reason);
                 }
               });
+      learnerLog = new LearnerLog(acceptor.chosen(), acceptor, writer::write);
       space =
           DiskSpace.of(
               config.dataDirectory(),
@@ -101,6 +104,11 @@ public final class DiskStorage implements NodeStorage {
       directory.close();
       throw e;
     }
+  }
+
+  private void writeFailed(Throwable cause) {
+    learnerLog.writesFailed();
+    onFailure.accept(cause);
   }
 
   /**
@@ -141,6 +149,11 @@ public final class DiskStorage implements NodeStorage {
   }
 
   @Override
+  public LearnerLog learnerLog() {
+    return learnerLog;
+  }
+
+  @Override
   public long round() {
     return acceptor.round();
   }
@@ -152,7 +165,7 @@ public final class DiskStorage implements NodeStorage {
 
   @Override
   public void write(List<DurableRecord> records, Runnable onDurable) {
-    writer.write(records, onDurable);
+    learnerLog.write(records, onDurable);
   }
 
   @Override
@@ -226,6 +239,7 @@ public final class DiskStorage implements NodeStorage {
 
   @Override
   public void close() {
+    learnerLog.flush();
     writer.close();
     acceptor.close();
     snapshots.close();

@@ -7,6 +7,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskUse;
+import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.backend.OrderedStore;
 
@@ -26,6 +27,9 @@ public interface NodeStorage {
 
   /** The acceptor's log. Only the acceptor may read it, and only after a {@link #barrier}. */
   AcceptorLog acceptorLog();
+
+  /** The chosen values, which share the acceptor's log. Usable whether or not an acceptor runs. */
+  LearnerLog learnerLog();
 
   /** The highest round that this node's proposer has used. */
   long round();

@@ -147,8 +147,8 @@ public final class MessageCodec {
     kind(
         15,
         Message.ChosenHere.class,
-        (to, m) -> to.varint(m.slot()).raw(m.value()),
-        from -> new Message.ChosenHere(from.varint(), from.rest()));
+        (to, m) -> ballot(to.varint(m.slot()), m.ballot()).raw(m.value()),
+        from -> new Message.ChosenHere(from.varint(), ballot(from), from.rest()));
     kind(
         16,
         Message.FetchChosen.class,

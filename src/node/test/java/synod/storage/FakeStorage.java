@@ -12,6 +12,7 @@ import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.storage.file.DiskUse;
 import synod.storage.file.TransientStorageFailure;
+import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
@@ -22,6 +23,19 @@ import synod.store.backend.OrderedStore;
  */
 public final class FakeStorage implements NodeStorage {
   private final MemoryAcceptorLog log = new MemoryAcceptorLog();
+
+  /** Separate from the acceptor's log, so that tests can hold and count the other roles' writes. */
+  private final MemoryAcceptorLog chosen = new MemoryAcceptorLog();
+
+  private final LearnerLog learnerLog =
+      new LearnerLog(
+          chosen.chosen(),
+          chosen,
+          (records, onDurable) -> {
+            chosen.write(records);
+            onDurable.run();
+          });
+
   private final MemoryStore state = new MemoryStore();
   private final FakeSnapshots snapshots = new FakeSnapshots(state);
   private final Deque<Queued> queue = new ArrayDeque<>();
@@ -57,6 +71,11 @@ public final class FakeStorage implements NodeStorage {
    */
   public void beforeRead(Runnable action) {
     beforeRead = action;
+  }
+
+  @Override
+  public LearnerLog learnerLog() {
+    return learnerLog;
   }
 
   @Override

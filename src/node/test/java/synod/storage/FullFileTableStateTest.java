@@ -94,7 +94,6 @@ class FullFileTableStateTest {
       SnapshotStore snapshots = storage.snapshots();
       switch (random.nextInt(40)) {
         case 0 -> snapshots.take(taken -> {}, reason -> {});
-        case 1 -> machine.trimLog(Math.min(snapshots.oldestSlot(), machine.applied()) + 1);
         case 2 -> snapshots.dropDeleted();
         case 3 -> storage.state().flush();
         case 4, 5, 6 -> requireSound();

@@ -45,7 +45,7 @@ public final class Messages {
         new Message.Chosen(LARGE, Long.MAX_VALUE - 1, Long.MAX_VALUE),
         new Message.FetchAccepted(Long.MAX_VALUE),
         new Message.AcceptedEntries(List.of(noOp, largest)),
-        new Message.ChosenHere(Long.MAX_VALUE, value),
+        new Message.ChosenHere(Long.MAX_VALUE, Ballot.NONE, value),
         new Message.FetchChosen(Long.MAX_VALUE),
         new Message.ChosenValues(Long.MAX_VALUE, new ArrayList<>(Collections.nCopies(3, value))),
         new Message.ChosenValues(1, List.of()),

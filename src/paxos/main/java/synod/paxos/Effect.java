@@ -33,11 +33,22 @@ public sealed interface Effect {
   }
 
   /**
-   * Apply chosen values to the state machine.
+   * Record values as chosen in the log, and apply them to the state machine. Applying need not wait
+   * for the log, because a chosen value can be learned again.
    *
-   * @param firstSlot the slot of the first value; the remaining values follow without a gap
+   * @param entries the values of consecutive slots; at least one. Every entry that is accepted at
+   *     an entry's ballot or a higher one has the same value. The ballot is {@link Ballot#NONE} if
+   *     no such ballot is known.
    */
-  record Apply(long firstSlot, List<byte[]> values) implements Effect {}
+  record Apply(List<Entry> entries) implements Effect {
+    public long firstSlot() {
+      return entries.get(0).slot();
+    }
+
+    public List<byte[]> values() {
+      return entries.stream().map(Entry::value).toList();
+    }
+  }
 
   /**
    * Append bytes to the stored part of the snapshot being fetched, then call {@link

@@ -111,8 +111,8 @@ public sealed interface Message {
     }
   }
 
-  /** From a proposer to the local learner: this value is chosen. */
-  record ChosenHere(long slot, byte[] value) implements Message {}
+  /** From a proposer to the local learner: this value is chosen at this ballot. */
+  record ChosenHere(long slot, Ballot ballot, byte[] value) implements Message {}
 
   /** Asks a peer's learner for the chosen values at or after a slot. */
   record FetchChosen(long from) implements Message {}

@@ -5,16 +5,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import synod.cli.local.LocalNode;
 import synod.model.Query;
+import synod.paxos.learner.ChosenLog;
 import synod.storage.DataDirectory;
 import synod.storage.file.DurableFiles;
+import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
 
@@ -33,29 +33,35 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   private static final int SLOTS_WHILE_STOPPING = 10;
 
   /**
-   * Audits the disks of a cluster that was idle and then stopped. Entries that a node missed during
-   * shutdown are applied to its state in a temporary copy, so that all nodes are compared at the
-   * same slot. Blocks until every state has been read in full.
+   * Audits the disks of a cluster that was idle and then stopped. Each node's log is replayed into
+   * a temporary copy of its state. Entries that a node missed during shutdown are applied too, so
+   * that all nodes are compared at the same slot. Blocks until every state has been read in full.
    */
   public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged) {
     List<StateStorage> states = new ArrayList<>();
+    List<AcceptorStorage> logs = new ArrayList<>();
     Path copies = temporaryDirectory();
     try {
       List<KvStateMachine> machines = new ArrayList<>();
       for (LocalNode node : nodes) {
-        StateStorage state = openCopy(node.dataDirectory(), copies.resolve(node.name()));
+        Path copy = copy(node.dataDirectory(), copies.resolve(node.name()));
+        StateStorage state = StateStorage.openBriefly(copy.resolve(StateStorage.DIRECTORY));
         states.add(state);
-        machines.add(new KvStateMachine(state));
+        AcceptorStorage log = AcceptorStorage.open(copy.resolve(DataDirectory.ACCEPTOR));
+        logs.add(log);
+        KvStateMachine machine = new KvStateMachine(state);
+        log.replay(machine.applied(), machine::apply);
+        machines.add(machine);
       }
-      KvStateMachine last =
-          Collections.max(machines, Comparator.comparingLong(KvStateMachine::applied));
+      long last = machines.stream().mapToLong(KvStateMachine::applied).max().orElseThrow();
       List<DiskAudit> audits = new ArrayList<>();
       for (int i = 0; i < nodes.size(); i++) {
-        audits.add(of(nodes.get(i).name(), machines.get(i), last, acknowledged));
+        audits.add(of(nodes.get(i).name(), machines.get(i), last, logs, acknowledged));
       }
       return audits;
     } finally {
       states.forEach(StateStorage::close);
+      logs.forEach(AcceptorStorage::close);
       delete(copies);
     }
   }
@@ -76,26 +82,33 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
     }
   }
 
-  private static StateStorage openCopy(Path data, Path copy) {
+  /** Copies a stopped node's state and log, and returns the directory of the copies. */
+  private static Path copy(Path data, Path copy) {
     // Opening the original fails if its node is running, and keeps the node from starting.
     StateStorage original = DataDirectory.openStateReadOnly(data);
-    try (original;
-        Stream<Path> files = Files.list(data.resolve(StateStorage.DIRECTORY))) {
-      Files.createDirectory(copy);
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(file.getFileName()));
+    try (original) {
+      for (String name : List.of(StateStorage.DIRECTORY, DataDirectory.ACCEPTOR)) {
+        Path target = Files.createDirectories(copy.resolve(name));
+        try (Stream<Path> files = Files.list(data.resolve(name))) {
+          for (Path file : files.toList()) {
+            Files.copy(file, target.resolve(file.getFileName()));
+          }
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return StateStorage.openBriefly(copy);
+    return copy;
   }
 
   static DiskAudit of(
-      String node, KvStateMachine machine, KvStateMachine last, Acknowledged acknowledged) {
-    long next = machine.applied() + 1;
-    if (last.applied() - machine.applied() <= SLOTS_WHILE_STOPPING) {
-      machine.apply(next, last.log(next, Integer.MAX_VALUE));
+      String node,
+      KvStateMachine machine,
+      long lastSlot,
+      List<? extends ChosenLog> logs,
+      Acknowledged acknowledged) {
+    if (lastSlot - machine.applied() <= SLOTS_WHILE_STOPPING) {
+      logs.forEach(log -> log.replay(machine.applied(), machine::apply));
     }
     return new DiskAudit(
         node,

@@ -10,6 +10,7 @@ import synod.lab.history.Invocation;
 import synod.model.Command;
 import synod.model.SessionId;
 import synod.model.Transaction;
+import synod.paxos.learner.ChosenLog;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.log.CommandCodec;
@@ -67,7 +68,7 @@ class DiskAuditTest {
           new Invocation.Put(Bytes.utf8(key), Bytes.utf8("x"), Invocation.Condition.NONE));
     }
 
-    assertThat(DiskAudit.of("n1", machine, machine, acknowledged).missing()).isEqualTo(1);
+    assertThat(DiskAudit.of("n1", machine, 2, List.of(), acknowledged).missing()).isEqualTo(1);
   }
 
   private static byte[] bytes(String text) {
@@ -89,7 +90,10 @@ class DiskAuditTest {
   }
 
   private static DiskAudit audit(KvStateMachine machine, KvStateMachine last) {
-    return DiskAudit.of("n1", machine, last, new Acknowledged());
+    ChosenLog log =
+        (from, maxBytes) ->
+            from > last.applied() ? List.of() : List.of(EntryCodec.encode(from, List.of()));
+    return DiskAudit.of("n1", machine, last.applied(), List.of(log), new Acknowledged());
   }
 
   private static DiskAudit audit(String node, long slot, String digest, int missing) {

@@ -87,7 +87,17 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               56,
               "a new value in front of an earlier leader's",
               300,
-              ElectionMutants.IgnoresPrimaryOrder::new));
+              ElectionMutants.IgnoresPrimaryOrder::new),
+          new Mistake(
+              57,
+              "what was only accepted replayed",
+              300,
+              LogMutants.ReplaysWhatWasOnlyAccepted::new),
+          new Mistake(
+              58,
+              "a log trimmed beyond the state's flush",
+              50,
+              LogMutants.TrimsBeyondTheFlush::new));
 
   /** The number of schedules until a bug was detected, and the rule that it broke. */
   public record Caught(int schedules, String rule) {}

@@ -10,6 +10,7 @@ import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.paxos.learner.ChosenLog;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;
@@ -106,6 +107,11 @@ public interface Mutant {
   /** Transforms the value of a slot before a node's state machine applies it. */
   default byte[] toApply(SimNode node, long slot, byte[] value) {
     return value;
+  }
+
+  /** The log that a learner replays when it starts. */
+  default ChosenLog replayed(SimNode node, ChosenLog log) {
+    return log;
   }
 
   /** Called when a node's process starts. */

@@ -13,6 +13,7 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.paxos.learner.Learner;
 import synod.sim.mutant.Mutant;
+import synod.storage.log.LearnerLog;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
@@ -25,6 +26,7 @@ public final class LearnerLife extends RoleLife {
   private static final int SLOTS_PER_DIGEST = 50;
 
   private final KvStateMachine machine;
+  private final LearnerLog log;
   private final Learner learner;
 
   /** Reads that wait for the replica to apply more entries, by the gateway's read id. */
@@ -36,6 +38,8 @@ public final class LearnerLife extends RoleLife {
   LearnerLife(SimNode node, int number) {
     super(node, Role.LEARNER, number);
     machine = new KvStateMachine(node.disk().state());
+    log = node.disk().learnerLog();
+    sim.mutant().replayed(node, log).replay(machine.applied(), this::applyInGroups);
     node.logTime(machine.logTime());
     node.enter(machine.epoch());
     learner =
@@ -47,11 +51,11 @@ public final class LearnerLife extends RoleLife {
             EntryCodec::endsEpoch,
             sim.swarm().settings(),
             machine.applied(),
-            machine::log,
+            log,
             node.disk().snapshots(),
             node.now());
     lastTaken = node.disk().snapshots().newest().map(Snapshot::slot).orElse(0L);
-    if (machine.applied() > lastTaken && machine.log(lastTaken + 1, 1).isEmpty()) {
+    if (machine.applied() > lastTaken && !log.range().covers(lastTaken + 1, machine.applied())) {
       // Other nodes may need state that only this node holds, and no further entry may arrive.
       takeSnapshot();
     }
@@ -67,10 +71,7 @@ public final class LearnerLife extends RoleLife {
     return learner.receive(from, message, now);
   }
 
-  @Override
-  void apply(Effect.Apply run) {
-    List<byte[]> values = run.values();
-    long slot = run.firstSlot();
+  private void applyInGroups(long slot, List<byte[]> values) {
     int from = 0;
     while (from < values.size()) {
       // The state must not depend on how slots are grouped, so group them randomly. Groups end
@@ -86,6 +87,12 @@ public final class LearnerLife extends RoleLife {
       }
       from += count;
     }
+  }
+
+  @Override
+  void apply(Effect.Apply run) {
+    log.append(run.entries());
+    applyInGroups(run.firstSlot(), run.values());
     if (machine.epoch().number() > node.epoch()) {
       node.enter(machine.epoch());
       execute(learner.enter(node.configuration(), node.now()));
@@ -108,7 +115,8 @@ public final class LearnerLife extends RoleLife {
   }
 
   private void taken(Snapshot snapshot) {
-    machine.trimLog(node.disk().snapshots().oldestSlot() + 1);
+    boolean isVoter = sim.mutant().admits(node.configuration(), node);
+    log.release(node.disk().snapshots().oldestSlot() + 1, !isVoter);
     execute(learner.checkpointed(snapshot));
     settle();
   }
@@ -217,6 +225,7 @@ public final class LearnerLife extends RoleLife {
 
   @Override
   List<Effect> tick(long now) {
+    log.tick();
     return learner.tick(now);
   }
 

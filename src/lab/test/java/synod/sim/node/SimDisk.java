@@ -12,17 +12,20 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.sim.Schedule;
+import synod.sim.SimulationFailure;
 import synod.storage.NodeStorage;
 import synod.storage.file.DiskUse;
+import synod.storage.log.LearnerLog;
+import synod.store.StoredPosition;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A node's disk, in memory. Writes to the acceptor's log that queue up during a write form the next
- * batch, which becomes durable when it completes after a delay. A crash loses all queued writes,
- * keeps a random prefix of the batch in flight (each write is atomic), and may lose any unflushed
- * suffix of the state's writes. After a failed write, nothing completes until the next process
- * starts.
+ * A node's disk, in memory. Writes to the log that queue up during a write form the next batch,
+ * which becomes durable when it completes after a delay. A crash loses all queued writes and the
+ * chosen records that wait for one, keeps a random prefix of the batch in flight (each write is
+ * atomic), and may lose any unflushed suffix of the state's writes. After a failed write, nothing
+ * completes until the next process starts.
  */
 public final class SimDisk implements NodeStorage {
 
@@ -31,6 +34,7 @@ public final class SimDisk implements NodeStorage {
   private final MemoryStore state = new MemoryStore();
   private final SimSnapshots snapshots;
   private MemoryAcceptorLog log = new MemoryAcceptorLog();
+  private LearnerLog learnerLog = openLearnerLog();
   private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
 
   /** The current process's view of the state; null until it is first requested. */
@@ -77,6 +81,15 @@ public final class SimDisk implements NodeStorage {
   }
 
   @Override
+  public LearnerLog learnerLog() {
+    return learnerLog;
+  }
+
+  private LearnerLog openLearnerLog() {
+    return new LearnerLog(log.chosen(), log, this::enqueue);
+  }
+
+  @Override
   public long round() {
     return log.round();
   }
@@ -88,6 +101,10 @@ public final class SimDisk implements NodeStorage {
 
   @Override
   public void write(List<DurableRecord> records, Runnable onDurable) {
+    learnerLog.write(records, onDurable);
+  }
+
+  private void enqueue(List<DurableRecord> records, Runnable onDurable) {
     if (!failed) {
       queue.add(new Write(records, onDurable));
       begin();
@@ -96,7 +113,7 @@ public final class SimDisk implements NodeStorage {
 
   @Override
   public void barrier(Runnable onEnd) {
-    write(List.of(), onEnd);
+    enqueue(List.of(), onEnd);
   }
 
   private void begin() {
@@ -148,6 +165,7 @@ public final class SimDisk implements NodeStorage {
       return;
     }
     failed = true;
+    learnerLog.writesFailed();
     queue.clear();
     computer.here(computer::storageLost);
   }
@@ -168,6 +186,7 @@ public final class SimDisk implements NodeStorage {
   /** Erases the acceptor's log. */
   public void wipe() {
     log = new MemoryAcceptorLog();
+    learnerLog = openLearnerLog();
   }
 
   @Override
@@ -209,6 +228,7 @@ public final class SimDisk implements NodeStorage {
   /** Replaces the acceptor's log with an earlier copy. No process may be running. */
   public void setBack(MemoryAcceptorLog copy) {
     log = copy;
+    learnerLog = openLearnerLog();
     setBack = true;
   }
 
@@ -270,7 +290,24 @@ public final class SimDisk implements NodeStorage {
     failNext = false;
     state.crash(sim.random());
     snapshots.crash();
+    learnerLog = openLearnerLog();
+    requireReplayable();
     opened = null;
+  }
+
+  /** The log that a crash leaves must continue the state that it leaves. */
+  private void requireReplayable() {
+    long applied = StoredPosition.read(state).applied();
+    if (log.chosen().from() > applied + 1) {
+      sim.watch()
+          .broken(
+              new SimulationFailure(
+                  "the log continues the state",
+                  "%s is left with the state of slot %d and a log from slot %d",
+                  computer,
+                  applied,
+                  log.chosen().from()));
+    }
   }
 
   /** Runs an action halfway through the next write. */

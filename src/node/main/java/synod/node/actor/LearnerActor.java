@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.paxos.learner.Learner;
 import synod.storage.file.StorageFailure;
+import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
@@ -52,9 +54,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    */
   private static final long RESULT_BYTES = Runtime.getRuntime().maxMemory() / 20;
 
-  /** Approximate disk overhead of an entry. */
-  private static final int ENTRY_OVERHEAD = 64;
-
   /**
    * Bytes read per scrub step, during which the learner neither applies entries nor answers reads.
    * This takes about a millisecond if the records are small.
@@ -66,6 +65,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private final Participation participation;
   private final Consumer<LogTime> logTime;
   private final SnapshotStore snapshots;
+  private final LearnerLog log;
 
   // Replaced when a snapshot is installed.
   private KvStateMachine machine;
@@ -103,6 +103,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     this.participation = participation;
     this.logTime = logTime;
     this.snapshots = node.storage().snapshots();
+    this.log = node.storage().learnerLog();
     this.reads = new LocalReads(node, roles.gateway());
     this.snapshotting = new LearnerSnapshots(node, roles.learner());
     this.status = new LearnerStatus(node);
@@ -125,9 +126,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.makeStateAvailable(machine));
   }
 
-  /** Opens the state machine and creates a core that continues after its last slot. */
+  /** Opens the state machine, replays the log into it, and creates a core that continues there. */
   private void begin() {
     machine = open();
+    log.replay(machine.applied(), (slot, values) -> applyToMachine(slot, values, origin -> false));
     logTime.accept(LogTime.of(machine, node.now()));
     node.status().access(machine.access());
     if (hasNewEpoch()) {
@@ -143,7 +145,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
             EntryCodec::endsEpoch,
             node.paxos(),
             machine.applied(),
-            machine::log,
+            log,
             snapshots,
             node.now());
   }
@@ -249,7 +251,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   /** Applies chosen values, then passes the results and any answerable reads to the gateway. */
   private List<Effect> apply(Effect.Apply values) {
     int version = machine.version();
-    List<AppliedCommand> ours = applyToMachine(values);
+    log.append(values.entries());
+    List<AppliedCommand> ours =
+        applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
     if (machine.version() > version) {
       // The version that this node reports must not go back after a crash.
       work.runOrDefer(BlockingWork.ALWAYS, () -> node.storage().state().flush());
@@ -272,8 +276,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
     work.runOrDefer(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
-    long bytes = values.values().stream().mapToLong(value -> value.length + ENTRY_OVERHEAD).sum();
-    if (snapshotting.isDue(bytes)) {
+    if (snapshotting.isDue(values.entries())) {
       work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take());
     } else if (machine.wantsWrite()) {
       work.runOrDefer(BlockingWork.ALWAYS, machine::write);
@@ -302,14 +305,15 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     List<String> before = participation.members().nodesWith(Role.LEARNER);
     enterEpoch();
     if (!before.containsAll(participation.members().nodesWith(Role.LEARNER))) {
-      snapshotting.prepareForNewNode(machine);
+      snapshotting.prepareForNewNode();
     }
     return execute(learner.enter(participation.members().configuration(), node.now()));
   }
 
-  private List<AppliedCommand> applyToMachine(Effect.Apply values) {
+  private List<AppliedCommand> applyToMachine(
+      long slot, List<byte[]> values, Predicate<String> isWanted) {
     try {
-      return machine.apply(values.firstSlot(), values.values(), node.name()::equals, RESULT_BYTES);
+      return machine.apply(slot, values, isWanted, RESULT_BYTES);
     } catch (CodecException e) {
       // If this replica skipped the entry, it would diverge from the replicas that can read it.
       throw new InvariantViolation(
@@ -330,10 +334,11 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   /**
    * Trims the log up to the oldest snapshot: a node that fetches that snapshot needs the entries
-   * after it.
+   * after it. The state was flushed before that snapshot was taken, so replay needs no earlier
+   * ones.
    */
   private List<Effect> taken(Snapshot snapshot) {
-    machine.trimLog(Math.min(snapshots.oldestSlot(), machine.applied()) + 1);
+    log.release(Math.min(snapshots.oldestSlot(), machine.applied()) + 1, !participation.isVoter());
     return learner.checkpointed(snapshot);
   }
 
@@ -370,6 +375,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   @Override
   public List<Effect> tick(long now) {
+    log.tick();
     return execute(learner.tick(now));
   }
 
@@ -386,6 +392,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   @Override
   public void close() {
     digests.interrupt();
+    log.flush();
     status.ended();
   }
 }

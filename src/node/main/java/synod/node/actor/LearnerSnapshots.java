@@ -1,12 +1,15 @@
 package synod.node.actor;
 
+import java.util.List;
 import java.util.function.Consumer;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.paxos.Effect;
+import synod.paxos.Entry;
 import synod.paxos.Snapshot;
+import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.KvStateMachine;
 
@@ -15,23 +18,29 @@ import synod.store.KvStateMachine;
  * runs on another thread, which notifies the learner's actor when it is done.
  */
 final class LearnerSnapshots {
+  /** Approximate disk overhead of an entry. */
+  private static final int ENTRY_OVERHEAD = 64;
+
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
   private final SnapshotStore store;
+  private final LearnerLog log;
 
   LearnerSnapshots(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
     this.learner = learner;
     this.store = node.storage().snapshots();
+    this.log = node.storage().learnerLog();
   }
 
   /**
    * Whether a snapshot is due.
    *
-   * @param bytes the number of log bytes applied since the last call
+   * @param entries the entries applied since the last call
    */
-  boolean isDue(long bytes) {
-    return store.isDue(bytes);
+  boolean isDue(List<Entry> entries) {
+    return store.isDue(
+        entries.stream().mapToLong(entry -> entry.value().length + ENTRY_OVERHEAD).sum());
   }
 
   /** Takes a snapshot. Blocks until the state is durable. */
@@ -67,13 +76,13 @@ final class LearnerSnapshots {
   }
 
   /**
-   * Takes a snapshot if the log since the last one is trimmed. Other nodes may need state that only
+   * Takes a snapshot if the log since the last one has a gap. Other nodes may need state that only
    * this node holds, in the worst case to reach its epoch, and no further entry may arrive to
    * trigger a snapshot.
    */
   void makeStateAvailable(KvStateMachine machine) {
     long newest = store.newest().map(Snapshot::slot).orElse(0L);
-    if (machine.applied() > newest && machine.log(newest + 1, 1).isEmpty()) {
+    if (machine.applied() > newest && !log.range().covers(newest + 1, machine.applied())) {
       take();
     }
   }
@@ -82,8 +91,8 @@ final class LearnerSnapshots {
    * If the log is trimmed, a new node starts from a snapshot. A fresh snapshot spares it the
    * entries since the previous one, which take longer to apply than a snapshot takes to copy.
    */
-  void prepareForNewNode(KvStateMachine machine) {
-    if (machine.log(1, 1).isEmpty() && !store.isTaking()) {
+  void prepareForNewNode() {
+    if (log.range().from() > 1 && !store.isTaking()) {
       take();
     }
   }

@@ -21,8 +21,8 @@ import synod.storage.file.TransientStorageFailure;
  * until it is durable, which callers see as a stalled disk.
  *
  * <p>Thread-safe. The queue is unbounded, because roles cannot block. While the disk is stalled,
- * the {@link synod.paxos.acceptor.Acceptor} limits the bytes that it queues, and the proposer
- * queues one round at a time.
+ * the {@link synod.paxos.acceptor.Acceptor} limits the bytes that it queues, so does the {@link
+ * LearnerLog}, and the proposer queues one round at a time.
  */
 public final class AcceptorLogWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
@@ -56,6 +56,8 @@ public final class AcceptorLogWriter implements AutoCloseable {
       for (DurableRecord record : records) {
         if (record instanceof DurableRecord.Accepted accepted) {
           bytes += accepted.entry().value().length;
+        } else if (record instanceof DurableRecord.Learned learned) {
+          bytes += learned.value().length;
         }
       }
       return bytes;

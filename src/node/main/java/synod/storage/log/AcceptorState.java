@@ -9,22 +9,26 @@ import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Invariant;
+import synod.paxos.learner.ChosenRange;
 
 /**
- * An acceptor's durable state without its entries: the result of its records.
+ * The state of a log without its values: the result of its records.
  *
  * @param lastSlot the highest slot ever accepted, 0 if there is none
  * @param histories the latest {@link DurableRecord.Marked} by acceptor
+ * @param chosen the slots that the learner can read
  */
 record AcceptorState(
     Ballot promised,
     long round,
     long lastSlot,
     long trimmedBelow,
-    Map<String, DiskHistory> histories) {
+    Map<String, DiskHistory> histories,
+    ChosenRange chosen) {
 
   /** Before the first record. */
-  static final AcceptorState NONE = new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of());
+  static final AcceptorState NONE =
+      new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of(), ChosenRange.NONE);
 
   /**
    * Returns the state after these records, which are written atomically.
@@ -39,7 +43,9 @@ record AcceptorState(
     long nextTrimmed = trimmedBelow;
     Map<String, DiskHistory> nextHistories = histories;
     Ballot highestAccepted = Ballot.NONE;
+    ChosenRange nextChosen = chosen;
     for (DurableRecord record : records) {
+      nextChosen = nextChosen.after(record);
       if (record instanceof DurableRecord.Promised promise) {
         requireNotBelow(promise.ballot(), nextPromised, "promised");
         nextPromised = promise.ballot();
@@ -72,7 +78,8 @@ record AcceptorState(
         "accepted at %s, above the promise of %s",
         highestAccepted,
         nextPromised);
-    return new AcceptorState(nextPromised, nextRound, nextLast, nextTrimmed, nextHistories);
+    return new AcceptorState(
+        nextPromised, nextRound, nextLast, nextTrimmed, nextHistories, nextChosen);
   }
 
   private static void requireNotBelow(Ballot ballot, Ballot promised, String what) {
@@ -87,6 +94,10 @@ record AcceptorState(
     records.add(new DurableRecord.Round(round));
     records.add(new DurableRecord.Trimmed(trimmedBelow));
     histories.forEach((name, history) -> records.add(new DurableRecord.Marked(name, history)));
+    if (!chosen.equals(ChosenRange.NONE)) {
+      records.add(new DurableRecord.Released(chosen.from(), false));
+      records.add(new DurableRecord.Chosen(chosen.from(), chosen.upTo()));
+    }
     return records;
   }
 }

@@ -17,25 +17,28 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.InvariantViolation;
 import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.learner.ChosenLog;
+import synod.paxos.learner.ChosenRange;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * A write-ahead log that stores an acceptor's promise and accepted entries, the local proposer's
- * round, and the known marks of all acceptors' disks. Every write checks these invariants: the
- * promise, round and trim point never decrease, nothing is accepted below the promise, and no
- * accepted entry is above it.
+ * A node's only log. It stores the acceptor's promise and accepted entries, which slots the learner
+ * knows to be chosen, the proposer's round, and the known marks of all acceptors' disks. Every
+ * write checks these invariants: the promise, round and trim point never decrease, nothing is
+ * accepted below the promise, and no accepted entry is above it.
  *
  * <p>The log is a sequence of {@link LogSegment files}. Each starts with the {@link AcceptorState},
- * so trimming can delete earlier files. An {@link AcknowledgedMark} records the last acknowledged
- * write and the first file that is needed.
+ * so earlier files can be deleted once both the acceptor and the learner have given up their
+ * values. An {@link AcknowledgedMark} records the last acknowledged write and the first file that
+ * is needed.
  *
  * <p>{@link #write} and {@link #close} must be called by one thread at a time. Any thread may read,
  * and reads reflect every write that has returned.
  */
-public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoCloseable {
+public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptorStorage.class);
 
   /**
@@ -186,10 +189,12 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
       if (!writer.append(records)) {
         begin(writer.segment().number() + 1, writer.nextFrame(), records);
       }
-      boolean hasTrimmed = next.trimmedBelow() > state.trimmedBelow();
+      boolean hasTrimmed =
+          next.trimmedBelow() > state.trimmedBelow()
+              || next.chosen().from() > state.chosen().from();
       state = next;
       if (hasTrimmed) {
-        deleteTrimmed();
+        deleteTrimmed(votesFrom(records));
       } else {
         acknowledge();
       }
@@ -226,11 +231,22 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
     mark.raise(writer.nextFrame() - 1, segments.get(0).number(), 0);
   }
 
-  /** Deletes the files whose entries have all been trimmed, except the last file. */
-  private void deleteTrimmed() {
+  /** The first slot whose entry the acceptor needs after these records. */
+  private long votesFrom(List<DurableRecord> written) {
+    long from = state.trimmedBelow();
+    for (DurableRecord record : written) {
+      if (record instanceof DurableRecord.Released released && released.votesToo()) {
+        from = Math.max(from, released.below());
+      }
+    }
+    return from;
+  }
+
+  /** Deletes the leading files that are no longer needed, except the last file. */
+  private void deleteTrimmed(long votesFrom) {
     List<LogSegment> held = segments;
     int needed = 0;
-    while (needed < held.size() - 1 && held.get(needed).highestSlot() < state.trimmedBelow()) {
+    while (needed < held.size() - 1 && !held.get(needed).isNeeded(votesFrom, state.chosen())) {
       needed++;
     }
     segments = List.copyOf(held.subList(needed, held.size()));
@@ -299,6 +315,33 @@ public final class AcceptorStorage implements AcceptorLog, DurableLog, AutoClose
             slot = reader.next(slot + 1);
           }
           return entries;
+        });
+  }
+
+  /** The slots that are durably recorded as chosen. */
+  public ChosenRange chosen() {
+    return state.chosen();
+  }
+
+  @Override
+  public List<byte[]> values(long from, int maxBytes) {
+    // Taken before the list of files, which therefore includes every file with one of these slots.
+    ChosenRange range = state.chosen();
+    return read(
+        reader -> {
+          List<byte[]> values = new ArrayList<>();
+          long bytes = 0;
+          for (long slot = from;
+              range.covers(slot, slot) && bytes < Math.max(1, maxBytes);
+              slot++) {
+            byte[] value = reader.chosen(slot);
+            if (value == null) {
+              break;
+            }
+            values.add(value);
+            bytes += value.length + VALUE_OVERHEAD;
+          }
+          return values;
         });
   }
 

@@ -47,6 +47,23 @@ final class EntryReader implements Closeable {
     return null;
   }
 
+  /** The value of a slot that the log records as chosen; null if its file has been deleted. */
+  byte[] chosen(long slot) throws IOException {
+    for (LogSegment each : segments) {
+      int found = each.placeOfLearned(slot);
+      if (found >= 0) {
+        read(each, found);
+        for (DurableRecord record : frame) {
+          if (record instanceof DurableRecord.Learned learned && learned.slot() == slot) {
+            return learned.value();
+          }
+        }
+      }
+    }
+    Entry accepted = entry(slot);
+    return accepted == null ? null : accepted.value();
+  }
+
   private void read(LogSegment from, int at) throws IOException {
     if (from != segment) {
       close();

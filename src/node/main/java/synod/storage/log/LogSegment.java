@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import synod.paxos.DurableRecord;
+import synod.paxos.learner.ChosenRange;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
@@ -51,6 +52,11 @@ final class LogSegment {
   private volatile long lowestSlot = Long.MAX_VALUE;
 
   private volatile long highestSlot;
+
+  // The lowest and highest slots that have a learned value in this file.
+  private volatile long lowestLearned = Long.MAX_VALUE;
+
+  private volatile long highestLearned;
 
   /** Rebuilt from the file if the garbage collector has cleared it. */
   private volatile SoftReference<SlotIndex> index = new SoftReference<>(null);
@@ -127,9 +133,14 @@ final class LogSegment {
     return firstFrame;
   }
 
-  /** 0 if the file has no entry. */
-  long highestSlot() {
-    return highestSlot;
+  /**
+   * Whether the acceptor or the learner may still read a value from this file.
+   *
+   * @param votesFrom the first slot whose entry the acceptor needs
+   */
+  boolean isNeeded(long votesFrom, ChosenRange chosen) {
+    return highestSlot >= votesFrom
+        || (!chosen.isEmpty() && Math.max(highestSlot, highestLearned) >= chosen.from());
   }
 
   /** The index of a file that has no frame yet. It is kept for as long as the caller holds it. */
@@ -147,6 +158,10 @@ final class LogSegment {
         to.put(slot, place);
         lowestSlot = Math.min(lowestSlot, slot);
         highestSlot = Math.max(highestSlot, slot);
+      } else if (record instanceof DurableRecord.Learned learned) {
+        to.learned().put(learned.slot(), place);
+        lowestLearned = Math.min(lowestLearned, learned.slot());
+        highestLearned = Math.max(highestLearned, learned.slot());
       }
     }
   }
@@ -159,6 +174,11 @@ final class LogSegment {
   /** The offset of the frame with a slot's latest entry in this file; -1 if there is none. */
   int place(long slot) throws IOException {
     return slot < lowestSlot || slot > highestSlot ? -1 : index().place(slot);
+  }
+
+  /** The offset of the frame with a slot's learned value in this file; -1 if there is none. */
+  int placeOfLearned(long slot) throws IOException {
+    return slot < lowestLearned || slot > highestLearned ? -1 : index().learned().place(slot);
   }
 
   /**

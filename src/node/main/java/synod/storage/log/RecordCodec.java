@@ -21,6 +21,9 @@ final class RecordCodec {
   private static final int TRIMMED = 3;
   private static final int ROUND = 4;
   private static final int MARKED = 5;
+  private static final int CHOSEN = 6;
+  private static final int LEARNED = 7;
+  private static final int RELEASED = 8;
 
   private RecordCodec() {}
 
@@ -39,6 +42,15 @@ final class RecordCodec {
         pieces.add(to.varint(entry.value().length).toBytes());
         pieces.add(entry.value());
         continue;
+      } else if (record instanceof DurableRecord.Learned learned) {
+        pieces.add(
+            to.oneByte(LEARNED).varint(learned.slot()).varint(learned.value().length).toBytes());
+        pieces.add(learned.value());
+        continue;
+      } else if (record instanceof DurableRecord.Chosen chosen) {
+        to.oneByte(CHOSEN).varint(chosen.from()).varint(chosen.upTo());
+      } else if (record instanceof DurableRecord.Released released) {
+        to.oneByte(RELEASED).varint(released.below()).oneByte(released.votesToo() ? 1 : 0);
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
         to.oneByte(TRIMMED).varint(trimmed.below());
       } else if (record instanceof DurableRecord.Round round) {
@@ -87,6 +99,9 @@ final class RecordCodec {
       case PROMISED -> new DurableRecord.Promised(ballot(from));
       case ACCEPTED ->
           new DurableRecord.Accepted(new Entry(from.varint(), ballot(from), from.bytes()));
+      case CHOSEN -> new DurableRecord.Chosen(from.varint(), from.varint());
+      case LEARNED -> new DurableRecord.Learned(from.varint(), from.bytes());
+      case RELEASED -> new DurableRecord.Released(from.varint(), from.oneByte() != 0);
       case TRIMMED -> new DurableRecord.Trimmed(from.varint());
       case ROUND -> new DurableRecord.Round(from.varint());
       case MARKED ->

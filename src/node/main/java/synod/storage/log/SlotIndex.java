@@ -10,6 +10,15 @@ final class SlotIndex {
   private long[] slots = new long[64];
   private int[] places = new int[64];
   private int size;
+  private SlotIndex learned;
+
+  /** The index of the same file's learned values, which are not the acceptor's entries. */
+  synchronized SlotIndex learned() {
+    if (learned == null) {
+      learned = new SlotIndex();
+    }
+    return learned;
+  }
 
   /** Replaces the slot's earlier place. */
   synchronized void put(long slot, int place) {

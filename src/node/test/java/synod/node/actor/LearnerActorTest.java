@@ -15,6 +15,7 @@ import synod.model.Query;
 import synod.model.SessionId;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
+import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.log.CommandCodec;
@@ -38,7 +39,7 @@ class LearnerActorTest {
         new LearnerMessage.ReadHere(
             new Gateway.LocalRead(7, 1, slot, 0, Long.MAX_VALUE, List.of(new Query.Get(KEY)))));
 
-    learner.tell(paxos(new Message.ChosenHere(slot, entryThatPuts(KEY, VALUE))));
+    learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entryThatPuts(KEY, VALUE))));
 
     GatewayMessage.ReadAnswers read = next(gateway, GatewayMessage.ReadAnswers.class);
     assertThat(read.appliedSlot()).isEqualTo(slot);

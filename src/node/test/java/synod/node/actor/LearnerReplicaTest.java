@@ -20,6 +20,7 @@ import synod.node.message.LearnerMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
+import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -46,7 +47,7 @@ class LearnerReplicaTest {
     FakeStorage storage = new FakeStorage();
     LearnerActor learner = learner(storage);
 
-    learner.receive("n1", new Message.ChosenHere(1, raiseTo(NEXT_VERSION)), NOW);
+    learner.receive("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
     MemoryStore disk = (MemoryStore) storage.state();
     disk.crash(disk.unflushedCommits());
@@ -61,7 +62,7 @@ class LearnerReplicaTest {
     LearnerActor learner = learner(node, new LocalRoles(node));
     Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
 
-    learner.receive("n1", new Message.ChosenHere(1, firstEntry(List.of(put))), NOW);
+    learner.receive("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
 
     assertThat(node.status().view().revision()).isEqualTo(2);

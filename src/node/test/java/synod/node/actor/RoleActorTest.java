@@ -695,7 +695,7 @@ public class RoleActorTest {
   }
 
   private void learn(ActorRef<LearnerMessage> real, long slot) {
-    real.tell(new RoleMessage.FromHere(new Message.ChosenHere(slot, Entry.NO_OP)));
+    real.tell(new RoleMessage.FromHere(new Message.ChosenHere(slot, Ballot.NONE, Entry.NO_OP)));
     real.tell(new RoleMessage.FromHere(new Message.Chosen(LOW, 1, slot)));
   }
 

@@ -30,6 +30,9 @@ public final class Learner {
   /** The maximum number of values in one {@link Effect.Apply}. */
   static final int MAX_RUN = 256;
 
+  /** How long the learner waits before it checks again whether the log is still backlogged. */
+  private static final long BACKLOG_PAUSE_NANOS = 2_000_000;
+
   private final String node;
   private final boolean hasProposer;
   private final PaxosSettings settings;
@@ -63,6 +66,11 @@ public final class Learner {
    */
   private long reportedUpTo;
 
+  /**
+   * When to try applying again after the log was backlogged; {@link Long#MAX_VALUE} if it wasn't.
+   */
+  private long resumeAt = Long.MAX_VALUE;
+
   private long announceAt;
   private long announcements;
 
@@ -70,7 +78,7 @@ public final class Learner {
    * @param hasAcceptor whether this node runs an acceptor
    * @param configuration the configuration that decides slot {@code applied + 1}
    * @param applied the last slot that the state machine has applied
-   * @param log the values that the state machine has applied
+   * @param log the values that this node has recorded as chosen
    * @param snapshots this node's snapshots
    */
   public Learner(
@@ -138,7 +146,7 @@ public final class Learner {
 
   /** When {@link #tick} is next due, unless something else happens first. */
   public long wakeUpAt() {
-    return Math.min(announceAt, catchUp.wakeUpAt());
+    return Math.min(Math.min(announceAt, resumeAt), catchUp.wakeUpAt());
   }
 
   /** Handles a message from a role on the named node. */
@@ -148,7 +156,7 @@ public final class Learner {
       entries.entries().forEach(entry -> holdAccepted(entry, from));
       advanceWithAnswer(now, effects);
     } else if (message instanceof Message.ChosenHere here) {
-      holdChosen(here.slot(), here.value());
+      holdChosen(new Entry(here.slot(), here.ballot(), here.value()));
       advance(now, effects);
     } else if (message instanceof Message.Chosen notice) {
       notice(notice, effects);
@@ -156,7 +164,7 @@ public final class Learner {
     } else if (message instanceof Message.ChosenValues values) {
       long slot = values.from();
       for (byte[] value : values.values()) {
-        holdChosen(slot++, value);
+        holdChosen(new Entry(slot++, Ballot.NONE, value));
       }
       advanceWithAnswer(now, effects);
     } else if (message instanceof Message.FetchChosen fetch) {
@@ -194,7 +202,7 @@ public final class Learner {
       announce(effects);
     }
     catchUp.tick(now, effects);
-    fetchMissing(now, effects);
+    advance(now, effects);
     return effects;
   }
 
@@ -271,40 +279,38 @@ public final class Learner {
     }
   }
 
-  private void holdChosen(long slot, byte[] value) {
-    if (slot > applied) {
-      buffer.addChosen(slot, value);
+  private void holdChosen(Entry entry) {
+    if (entry.slot() > applied) {
+      buffer.addChosen(entry);
     }
   }
 
   private void advance(long now, List<Effect> effects) {
-    applyKnown(effects);
+    applyKnown(now, effects);
     fetchMissing(now, effects);
   }
 
-  private void applyKnown(List<Effect> effects) {
-    List<byte[]> run = new ArrayList<>();
-    long first = applied + 1;
-    byte[] value = buffer.chosenAt(first);
-    while (value != null && !isEpochOver) {
-      run.add(value);
-      isEpochOver = values.endsEpoch(value, configuration.epoch());
-      if (run.size() == MAX_RUN) {
-        apply(first, run, effects);
+  private void applyKnown(long now, List<Effect> effects) {
+    boolean pauses = chosenUpTo() > applied && log.isBacklogged();
+    resumeAt = pauses ? now + BACKLOG_PAUSE_NANOS : Long.MAX_VALUE;
+    List<Entry> run = new ArrayList<>();
+    Entry entry = pauses ? null : buffer.chosenAt(applied + 1);
+    while (entry != null && !isEpochOver) {
+      run.add(entry);
+      isEpochOver = values.endsEpoch(entry.value(), configuration.epoch());
+      entry = buffer.chosenAt(entry.slot() + 1);
+      if (run.size() == MAX_RUN || entry == null || isEpochOver) {
+        apply(run, effects);
         run = new ArrayList<>();
-        first = applied + 1;
       }
-      value = buffer.chosenAt(first + run.size());
-    }
-    if (!run.isEmpty()) {
-      apply(first, run, effects);
     }
   }
 
-  private void apply(long first, List<byte[]> run, List<Effect> effects) {
+  private void apply(List<Entry> run, List<Effect> effects) {
+    long first = run.get(0).slot();
     Invariant.check(first == applied + 1, "slot %d after %d", first, applied);
     applied += run.size();
-    effects.add(new Effect.Apply(first, run));
+    effects.add(new Effect.Apply(run));
     effects.add(new Effect.Publish(new ProtocolEvent.SlotsApplied(first, applied)));
     buffer.discardUpTo(applied);
     catchUp.applied(applied, effects);
@@ -366,13 +372,13 @@ public final class Learner {
    */
   private void advanceWithAnswer(long now, List<Effect> effects) {
     long before = applied;
-    applyKnown(effects);
+    applyKnown(now, effects);
     catchUp.answered(applied > before);
     fetchMissing(now, effects);
   }
 
   private void fetchMissing(long now, List<Effect> effects) {
-    if (chosenUpTo() <= applied || isEpochOver) {
+    if (chosenUpTo() <= applied || isEpochOver || resumeAt != Long.MAX_VALUE) {
       catchUp.nothingMissing();
     } else {
       catchUp.fetch(applied + 1, now, effects);

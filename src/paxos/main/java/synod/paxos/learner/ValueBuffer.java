@@ -23,7 +23,7 @@ final class ValueBuffer {
   private final TreeMap<Long, Entry> accepted = new TreeMap<>();
 
   /** The values known to be chosen, by slot. */
-  private final TreeMap<Long, byte[]> chosen = new TreeMap<>();
+  private final TreeMap<Long, Entry> chosen = new TreeMap<>();
 
   /** For each ballot, the slots that its leader has announced as chosen. */
   private final TreeMap<Ballot, Range> notices = new TreeMap<>();
@@ -41,12 +41,14 @@ final class ValueBuffer {
     }
   }
 
-  void addChosen(long slot, byte[] value) {
-    byte[] known = chosen.putIfAbsent(slot, value);
+  void addChosen(Entry entry) {
+    Entry known = chosen.putIfAbsent(entry.slot(), entry);
     Invariant.check(
-        known == null || Arrays.equals(known, value), "two values chosen at slot %d", slot);
+        known == null || Arrays.equals(known.value(), entry.value()),
+        "two values chosen at slot %d",
+        entry.slot());
     if (known == null) {
-      bytes += value.length;
+      bytes += entry.value().length;
       dropExcess();
     }
   }
@@ -63,9 +65,9 @@ final class ValueBuffer {
     return chosen.isEmpty() ? 0 : chosen.lastKey();
   }
 
-  /** The value chosen at a slot, or null if it is unknown. */
-  byte @Nullable [] chosenAt(long slot) {
-    byte[] known = chosen.get(slot);
+  /** An entry with the value chosen at a slot, or null if it is unknown. */
+  @Nullable Entry chosenAt(long slot) {
+    Entry known = chosen.get(slot);
     if (known != null) {
       return known;
     }
@@ -77,7 +79,7 @@ final class ValueBuffer {
     // chosen value (§2.2, P2b). An entry of a lower ballot may hold a different value.
     for (Range range : notices.headMap(entry.ballot(), true).values()) {
       if (range.from() <= slot && slot <= range.upTo()) {
-        return entry.value();
+        return entry;
       }
     }
     return null;
@@ -88,7 +90,7 @@ final class ValueBuffer {
       bytes -= accepted.pollFirstEntry().getValue().value().length;
     }
     while (!chosen.isEmpty() && chosen.firstKey() <= slot) {
-      bytes -= chosen.pollFirstEntry().getValue().length;
+      bytes -= chosen.pollFirstEntry().getValue().value().length;
     }
     notices.values().removeIf(range -> range.upTo() <= slot);
   }
@@ -99,7 +101,7 @@ final class ValueBuffer {
       bytes -=
           highestAccepted >= highestChosen()
               ? accepted.pollLastEntry().getValue().value().length
-              : chosen.pollLastEntry().getValue().length;
+              : chosen.pollLastEntry().getValue().value().length;
     }
   }
 }

@@ -136,7 +136,9 @@ final class Leadership implements ProposerState {
     context.timeouts.backoff.chosen(phase2.chosenUpTo()); // The local learner may be down.
     effects.add(
         new Effect.Send(
-            context.node, Role.LEARNER, new Message.ChosenHere(chosen.slot(), chosen.value())));
+            context.node,
+            Role.LEARNER,
+            new Message.ChosenHere(chosen.slot(), ballot, chosen.value())));
     effects.add(
         new Effect.Publish(
             new ProtocolEvent.SlotChosen(

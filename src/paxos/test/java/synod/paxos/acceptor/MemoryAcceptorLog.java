@@ -9,13 +9,17 @@ import synod.paxos.Ballot;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
+import synod.paxos.learner.ChosenLog;
+import synod.paxos.learner.ChosenRange;
 
 /**
- * An acceptor's stable storage in memory. It stores each batch given to {@link #write} atomically,
- * and checks nothing, like a disk.
+ * A node's log in memory. It stores each batch given to {@link #write} atomically, and checks
+ * nothing, like a disk.
  */
-public final class MemoryAcceptorLog implements AcceptorLog {
+public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
+  private final TreeMap<Long, byte[]> learned = new TreeMap<>();
+  private ChosenRange chosen = ChosenRange.NONE;
   private Ballot promised = Ballot.NONE;
   private long round;
   private long trimmedBelow = 1;
@@ -30,19 +34,29 @@ public final class MemoryAcceptorLog implements AcceptorLog {
         entries.put(accepted.entry().slot(), accepted.entry());
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
         trimmedBelow = trimmed.below();
-        entries.headMap(trimmedBelow, false).clear();
+      } else if (record instanceof DurableRecord.Released released && released.votesToo()) {
+        entries.headMap(released.below()).clear();
+      } else if (record instanceof DurableRecord.Learned value) {
+        learned.put(value.slot(), value.value());
       } else if (record instanceof DurableRecord.Round used) {
         round = used.round();
       } else if (record instanceof DurableRecord.Marked marked) {
         histories.put(marked.acceptor(), marked.history());
       }
+      chosen = chosen.after(record);
     }
+    entries
+        .headMap(chosen.isEmpty() ? trimmedBelow : Math.min(trimmedBelow, chosen.from()))
+        .clear();
+    learned.headMap(chosen.from()).clear();
   }
 
   /** Everything as it is now. */
   public MemoryAcceptorLog copy() {
     MemoryAcceptorLog copy = new MemoryAcceptorLog();
     copy.entries.putAll(entries);
+    copy.learned.putAll(learned);
+    copy.chosen = chosen;
     copy.promised = promised;
     copy.round = round;
     copy.trimmedBelow = trimmedBelow;
@@ -72,19 +86,19 @@ public final class MemoryAcceptorLog implements AcceptorLog {
 
   @Override
   public long lastSlot() {
-    return entries.isEmpty() ? 0 : entries.lastKey();
+    return entries.ceilingKey(trimmedBelow) == null ? 0 : entries.lastKey();
   }
 
   @Override
   public Optional<Entry> entry(long slot) {
-    return Optional.ofNullable(entries.get(slot));
+    return Optional.ofNullable(slot < trimmedBelow ? null : entries.get(slot));
   }
 
   @Override
   public List<Entry> entries(long from, int maxBytes) {
     List<Entry> part = new ArrayList<>();
     long bytes = 0;
-    for (Entry entry : entries.tailMap(from, true).values()) {
+    for (Entry entry : entries.tailMap(Math.max(from, trimmedBelow), true).values()) {
       part.add(entry);
       bytes += entry.value().length;
       if (bytes >= maxBytes) {
@@ -92,5 +106,22 @@ public final class MemoryAcceptorLog implements AcceptorLog {
       }
     }
     return part;
+  }
+
+  /** The slots that are recorded as chosen. */
+  public ChosenRange chosen() {
+    return chosen;
+  }
+
+  @Override
+  public List<byte[]> values(long from, int maxBytes) {
+    List<byte[]> values = new ArrayList<>();
+    long bytes = 0;
+    for (long slot = from; chosen.covers(slot, slot) && bytes < Math.max(1, maxBytes); slot++) {
+      byte[] value = learned.containsKey(slot) ? learned.get(slot) : entries.get(slot).value();
+      values.add(value);
+      bytes += value.length + VALUE_OVERHEAD;
+    }
+    return values;
   }
 }

@@ -42,6 +42,7 @@ class LearnerTest {
   private final List<byte[]> log = new ArrayList<>();
 
   private final FakeSnapshots snapshots = new FakeSnapshots();
+  private boolean isBacklogged;
   private long now = millis(1_000);
   private Learner learner = started(true);
 
@@ -89,17 +90,27 @@ class LearnerTest {
 
   @Test
   void valuesThatTheLocalProposerSawChosenAreAppliedWithoutANotice() {
-    List<Effect> effects = receive("a", new Message.ChosenHere(1, value("v")));
+    List<Effect> effects = receive("a", new Message.ChosenHere(1, Ballot.NONE, value("v")));
 
     assertThat(applied(effects)).containsExactly("v");
   }
 
   @Test
   void twoValuesChosenAtOneSlotViolateAnInvariant() {
-    receive("a", new Message.ChosenHere(2, value("v")));
+    receive("a", new Message.ChosenHere(2, Ballot.NONE, value("v")));
 
-    assertThatThrownBy(() -> receive("a", new Message.ChosenHere(2, value("w"))))
+    assertThatThrownBy(() -> receive("a", new Message.ChosenHere(2, Ballot.NONE, value("w"))))
         .isInstanceOf(InvariantViolation.class);
+  }
+
+  @Test
+  void nothingIsAppliedOrFetchedWhileTheLogIsBacklogged() {
+    isBacklogged = true;
+    List<Effect> held = receive("b", new Message.ChosenValues(1, List.of(value("v"))));
+    assertThat(held).isEmpty();
+
+    isBacklogged = false;
+    assertThat(applied(learner.tick(learner.wakeUpAt()))).containsExactly("v");
   }
 
   // Order
@@ -111,7 +122,8 @@ class LearnerTest {
     assertThat(applied(accepted("a", entry(2, LOW, "two")))).isEmpty();
     assertThat(applied(accepted("a", entry(1, LOW, "one")))).containsExactly("one", "two", "three");
     assertThat(applied(accepted("a", entry(1, LOW, "one"), entry(3, LOW, "three")))).isEmpty();
-    assertThat(applied(receive("a", new Message.ChosenHere(2, value("two"))))).isEmpty();
+    assertThat(applied(receive("a", new Message.ChosenHere(2, Ballot.NONE, value("two")))))
+        .isEmpty();
     assertThat(applied(accepted("a", entry(4, LOW, "four")))).containsExactly("four");
     assertThat(learner.applied()).isEqualTo(4);
   }
@@ -244,9 +256,9 @@ class LearnerTest {
   void valuesBeyondTheBoundAreDroppedFromTheEndAndFetchedLater() {
     byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
     for (long slot = 12; slot >= 2; slot--) {
-      receive("a", new Message.ChosenHere(slot, large));
+      receive("a", new Message.ChosenHere(slot, Ballot.NONE, large));
     }
-    List<Effect> effects = receive("a", new Message.ChosenHere(1, large));
+    List<Effect> effects = receive("a", new Message.ChosenHere(1, Ballot.NONE, large));
     chosen(HIGH, 1, 12);
 
     assertThat(learner.applied()).isBetween(7L, 9L);
@@ -259,13 +271,13 @@ class LearnerTest {
     byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
     chosen(HIGH, 1, 1_000);
     for (long slot = 1; slot <= 20; slot++) {
-      receive("a", new Message.ChosenHere(slot, large));
+      receive("a", new Message.ChosenHere(slot, Ballot.NONE, large));
       receive("a", new Message.AcceptedEntries(List.of(new Entry(++slot, HIGH, large))));
     }
     assertThat(learner.applied()).isEqualTo(20);
 
     for (long slot = 23; slot >= 21; slot--) {
-      receive("a", new Message.ChosenHere(slot, large));
+      receive("a", new Message.ChosenHere(slot, Ballot.NONE, large));
     }
     assertThat(learner.applied()).isEqualTo(23);
   }
@@ -277,7 +289,7 @@ class LearnerTest {
       receive("a", new Message.AcceptedEntries(List.of(new Entry(2, ballot, large))));
     }
     receive("a", new Message.AcceptedEntries(List.of(new Entry(3, HIGH, large))));
-    receive("a", new Message.ChosenHere(1, value("v")));
+    receive("a", new Message.ChosenHere(1, Ballot.NONE, value("v")));
 
     chosen(HIGH, 1, 3);
     assertThat(learner.applied()).isEqualTo(3);
@@ -306,7 +318,7 @@ class LearnerTest {
 
   @Test
   void theLearnerReportsItsProgressToTheLocalProposer() {
-    receive("a", new Message.ChosenHere(1, value("v")));
+    receive("a", new Message.ChosenHere(1, Ballot.NONE, value("v")));
 
     assertThat(sends(receive("a", new Message.ProgressQuery())))
         .containsExactly(new Effect.Send("a", Role.PROPOSER, new Message.Progress(2, 1, FIRST)));
@@ -552,15 +564,21 @@ class LearnerTest {
         Effects.VALUES,
         Effects.SETTINGS,
         log.size(),
-        this::values,
+        new ChosenLog() {
+          @Override
+          public List<byte[]> values(long from, int maxBytes) {
+            return from > log.size() || from < snapshots.trimmedBelow
+                ? List.of()
+                : log.subList((int) from - 1, log.size());
+          }
+
+          @Override
+          public boolean isBacklogged() {
+            return isBacklogged;
+          }
+        },
         snapshots,
         now);
-  }
-
-  private List<byte[]> values(long from, int maxBytes) {
-    return from > log.size() || from < snapshots.trimmedBelow
-        ? List.of()
-        : log.subList((int) from - 1, log.size());
   }
 
   private void apply(String... values) {

@@ -313,10 +313,11 @@ class EpochsTest {
   @Test
   void nothingIsAppliedAfterTheEndOfAnEpochUntilTheNodeEntersTheNext() {
     for (int slot = 1; slot <= 4; slot++) {
-      learner.receive("a", new Message.ChosenHere(slot, value("v")), now);
+      learner.receive("a", new Message.ChosenHere(slot, Ballot.NONE, value("v")), now);
     }
-    learner.receive("a", new Message.ChosenHere(6, value("w")), now);
-    List<Effect> end = learner.receive("a", new Message.ChosenHere(5, value("end 0")), now);
+    learner.receive("a", new Message.ChosenHere(6, Ballot.NONE, value("w")), now);
+    List<Effect> end =
+        learner.receive("a", new Message.ChosenHere(5, Ballot.NONE, value("end 0")), now);
 
     assertThat(applied(end)).containsExactly("end 0");
     assertThat(learner.receive("a", new Message.ProgressQuery(), now)).isEmpty();
@@ -330,7 +331,7 @@ class EpochsTest {
 
   @Test
   void learnersExchangeTheirProgressAndAnswerPeersThatLag() {
-    learner.receive("a", new Message.ChosenHere(1, value("v")), now);
+    learner.receive("a", new Message.ChosenHere(1, Ballot.NONE, value("v")), now);
     assertThat(sends(learner.tick(now)))
         .contains(new Effect.Send("b", Role.LEARNER, new Message.Progress(2, 1)));
 

@@ -1,0 +1,232 @@
+package synod.storage.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import synod.paxos.Ballot;
+import synod.paxos.DurableRecord;
+import synod.paxos.Entry;
+import synod.paxos.learner.ChosenLog;
+import synod.paxos.learner.ChosenRange;
+
+/**
+ * The learner's part of a node's log: it records which values are chosen. A value that the acceptor
+ * has written is only referred to; any other value is written as learned. These records are added
+ * to the next write of another role, so they normally cost no write of their own. Values are read
+ * from memory until their records are durable.
+ *
+ * <p>Invariant: a record refers to an accepted entry only if that entry was queued before it, with
+ * a ballot at least that of the chosen entry. The log keeps a prefix of the queued writes, so a
+ * crash can lose chosen records, but can't leave one that refers to another value.
+ *
+ * <p>It belongs to the process, not to a role, so it is unaffected when a role stops. Thread-safe.
+ * Only {@link #values} and {@link #replay} block.
+ */
+public final class LearnerLog implements ChosenLog {
+  /** The size of learned values at which they are written without waiting for another write. */
+  static final int WRITE_BYTES = 1 << 20;
+
+  /** The size of the values in memory at which the learner has to wait for the disk. */
+  static final int BACKLOG_BYTES = 8 << 20;
+
+  /** Estimated heap size of an entry, without its value. */
+  private static final int ENTRY_BYTES = 96;
+
+  /** Limits {@link #accepted} while the learner is down. A forgotten value is written again. */
+  private static final int MAX_ACCEPTED = 1 << 14;
+
+  private final ChosenLog stored;
+  private final BiConsumer<List<DurableRecord>, Runnable> writer;
+
+  /** The ballots of the queued or durable, untrimmed entries above {@link #queued}. */
+  private final TreeMap<Long, Ballot> accepted = new TreeMap<>();
+
+  /** The end of {@link #range}: the chosen entries whose records are not durable yet. */
+  private final TreeMap<Long, Entry> tail = new TreeMap<>();
+
+  private long tailBytes;
+  private ChosenRange range;
+
+  /** The last slot whose record has been passed to the writer. */
+  private long queued;
+
+  /** The size of the values after {@link #queued} that had no accepted entry when appended. */
+  private long learnedBytes;
+
+  /** The end of the range at the previous {@link #tick}. */
+  private long upToAtTick;
+
+  private boolean failed;
+
+  /**
+   * @param range the slots that {@code stored} holds
+   * @param stored reads the durable records
+   * @param writer queues an atomic write after all earlier ones, and runs the callback once it is
+   *     durable; must not block
+   */
+  public LearnerLog(
+      ChosenRange range, ChosenLog stored, BiConsumer<List<DurableRecord>, Runnable> writer) {
+    this.range = range;
+    this.stored = stored;
+    this.writer = writer;
+    this.queued = range.upTo();
+  }
+
+  /** Queues the records of another role, together with the chosen records that are waiting. */
+  public synchronized void write(List<DurableRecord> records, Runnable onDurable) {
+    for (DurableRecord record : records) {
+      if (record instanceof DurableRecord.Accepted vote && vote.entry().slot() > queued) {
+        accepted.put(vote.entry().slot(), vote.entry().ballot());
+        if (accepted.size() > MAX_ACCEPTED) {
+          accepted.pollFirstEntry();
+        }
+      } else if (record instanceof DurableRecord.Trimmed trimmed) {
+        accepted.headMap(trimmed.below()).clear(); // Their files may be deleted now.
+      }
+    }
+    if (queued == range.upTo()) {
+      writer.accept(records, onDurable);
+      return;
+    }
+    List<DurableRecord> all = new ArrayList<>(records);
+    all.addAll(waitingRecords());
+    long upTo = range.upTo();
+    queued = upTo;
+    learnedBytes = 0;
+    accepted.headMap(upTo, true).clear();
+    writer.accept(
+        all,
+        () -> {
+          dropBelow(upTo + 1);
+          onDurable.run();
+        });
+  }
+
+  private List<DurableRecord> waitingRecords() {
+    List<DurableRecord> records = new ArrayList<>();
+    for (Entry entry : tail.tailMap(queued, false).values()) {
+      int last = records.size() - 1;
+      if (!isAccepted(entry)) {
+        records.add(new DurableRecord.Learned(entry.slot(), entry.value()));
+      } else if (last >= 0 && records.get(last) instanceof DurableRecord.Chosen run) {
+        records.set(last, new DurableRecord.Chosen(run.from(), entry.slot()));
+      } else {
+        records.add(new DurableRecord.Chosen(entry.slot(), entry.slot()));
+      }
+    }
+    return records;
+  }
+
+  /** Whether the acceptor's entry for this slot is certain to hold the chosen value. */
+  private boolean isAccepted(Entry chosen) {
+    Ballot held = accepted.get(chosen.slot());
+    return held != null && !chosen.ballot().equals(Ballot.NONE) && !held.isBelow(chosen.ballot());
+  }
+
+  /**
+   * Records values as chosen. Slots that are already recorded are ignored.
+   *
+   * @param entries as in {@link synod.paxos.Effect.Apply}. They may follow a gap only if the
+   *     learner's state durably holds all earlier slots.
+   */
+  public synchronized void append(List<Entry> entries) {
+    for (Entry entry : entries) {
+      if (entry.slot() > range.upTo() && !failed) {
+        range = range.with(entry.slot(), entry.slot());
+        tail.put(entry.slot(), entry);
+        tailBytes += size(entry);
+        learnedBytes += isAccepted(entry) ? 0 : size(entry);
+      }
+    }
+    dropBelow(range.from());
+    if (learnedBytes >= WRITE_BYTES || isBacklogged()) {
+      flush();
+    }
+  }
+
+  /**
+   * Gives up the values below a slot.
+   *
+   * @param below at most one more than the last slot that is durable in the learner's state
+   * @param votesToo whether this node's acceptor has no vote, and therefore never trims its entries
+   */
+  public synchronized void release(long below, boolean votesToo) {
+    if (below > range.from()) {
+      DurableRecord released = new DurableRecord.Released(below, votesToo);
+      range = range.after(released);
+      dropBelow(below);
+      write(List.of(released), () -> {});
+    }
+  }
+
+  /** To be called periodically. Writes the records that have waited since the previous call. */
+  public synchronized void tick() {
+    if (queued < upToAtTick) {
+      flush();
+    }
+    upToAtTick = range.upTo();
+  }
+
+  /** Queues the waiting records now. */
+  public synchronized void flush() {
+    if (queued < range.upTo()) {
+      write(List.of(), () -> {});
+    }
+  }
+
+  /**
+   * Reports that nothing can be written any more. The learner continues without recording values,
+   * which leaves a gap after the next start.
+   */
+  public synchronized void writesFailed() {
+    failed = true;
+    queued = range.upTo();
+  }
+
+  /** The slots that can be read, whether or not their records are durable. */
+  public synchronized ChosenRange range() {
+    return range;
+  }
+
+  @Override
+  public synchronized boolean isBacklogged() {
+    return tailBytes >= BACKLOG_BYTES && !failed;
+  }
+
+  @Override
+  public List<byte[]> values(long from, int maxBytes) {
+    synchronized (this) {
+      if (!range.covers(from, from)) {
+        return List.of();
+      } else if (tail.containsKey(from)) {
+        return valuesInMemory(from, maxBytes);
+      }
+    }
+    return stored.values(from, maxBytes);
+  }
+
+  private List<byte[]> valuesInMemory(long from, int maxBytes) {
+    List<byte[]> values = new ArrayList<>();
+    long bytes = 0;
+    for (Entry entry : tail.tailMap(from).values()) {
+      values.add(entry.value());
+      bytes += entry.value().length + VALUE_OVERHEAD;
+      if (bytes >= maxBytes) {
+        break;
+      }
+    }
+    return values;
+  }
+
+  private synchronized void dropBelow(long slot) {
+    SortedMap<Long, Entry> dropped = tail.headMap(slot);
+    dropped.values().forEach(entry -> tailBytes -= size(entry));
+    dropped.clear();
+  }
+
+  private static long size(Entry entry) {
+    return entry.value().length + ENTRY_BYTES;
+  }
+}

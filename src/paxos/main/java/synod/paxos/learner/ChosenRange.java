@@ -1,0 +1,43 @@
+package synod.paxos.learner;
+
+import synod.paxos.DurableRecord;
+
+/**
+ * The consecutive slots whose chosen values a log holds. Neither bound ever decreases.
+ *
+ * @param upTo the last slot; {@code from - 1} if the range is empty
+ */
+public record ChosenRange(long from, long upTo) {
+  /** The range of an empty log. */
+  public static final ChosenRange NONE = new ChosenRange(1, 0);
+
+  public boolean isEmpty() {
+    return upTo < from;
+  }
+
+  /** Whether the log holds all slots from {@code first} to {@code last}. */
+  public boolean covers(long first, long last) {
+    return from <= first && last <= upTo;
+  }
+
+  /** Returns the range after a record has been written. */
+  public ChosenRange after(DurableRecord record) {
+    if (record instanceof DurableRecord.Chosen chosen) {
+      return with(chosen.from(), chosen.upTo());
+    } else if (record instanceof DurableRecord.Learned learned) {
+      return with(learned.slot(), learned.slot());
+    } else if (record instanceof DurableRecord.Released released) {
+      return new ChosenRange(
+          Math.max(from, released.below()), Math.max(upTo, released.below() - 1));
+    }
+    return this;
+  }
+
+  /**
+   * Adds slots. After a gap the range starts anew. A learner skips slots only if its durable state
+   * already holds them: it has installed a snapshot, or a crash has lost the end of the log.
+   */
+  public ChosenRange with(long first, long last) {
+    return new ChosenRange(first > upTo + 1 ? first : from, Math.max(upTo, last));
+  }
+}
