@@ -76,6 +76,9 @@ class MembersClusterTest {
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.REMOVED, "n3 is out");
       assertThat(cluster.status("n3").ready()).isFalse();
+      // It cannot read any more, but must still show its status to the operator.
+      TestCluster.await(
+          () -> cluster.node("n3").services().status().knowsAccess(), "n3 knows of no users");
 
       // The node that is asked may be the one that leaves.
       assertDone(cluster.change("n2", List.of(n4)));

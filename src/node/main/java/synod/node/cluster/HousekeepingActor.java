@@ -73,7 +73,11 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** The sender's disk quota is exhausted. Repeated while the condition lasts. */
   public record OverQuota(String fingerprint, String from) implements Message, CborSerializable {}
 
-  /** Informs a node without a gateway, which cannot find out itself, whether users are enabled. */
+  /** A removed node asks for a {@link UsersState}. */
+  public record AskUsersState(String fingerprint, String from)
+      implements Message, CborSerializable {}
+
+  /** Whether users are enabled, for a node that cannot read: it has no gateway, or was removed. */
   public record UsersState(String fingerprint, long revision, boolean enabled)
       implements Message, CborSerializable {}
 
@@ -170,6 +174,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
         .onMessage(OverQuota.class, this::onOverQuota)
+        .onMessage(AskUsersState.class, this::onAskUsersState)
         .onMessage(UsersState.class, this::onUsersState)
         .onMessage(Report.class, this::onReport)
         .onMessage(Answered.class, this::onAnswered)
@@ -268,6 +273,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   /** Catches up with a linearizable read, and informs the nodes that cannot read. */
   private void shareAccess() {
+    if (isRemoved() && !node.status().knowsAccess()) {
+      peers.sendToOthers(new AskUsersState(node.config().fingerprint(), node.name()));
+    }
     if (!node.config().has(Role.GATEWAY)) {
       return;
     }
@@ -276,20 +284,37 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
       roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
     }
+    participation.members().nodes().stream()
+        .filter(other -> !other.roles().contains(Role.GATEWAY))
+        .forEach(other -> sendUsersState(other.name()));
+  }
+
+  private void sendUsersState(String to) {
     if (node.status().knowsAccess()) {
       AccessControl access = node.status().access();
-      UsersState state =
-          new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled());
-      participation.members().nodes().stream()
-          .filter(other -> !other.roles().contains(Role.GATEWAY))
-          .forEach(other -> peers.send(other.name(), state));
+      peers.send(
+          to, new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled()));
     }
+  }
+
+  private boolean isRemoved() {
+    return participation.members().node(node.name()).isEmpty();
+  }
+
+  /** A new member also asks while it replays earlier epochs, but it must catch up instead. */
+  private Behavior<Message> onAskUsersState(AskUsersState ask) {
+    if (ask.fingerprint().equals(node.config().fingerprint())
+        && node.config().has(Role.GATEWAY)
+        && participation.members().former().stream().anyMatch(it -> it.name().equals(ask.from()))) {
+      sendUsersState(ask.from());
+    }
+    return this;
   }
 
   private Behavior<Message> onUsersState(UsersState state) {
     if (state.fingerprint().equals(node.config().fingerprint())
         && state.revision() >= usersRevision
-        && !node.config().has(Role.GATEWAY)) {
+        && (isRemoved() || !node.config().has(Role.GATEWAY))) {
       usersRevision = state.revision();
       node.status().confirmCurrent(!state.enabled());
     }

@@ -365,7 +365,7 @@ public final class NodeStatus {
     return hasBeenCurrent;
   }
 
-  /** Records a quorum's confirmation or, on a node without a gateway, another node's report. */
+  /** Records a quorum's confirmation or, on a node that cannot read, another node's report. */
   public void confirmCurrent(boolean isCurrent) {
     hasBeenCurrent = isCurrent;
   }

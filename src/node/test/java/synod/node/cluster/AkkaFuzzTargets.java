@@ -36,7 +36,8 @@ public final class AkkaFuzzTargets implements AutoCloseable {
           RelayMessage.FromNode.class,
           HousekeepingActor.AskVersion.class,
           HousekeepingActor.Version.class,
-          HousekeepingActor.OverQuota.class);
+          HousekeepingActor.OverQuota.class,
+          HousekeepingActor.AskUsersState.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;

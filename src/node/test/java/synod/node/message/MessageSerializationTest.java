@@ -153,6 +153,7 @@ class MessageSerializationTest {
             new FormationActor.Ask("f", "n1", 1, "cluster", disks),
             new FormationActor.Answer("f", "n2", 1, Standing.UNFORMED, null, "", Map.of()),
             new FormationActor.Answer("f", "n2", 1, Standing.MEMBER, "cluster", "ab", disks),
+            new HousekeepingActor.AskUsersState("f", "n1"),
             new HousekeepingActor.UsersState("f", 3, true),
             new HousekeepingActor.OverQuota("f", "n1"))
         .forEach(sent -> assertSame(transported(sent), sent));
