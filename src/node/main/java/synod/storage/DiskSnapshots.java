@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.paxos.Snapshot;
@@ -24,8 +25,8 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
 
   /** Access to the learner's state, which is replaced when a snapshot is installed. */
   interface State {
-    /** Makes the whole state durable and pins the files that hold it. */
-    PinnedFiles pin();
+    /** See {@link synod.storage.rocksdb.StateStorage#pin}. */
+    Supplier<PinnedFiles> pin();
 
     /** Frees the disk space of deleted data, in the background. */
     void dropDeleted();
@@ -95,14 +96,14 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   @Override
   public void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed) {
     sinceTaken = 0;
-    PinnedFiles pinned = state.pin();
+    Supplier<PinnedFiles> pinned = state.pin();
     taking = true;
     worker.execute(
         () ->
             attempt(
                 () -> {
                   try {
-                    onTaken.accept(checkpoints.create(pinned));
+                    onTaken.accept(checkpoints.create(pinned.get()));
                   } finally {
                     taking = false;
                   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import synod.node.config.NodeConfig;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
@@ -200,8 +201,7 @@ public final class DiskStorage implements NodeStorage {
 
   private final class LearnerState implements DiskSnapshots.State {
     @Override
-    public PinnedFiles pin() {
-      state.flush();
+    public Supplier<PinnedFiles> pin() {
       return state.pin();
     }
 

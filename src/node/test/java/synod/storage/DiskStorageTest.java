@@ -25,6 +25,7 @@ import synod.paxos.acceptor.Formation;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore.Change;
 
 class DiskStorageTest {
   @TempDir Path directory;
@@ -67,9 +68,10 @@ class DiskStorageTest {
   }
 
   @Test
-  void aStateThatCouldNotOpenAFileIsOpenedAnewWithAllThatWasWritten() throws Exception {
+  void aStateThatCouldNotOpenAFileIsReopenedWithAllThatWasFlushed() throws Exception {
     DiskStorage storage = opened("a");
     new KvStateMachine(storage.state()).apply(1, noOps(3));
+    storage.state().flush();
     failForWantOfAFile(storage);
 
     KvStateMachine next = new KvStateMachine(storage.state());
@@ -79,6 +81,14 @@ class DiskStorageTest {
     DiskStorage again = opened("a");
     assertThat(new KvStateMachine(again.state()).applied()).isEqualTo(4);
     again.close();
+  }
+
+  @Test
+  void aStateWithAnIncompleteCommitIsReopenedWithoutIt() throws Exception {
+    DiskStorage storage = opened("a");
+    storage.state().stage(List.of(new Change(new byte[] {0}, new byte[0])));
+    assertThat(storage.state().get(new byte[] {0})).isNull();
+    storage.close();
   }
 
   /**
@@ -116,21 +126,22 @@ class DiskStorageTest {
     storage.close();
   }
 
-  /** The names that the next log files would have are taken. */
+  /** The names that the next tables would have are taken. */
   private void failForWantOfAFile(DiskStorage storage) throws IOException {
+    storage.state().commit(List.of(new Change(new byte[] {0}, new byte[0])));
     Path state = directory.resolve("a/n1/state");
     List<Path> inTheWay = new ArrayList<>();
     for (int number = 1; number < 300; number++) {
-      Path file = state.resolve("%06d.log".formatted(number));
+      Path file = state.resolve("%06d.sst".formatted(number));
       if (!Files.exists(file)) {
         inTheWay.add(Files.createDirectory(file));
       }
     }
-    assertThatThrownBy(() -> storage.snapshots().dropDeleted())
+    assertThatThrownBy(() -> storage.state().flush())
         .isInstanceOf(TransientStorageFailure.class)
         .hasMessageContaining("open a file");
     for (Path file : inTheWay) {
-      Files.delete(file);
+      Files.deleteIfExists(file);
     }
   }
 

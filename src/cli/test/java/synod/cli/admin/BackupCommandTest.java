@@ -63,7 +63,7 @@ class BackupCommandTest {
       Checkpoints checkpoints = data.openCheckpoints(Duration.ofMinutes(1));
       try (StateStorage state = data.openState()) {
         new KvStateMachine(state).apply(1, List.of(new byte[0], new byte[0]));
-        Snapshot taken = checkpoints.create(state.pin());
+        Snapshot taken = checkpoints.create(state.pin().get());
         return checkpoints.read(taken, 0, (int) taken.bytes()).orElseThrow();
       }
     }

@@ -240,6 +240,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   private void scrub(int steps) {
+    if (machine.wantsWrite()) {
+      machine.write(); // An idle store applies no entry that would trigger it.
+    }
     Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");

@@ -1,33 +1,50 @@
 package synod.storage.rocksdb;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Properties;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
-import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB options for low memory use, no activity when idle, and strict consistency checks. Owns
- * native objects, and must be closed after the database.
+ * RocksDB options for a database that has no write-ahead log, never flushes by itself and never
+ * stalls a write. They also keep memory use low and cause no activity when idle. Owns native
+ * objects, and must be closed after the database.
  */
-public final class DatabaseOptions implements AutoCloseable {
+final class DatabaseOptions implements AutoCloseable {
+  /** Values of at least this size are stored in blob files, which compaction does not rewrite. */
+  static final int MIN_BLOB_BYTES = 2 << 10;
+
+  /** The approximate size of the tables and blob files that compaction writes. */
+  static final long FILE_BYTES = 16 << 20;
+
+  /** The largest memtable size that RocksDB accepts. Memory is allocated only as it is used. */
+  private static final long NEVER_FULL = 64L << 30;
+
+  private static final long ARENA_BLOCK_BYTES = 256 << 10;
+  private static final long CACHE_BYTES = 16 << 20;
   private static final long LOG_BYTES = 1 << 20;
   private static final int LOG_FILES = 3;
-  private static final int OPEN_FILES = 256;
 
-  /**
-   * Number of files of the write buffer's size that RocksDB collects in level 0 before it merges
-   * them.
-   */
-  private static final int LEVEL0_FILES = 4;
+  /** Every checkpoint copies the manifest, so RocksDB rewrites it early. */
+  private static final long MANIFEST_BYTES = 1 << 20;
+
+  /** Enough to keep all files of a state of 8 GiB open. */
+  private static final int OPEN_FILES = 2048;
 
   /**
    * Growing files are written back in chunks of this size. If one sync had to write a whole file,
@@ -40,94 +57,114 @@ public final class DatabaseOptions implements AutoCloseable {
   /** A table with at least this share of deletions is merged soon, however small it is. */
   private static final double DELETIONS = 0.5;
 
-  private final Cache cache;
+  private final boolean compacts;
+  private final Cache cache = new LRUCache(CACHE_BYTES);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, DELETIONS);
-  private final DBOptions base;
-  private final ColumnFamilyOptions columns = new ColumnFamilyOptions();
-  final Options options;
+  private final NoRecovery noRecovery = new NoRecovery();
+  private final ColumnFamilyOptions records;
+  private final ColumnFamilyOptions values;
+
+  final DBOptions database = new DBOptions();
+  final WriteOptions write = new WriteOptions().setDisableWAL(true);
+
+  /** After a full disk RocksDB would recover by flushing, possibly in the middle of a commit. */
+  private static final class NoRecovery extends AbstractEventListener {
+    NoRecovery() {
+      super(EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);
+    }
+
+    @Override
+    public boolean onErrorRecoveryBegin(BackgroundErrorReason reason, Status error) {
+      return false;
+    }
+  }
 
   /**
-   * @param writeBuffer the size of a write buffer in bytes; up to three are in use while flushes
-   *     lag
-   * @param cacheBytes the size of the block cache, including indexes and filters
+   * @param compacts false for a database that is opened only briefly and whose files must not
+   *     change
    */
-  public DatabaseOptions(long writeBuffer, long cacheBytes) {
-    cache = new LRUCache(cacheBytes);
-    base = DBOptions.getDBOptionsFromProps(withoutSetter());
-    options = new Options(base, columns);
-    setSafetyOptions();
-    options
-        .setWriteBufferSize(writeBuffer)
-        .setMaxWriteBufferNumber(3)
-        // The level is as large as one merge into it, which limits write amplification. Its files
-        // are small enough that many overlap nothing and can be moved without being rewritten.
-        .setMaxBytesForLevelBase(LEVEL0_FILES * writeBuffer)
-        .setTargetFileSizeBase(writeBuffer / 2)
-        .setMaxBackgroundJobs(2)
+  DatabaseOptions(boolean compacts) {
+    this.compacts = compacts;
+    // All options that durability depends on, including those with RocksDB's defaults.
+    database
+        .setParanoidChecks(true)
+        .setAtomicFlush(true)
+        .setAvoidFlushDuringShutdown(true)
+        .setDbWriteBufferSize(0)
+        .setMaxBgErrorResumeCount(0)
+        .setListeners(List.of(noRecovery));
+    database
+        // RocksDB derives the size of preallocations from that of the memtable.
+        .setAllowFAllocate(false)
+        .setMaxManifestFileSize(MANIFEST_BYTES)
+        .setMaxBackgroundJobs(4)
         .setBytesPerSync(WRITE_BACK_BYTES)
-        .setWalBytesPerSync(WRITE_BACK_BYTES)
         .setMaxOpenFiles(OPEN_FILES)
-        .setCompressionType(CompressionType.NO_COMPRESSION)
-        .setBottommostCompressionType(CompressionType.NO_COMPRESSION)
-        .setTableFormatConfig(
-            new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                .setFilterPolicy(bloom));
-    // Tombstones are too small to trigger a merge by size, so the possibly large values that they
-    // delete would stay in lower levels.
-    options.setTablePropertiesCollectorFactory(List.of(deletions));
-    options
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(LOG_BYTES)
         .setKeepLogFileNum(LOG_FILES)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
+    records = family();
+    // SpaceReclaimer switches blob files and their garbage collection on and off.
+    values =
+        family()
+            .setMinBlobSize(MIN_BLOB_BYTES)
+            .setBlobFileSize(2 * FILE_BYTES)
+            .setBlobGarbageCollectionAgeCutoff(0.5)
+            .setBlobGarbageCollectionForceThreshold(0);
   }
 
-  /**
-   * Disables compaction, for a database that is opened only briefly and whose tables must not
-   * change.
-   */
-  DatabaseOptions withoutCompaction() {
-    options.setDisableAutoCompactions(true);
-    return this;
+  private ColumnFamilyOptions family() {
+    try (Options options = new Options()) {
+      // Tombstones are too small to trigger a merge by size, so the possibly large values that
+      // they delete would stay in lower levels. Only Options has this setter.
+      options.setTablePropertiesCollectorFactory(List.of(deletions));
+      return new ColumnFamilyOptions(options)
+          .setWriteBufferSize(NEVER_FULL)
+          .setArenaBlockSize(ARENA_BLOCK_BYTES)
+          // Flushes applies backpressure instead, between commits.
+          .setMaxWriteBufferNumber(8)
+          .setLevel0SlowdownWritesTrigger(1 << 20)
+          .setLevel0StopWritesTrigger(1 << 20)
+          .setSoftPendingCompactionBytesLimit(0)
+          .setHardPendingCompactionBytesLimit(0)
+          .setDisableAutoCompactions(!compacts)
+          // The level is as large as one merge into it, which limits write amplification.
+          .setMaxBytesForLevelBase(4 * FILE_BYTES)
+          .setTargetFileSizeBase(FILE_BYTES)
+          .setCompressionType(CompressionType.NO_COMPRESSION)
+          .setBottommostCompressionType(CompressionType.NO_COMPRESSION)
+          .setTableFormatConfig(
+              new BlockBasedTableConfig()
+                  .setBlockCache(cache)
+                  .setCacheIndexAndFilterBlocks(true)
+                  // A cache miss then reads one block, not a table's whole index and filter.
+                  .setIndexType(IndexType.kTwoLevelIndexSearch)
+                  .setPartitionFilters(true)
+                  .setFilterPolicy(bloom));
+    }
   }
 
-  /** The approximate size of the tables that a merge writes. */
-  long tableBytes() {
-    return options.targetFileSizeBase();
+  boolean compacts() {
+    return compacts;
   }
 
-  /** All options that durability depends on, also those with RocksDB's defaults. */
-  private void setSafetyOptions() {
-    options
-        .setParanoidChecks(true)
-        // WriteAheadLog checks the log's tail first, so RocksDB must not drop anything.
-        .setWalRecoveryMode(WALRecoveryMode.AbsoluteConsistency)
-        // Recovered data is durable once the database is open, also if it had not been synced.
-        .setAvoidFlushDuringRecovery(false)
-        .setManualWalFlush(false)
-        .setRecycleLogFileNum(0)
-        // A failed write or fsync is final.
-        .setMaxBgErrorResumeCount(0);
-  }
-
-  /** Sets an option that has no setter in RocksDB's Java API: a missing closed log is an error. */
-  private static Properties withoutSetter() {
-    Properties properties = new Properties();
-    properties.setProperty("track_and_verify_wals_in_manifest", "true");
-    return properties;
+  List<ColumnFamilyDescriptor> families() {
+    return List.of(
+        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, records),
+        new ColumnFamilyDescriptor("values".getBytes(StandardCharsets.US_ASCII), values));
   }
 
   @Override
   public void close() {
-    options.close();
-    columns.close();
-    base.close();
+    write.close();
+    values.close();
+    records.close();
+    database.close();
+    noRecovery.close();
     deletions.close();
     bloom.close();
     cache.close();

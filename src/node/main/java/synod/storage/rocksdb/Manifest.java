@@ -1,21 +1,20 @@
 package synod.storage.rocksdb;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import synod.storage.file.StorageRefusedException;
 
 /**
  * The file in which RocksDB records which files make up a database. RocksDB starts a new one each
- * time the database is opened.
+ * time the database is opened, and when the file has grown large.
  */
-record Manifest(Path file, long number) {
-  // The tags that can precede the number of the oldest log in a manifest record. Tags from the last
-  // of these on are designed so that older readers can skip their data.
-  private static final int COMPARATOR = 1;
-  private static final int OLDEST_LOG = 2;
-  private static final int SKIPPABLE = 1 << 13;
+record Manifest(Path file) {
+  private static final String PREFIX = "MANIFEST-";
+
+  static boolean isName(String name) {
+    return name.matches(PREFIX + "[0-9]{1,18}");
+  }
 
   /**
    * Returns a database's current manifest.
@@ -25,7 +24,7 @@ record Manifest(Path file, long number) {
   static Manifest current(Path database) throws IOException {
     Path current = database.resolve("CURRENT");
     String name = Files.exists(current) ? Files.readString(current).strip() : "";
-    if (!name.matches("MANIFEST-[0-9]{1,18}")) {
+    if (!isName(name)) {
       throw new StorageRefusedException(
           "database " + database + ": the file CURRENT is missing or names no manifest");
     }
@@ -33,55 +32,11 @@ record Manifest(Path file, long number) {
     if (!Files.exists(file)) {
       throw new StorageRefusedException("database " + database + " has lost the file " + name);
     }
-    return new Manifest(file, Long.parseLong(name.substring(name.indexOf('-') + 1)));
+    return new Manifest(file);
   }
 
-  long length() {
-    return file.toFile().length();
-  }
-
-  /**
-   * The number of the oldest log that is still needed; the contents of older logs are in the
-   * tables. RocksDB leaves older logs behind if it cannot list the directory, for example for lack
-   * of file descriptors.
-   */
-  long oldestLog() throws IOException {
-    long[] oldest = new long[1];
-    new RocksDbLogFile(file)
-        .read(
-            change -> {
-              oldest[0] = Math.max(oldest[0], oldestLog(change));
-              return true;
-            });
-    return oldest[0];
-  }
-
-  /** 0 if the change doesn't name it. */
-  private static long oldestLog(ByteBuffer change) {
-    while (change.hasRemaining()) {
-      long tag = varint(change);
-      if (tag == OLDEST_LOG) {
-        return varint(change);
-      }
-      long length = tag == COMPARATOR || tag >= SKIPPABLE ? varint(change) : Long.MAX_VALUE;
-      if (length > change.remaining()) {
-        return 0;
-      }
-      change.position(change.position() + (int) length);
-    }
-    return 0;
-  }
-
-  private static long varint(ByteBuffer from) {
-    long value = 0;
-    for (int shift = 0; from.hasRemaining() && shift < 63; shift += 7) {
-      byte part = from.get();
-      value |= (long) (part & 0x7f) << shift;
-      if (part >= 0) {
-        break;
-      }
-    }
-    return value;
+  long number() {
+    return Long.parseLong(file.getFileName().toString().substring(PREFIX.length()));
   }
 
   /**
@@ -90,6 +45,7 @@ record Manifest(Path file, long number) {
    * @throws StorageRefusedException if it has lost data, or the required part is corrupt
    */
   void check(Path database, long knownNumber, long knownLength) throws IOException {
+    long number = number();
     if (number < knownNumber) {
       throw new StorageRefusedException(
           "database "
@@ -100,7 +56,7 @@ record Manifest(Path file, long number) {
               + knownNumber
               + " or a later one");
     }
-    long intact = new RocksDbLogFile(file).read(prefix -> true);
+    long intact = new RocksDbLogFile(file).intactBytes();
     if (number == knownNumber && intact < knownLength) {
       throw new StorageRefusedException(
           "database "

@@ -6,13 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a file in the log format of RocksDB's write-ahead logs and manifest, and determines how
- * much of it is intact. RocksDB cannot be used for this: in most recovery modes it treats a corrupt
- * length as the end of the log, and silently skips runs of zeros.
+ * Reads a file in the log format of RocksDB's manifest, and determines how much of it is intact.
+ * RocksDB cannot be used for this: in most recovery modes it treats a corrupt length as the end of
+ * the log, and silently skips runs of zeros.
  *
  * <p>The file consists of 32 KiB blocks that contain fragments. Each fragment has a header with a
  * masked CRC-32C, a length and a type. A record is either one full fragment, or a first fragment,
@@ -26,9 +25,6 @@ final class RocksDbLogFile {
   private static final int MIDDLE = 3;
   private static final int LAST = 4;
 
-  /** The number of leading bytes of each record that {@link #read} passes to its visitor. */
-  private static final int BEGINNING = 64;
-
   private final Path file;
   private final byte[] block = new byte[BLOCK];
 
@@ -41,16 +37,9 @@ final class RocksDbLogFile {
     this.file = file;
   }
 
-  /**
-   * Visits the records in order, up to the first unreadable one.
-   *
-   * @param visitor receives up to {@link #BEGINNING} leading bytes of a record, little-endian;
-   *     returns false to treat the record as unreadable
-   * @return the offset of the first unreadable record, or the file's size if there is none
-   */
-  long read(Predicate<ByteBuffer> visitor) throws IOException {
+  /** The offset of the first unreadable record, or the file's size if there is none. */
+  long intactBytes() throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      ByteBuffer prefix = ByteBuffer.allocate(BEGINNING).order(ByteOrder.LITTLE_ENDIAN);
       boolean inside = false;
       long recordStart = 0;
       for (start = 0; fill(in); start += length) {
@@ -63,15 +52,9 @@ final class RocksDbLogFile {
           }
           if (begins) {
             recordStart = start + at;
-            prefix.clear();
           }
-          int payload = payload(at);
-          prefix.put(block, at + HEADER, Math.min(payload, prefix.remaining()));
           inside = type == FIRST || type == MIDDLE;
-          if (!inside && !visitor.test(prefix.flip())) {
-            return recordStart;
-          }
-          at += HEADER + payload;
+          at += HEADER + payload(at);
         }
         if (length < BLOCK && at < length) {
           return inside ? recordStart : start + at;

@@ -1,94 +1,162 @@
 package synod.storage.rocksdb;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableColumnFamilyOptions.MutableColumnFamilyOptionsBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
-import synod.storage.rocksdb.Database.KeyRange;
 
 /**
- * Deletes files that contain only deleted ranges, long before RocksDB would rewrite them, and
- * merges other files on request. It waits until the range deletion is durable, because deleted
- * files cannot be recovered. The work runs on a thread that exists only while it is needed.
+ * Frees the disk space of deleted data and bounds the number of blob files.
  *
- * <p>Only the database's writing thread may call this class.
+ * <p>RocksDB deletes a blob file once compaction has removed all of its values. To empty the other
+ * files, its garbage collection copies the oldest values in every compaction, whether or not there
+ * is garbage. This class therefore enables it only while much of the space is garbage.
+ *
+ * <p>Only the database's writing thread may call it. The work runs on a thread that exists only
+ * while it is needed.
  */
 final class SpaceReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  private final Consumer<KeyRange> drop;
-  private final BooleanSupplier mergeSome;
-  private final AtomicBoolean merging = new AtomicBoolean();
-  private final List<KeyRange> unsynced = new ArrayList<>();
-  private final ThreadPoolExecutor thread =
-      new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+  /** The share of garbage in the values' files above which it is collected. */
+  private static final double MAX_GARBAGE = 0.45;
 
-  /**
-   * @param drop may fail: then the space isn't freed until RocksDB rewrites the files
-   * @param mergeSome rewrites a few files, and may fail too; false if there are no more
-   */
-  SpaceReclaimer(Consumer<KeyRange> drop, BooleanSupplier mergeSome) {
-    this.drop = drop;
-    this.mergeSome = mergeSome;
+  /** Less garbage is not worth a collection. */
+  private static final long MIN_GARBAGE_BYTES = 8 << 20;
+
+  /** While flushes have less for a blob file, they leave large values in the tables. */
+  private static final long MIN_BLOB_FILE_BYTES = 4 << 20;
+
+  /** One small flush between large ones, as for a checkpoint, does not switch blob files off. */
+  private static final int SMALL_FLUSHES = 2;
+
+  private static final long POLL_NANOS = 20_000_000;
+
+  private final Handle handle;
+  private final Flushes flushes;
+
+  /** The sequence number of the flush after which tables are to be merged; -1 if none. */
+  private final AtomicLong mergeAfter = new AtomicLong(-1);
+
+  /** At most one run waits: the latest. */
+  private final ThreadPoolExecutor thread =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(1),
+          new ThreadPoolExecutor.DiscardOldestPolicy());
+
+  /** The number of small flushes in a row, up to the number that switches blob files off. */
+  private int smallFlushes = SMALL_FLUSHES;
+
+  /** Whether garbage collection is enabled. Used by the background thread only. */
+  private boolean collecting;
+
+  SpaceReclaimer(Handle handle, Flushes flushes) {
+    this.handle = handle;
+    this.flushes = flushes;
     thread.allowCoreThreadTimeOut(true);
   }
 
-  /** A range was deleted by a write that isn't durable yet. */
-  void deleted(KeyRange range) {
-    unsynced.add(range);
-  }
-
-  /** All writes up to now are durable. */
-  void synced() {
-    for (KeyRange range : unsynced) {
-      thread.execute(() -> reclaim(range));
-    }
-    unsynced.clear();
-  }
-
-  /** Merges files until none is left to merge, unless that is in progress already. */
-  void merge() {
-    if (merging.compareAndSet(false, true)) {
-      thread.execute(this::mergeAll);
+  /**
+   * Decides whether the next flush writes a blob file. A slow writer would otherwise leave a tiny
+   * file for every flush, which nothing merges.
+   *
+   * @param blobBytes the total size of the large values in that flush
+   */
+  void beforeFlush(long blobBytes) {
+    boolean wasOn = smallFlushes < SMALL_FLUSHES;
+    smallFlushes = blobBytes >= MIN_BLOB_FILE_BYTES ? 0 : Math.min(SMALL_FLUSHES, smallFlushes + 1);
+    if (wasOn != smallFlushes < SMALL_FLUSHES) {
+      set(MutableColumnFamilyOptions.builder().setEnableBlobFiles(!wasOn));
     }
   }
 
-  private void mergeAll() {
+  /**
+   * Collects garbage, if there is enough, once the flush up to this sequence number has ended.
+   *
+   * @param merges whether all tables are first merged into the last level, which finds all garbage
+   */
+  void afterFlush(long sequence, boolean merges) {
+    if (merges) {
+      mergeAfter.set(sequence);
+    }
+    if (handle.options.compacts()) {
+      thread.execute(() -> reclaim(sequence));
+    }
+  }
+
+  private void reclaim(long sequence) {
     try {
-      attempt(
-          () -> {
-            while (!thread.isShutdown() && mergeSome.getAsBoolean()) {
-              // One at a time, so that closing waits for one merge at most.
-            }
-          });
-    } finally {
-      merging.set(false);
-    }
-  }
-
-  private void reclaim(KeyRange range) {
-    attempt(() -> drop.accept(range));
-  }
-
-  private static void attempt(Runnable work) {
-    try {
-      work.run();
+      long merged = mergeAfter.getAndSet(-1);
+      if (flushes.await(Math.max(sequence, merged))) {
+        if (merged >= 0) {
+          handle.families.forEach(this::merge);
+        }
+        collect();
+      }
     } catch (StorageFailure | TransientStorageFailure e) {
-      LOG.warn("the disk space of deleted data isn't free yet", e);
+      if (!thread.isShutdown()) {
+        LOG.warn("the disk space of deleted data isn't free yet", e);
+      }
     }
   }
 
-  /** Drops tasks that haven't begun: RocksDB will free their space. */
+  private void merge(ColumnFamilyHandle family) {
+    TableMerge merge = new TableMerge(handle, family);
+    while (!merge.isDone() && !handle.hasBackgroundError()) {
+      if (!merge.step()) {
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+    }
+  }
+
+  private void collect() {
+    while (hasMuchGarbage() && !handle.hasBackgroundError()) {
+      setCollecting(true);
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    setCollecting(false);
+  }
+
+  private boolean hasMuchGarbage() {
+    long garbage = valuesProperty("live-blob-file-garbage-size");
+    long all = valuesProperty("live-blob-file-size") + valuesProperty("live-sst-files-size");
+    // RocksDB collects the older half of the blob files, so it needs at least two.
+    return garbage > Math.max(MIN_GARBAGE_BYTES, MAX_GARBAGE * all)
+        && valuesProperty("num-blob-files") > 1;
+  }
+
+  private long valuesProperty(String name) {
+    return handle.call(
+        "read", () -> handle.rocks.getLongProperty(handle.values(), "rocksdb." + name));
+  }
+
+  private void setCollecting(boolean on) {
+    if (collecting != on) {
+      // RocksDB applies the option even if it then fails to write its options file.
+      collecting = on;
+      set(MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(on));
+    }
+  }
+
+  private void set(MutableColumnFamilyOptionsBuilder options) {
+    handle.run("configure", () -> handle.rocks.setOptions(handle.values(), options.build()));
+  }
+
+  /** Work in progress ends when the database is closed. */
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.shutdown();
   }
 }

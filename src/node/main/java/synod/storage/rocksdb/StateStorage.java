@@ -1,66 +1,70 @@
 package synod.storage.rocksdb;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.StorageFailure;
 import synod.store.backend.OrderedStore;
 
 /**
- * The learner's state, in a RocksDB database. A commit survives a crash of the process; a power cut
- * may lose the latest commits, at most those since the last {@link #flush()}. The state found
- * afterwards is always one that was committed, without gaps.
+ * The learner's state, in a RocksDB database without a write-ahead log. A crash loses the commits
+ * since the last completed flush; the learner applies those entries again.
  *
- * <p>Commits, {@link #flush}, {@link #pin}, {@link #dropDeleted} and {@link #close} belong to one
- * thread at a time; reads may come from any.
+ * <p>Invariant: the files hold the state after some commit. Only a flush puts changes into files,
+ * it is atomic across column families, RocksDB never starts one by itself, and this class starts
+ * one only between commits.
+ *
+ * <p>For one thread at a time; any thread may read a snapshot.
  */
 public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The name of the directory, within the data directory, that holds the state. */
   public static final String DIRECTORY = "state";
 
-  private static final long WRITE_BUFFER = 16L << 20;
-  private static final long CACHE = 16L << 20;
+  /** The amount of unflushed changes at which a write is due. It bounds memory and replay. */
+  static final long WRITE_BYTES = 16 << 20;
 
-  /**
-   * The number of bytes after which a new log file is started. It is well below the write buffer's
-   * size, so that RocksDB never starts one itself. RocksDB would leave the old file unsynced, and a
-   * power failure could then lose its end while keeping the start of the new file.
-   */
-  private static final long ROLL = WRITE_BUFFER / 2;
+  /** The age of the oldest unflushed change at which a write is due. */
+  static final Duration WRITE_AGE = Duration.ofSeconds(5);
 
-  /** Generous estimate of the memory overhead of a change. */
-  private static final int OVERHEAD = 64;
+  /** What a change counts in addition to its bytes: small changes take longer to replay. */
+  private static final int OVERHEAD = 128;
 
   private final Database database;
 
   /** The lock on a stopped node's data directory, released with this storage; else null. */
   private final DirectoryLock lock;
 
-  private long sinceRoll;
+  private final LongSupplier nanoTime;
+
+  private long unflushedBytes;
+
+  /** When the oldest unflushed change was made, if there is one. */
+  private long unflushedSince;
+
+  /** Whether a commit has been begun and not completed. */
   private boolean staged;
 
-  private StateStorage(Database database, DirectoryLock lock) {
+  StateStorage(Database database, DirectoryLock lock, LongSupplier nanoTime) {
     this.database = database;
     this.lock = lock;
+    this.nanoTime = nanoTime;
   }
 
   public static StateStorage open(Path directory) {
-    return new StateStorage(Database.open(directory, options()), null);
+    return new StateStorage(Database.open(directory, true), null, System::nanoTime);
   }
 
-  /** Opens a state only to recover and read it, without compaction. */
+  /** Opens a state without compaction, so that its existing files do not change. */
   public static StateStorage openBriefly(Path directory) {
-    return new StateStorage(Database.open(directory, options().withoutCompaction()), null);
+    return new StateStorage(Database.open(directory, false), null, System::nanoTime);
   }
 
   /** Opens the state for reading only: a commit fails. Takes over the lock, if there is one. */
   public static StateStorage openReadOnly(Path directory, DirectoryLock lock) {
-    return new StateStorage(Database.openReadOnly(directory, options()), lock);
-  }
-
-  private static DatabaseOptions options() {
-    return new DatabaseOptions(WRITE_BUFFER, CACHE);
+    return new StateStorage(Database.openReadOnly(directory), lock, System::nanoTime);
   }
 
   @Override
@@ -75,6 +79,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   @Override
   public Snapshot snapshot() {
+    requireCommitted();
     return database.snapshot();
   }
 
@@ -82,76 +87,92 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   public void stage(List<Change> changes) {
     staged = true;
     database.write(changes);
-  }
-
-  /** Whether a write has failed or a commit was left incomplete. */
-  public boolean mustBeReopened() {
-    return hasFailed() || staged;
+    if (unflushedBytes == 0) {
+      unflushedSince = nanoTime.getAsLong();
+    }
+    for (Change change : changes) {
+      int value = change.value() == null ? 0 : change.value().length;
+      unflushedBytes += OVERHEAD + change.key().length + value;
+    }
   }
 
   @Override
   public void commit(List<Change> changes) {
-    database.write(changes);
+    stage(changes);
     staged = false;
-    for (Change change : changes) {
-      int value = change.value() == null ? 0 : change.value().length;
-      sinceRoll += OVERHEAD + change.key().length + value;
-    }
-    if (sinceRoll >= ROLL) {
-      database.roll();
-      sinceRoll = 0;
-    }
   }
 
   @Override
   public void deleteRange(byte[] from, byte[] to) {
-    database.write(Optional.of(new Database.KeyRange(from, to)), List.of());
+    database.deleteRange(from, to);
   }
 
   /**
-   * Whether a write failed because a file could not be opened. All later writes fail too, until the
-   * state is closed and reopened, which recovers it as after a crash.
+   * Whether a commit was left incomplete, or a write failed because a file could not be opened.
+   * Closing and reopening the state then recovers it as after a crash.
    *
    * @throws StorageFailure if a write failed for another reason, which is permanent
    */
-  public boolean hasFailed() {
-    return database.hasFailed();
+  public boolean mustBeReopened() {
+    return database.hasFailed() || staged;
+  }
+
+  @Override
+  public boolean wantsWrite() {
+    return unflushedBytes >= WRITE_BYTES
+        || (unflushedBytes > 0 && nanoTime.getAsLong() - unflushedSince >= WRITE_AGE.toNanos());
+  }
+
+  @Override
+  public void write() {
+    startFlush(false);
   }
 
   @Override
   public void flush() {
-    database.sync();
+    startFlush(false);
+    database.awaitFlush();
   }
 
   /**
-   * Frees the disk space of deleted data, in the background: merges tables until all are in the
-   * last level. Every commit is durable on return.
+   * Like {@link #write}, and then frees the disk space of deleted data in the background, by
+   * merging all tables into the last level.
    */
   public void dropDeleted() {
-    database.roll();
-    sinceRoll = 0;
-    database.merge();
+    startFlush(true);
+  }
+
+  private void startFlush(boolean merges) {
+    requireCommitted();
+    database.startFlush(merges);
+    unflushedBytes = 0;
+  }
+
+  private void requireCommitted() {
+    if (staged && !database.hasFailed()) {
+      throw new IllegalStateException("a commit is incomplete");
+    }
   }
 
   /**
-   * Pins the files that hold every commit up to now, for {@link
-   * synod.storage.snapshot.Checkpoints#create}. Doesn't wait for the disk.
+   * Like {@link #write}, for {@link synod.storage.snapshot.Checkpoints#create}.
    *
-   * @return to be closed by the caller; until then no file of this state is deleted
-   * @throws StorageFailure if the state is closed, or its files can't be listed
+   * @return a task for any thread. It blocks until all commits before this call are durable, and
+   *     then pins the state's files, which may include later commits. It throws {@link
+   *     StorageFailure} if the state has been closed.
    */
-  public PinnedFiles pin() {
+  public Supplier<PinnedFiles> pin() {
+    startFlush(false);
     return database.pin();
   }
 
-  /** On return every commit is durable, unless one failed. */
+  /** On return every commit is durable, unless a write failed or a commit is incomplete. */
   @Override
   public void close() {
-    try {
-      database.close();
-    } finally {
-      if (lock != null) {
-        lock.close();
+    try (lock;
+        database) {
+      if (database.isWritable() && !staged) {
+        flush();
       }
     }
   }

@@ -3,58 +3,86 @@ package synod.storage.rocksdb;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactionJobInfo;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
-import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.RocksDB;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 
 /**
- * One step in removing deleted records from a database: a merge of some tables into a deeper level.
- * RocksDB's own compaction of the whole database starts a new log without syncing the old one.
- *
- * @param tables that overlap nothing else of their level
+ * Merges a column family's tables into the last level, which removes deleted records. It empties
+ * each level once, from the top, so it ends even if flushes continue. RocksDB's own manual
+ * compaction cannot be used, because it flushes, possibly in the middle of a commit.
  */
-record TableMerge(List<LiveFileMetaData> tables, int toLevel) {
-  /**
-   * The next merge; empty if all tables are in the last level, or RocksDB is merging some itself.
-   */
-  static Optional<TableMerge> next(RocksDB rocks) {
-    int last = rocks.numberLevels() - 1;
-    List<LiveFileMetaData> all = rocks.getLiveFilesMetaData();
-    int level = all.stream().mapToInt(LiveFileMetaData::level).min().orElse(last);
-    if (level == last || all.stream().anyMatch(SstFileMetaData::beingCompacted)) {
-      return Optional.empty();
-    }
-    int toLevel =
-        all.stream().mapToInt(LiveFileMetaData::level).filter(l -> l > level).min().orElse(last);
-    Stream<LiveFileMetaData> highest =
-        all.stream()
-            .filter(table -> table.level() == level)
-            .sorted(Comparator.comparing(LiveFileMetaData::fileName));
-    // Level 0 tables overlap, so all are merged. At other levels, one table keeps the step short.
-    return Optional.of(new TableMerge((level == 0 ? highest : highest.limit(1)).toList(), toLevel));
+final class TableMerge {
+  private final Handle handle;
+  private final ColumnFamilyHandle family;
+
+  /** The level that is being emptied. */
+  private int level;
+
+  /** The number of steps left for that level, which flushes may refill; -1 before the first. */
+  private int stepsLeft = -1;
+
+  private boolean done;
+
+  TableMerge(Handle handle, ColumnFamilyHandle family) {
+    this.handle = handle;
+    this.family = family;
   }
 
-  /**
-   * Blocks.
-   *
-   * @param tableBytes the size of the new tables
-   * @return false if RocksDB is merging or has merged them itself
-   */
-  boolean carryOut(RocksDB rocks, long tableBytes) throws RocksDBException {
+  boolean isDone() {
+    return done;
+  }
+
+  /** Merges a few tables. Blocks. Returns false if it has to wait for RocksDB's own compaction. */
+  boolean step() {
+    return handle.call("merge the tables of", this::mergeSome);
+  }
+
+  private boolean mergeSome() throws RocksDBException {
+    List<LevelMetaData> levels = handle.rocks.getColumnFamilyMetaData(family).levels();
+    int last = levels.size() - 1;
+    List<SstFileMetaData> tables = levels.get(level).files();
+    if (levels.stream()
+        .flatMap(each -> each.files().stream())
+        .anyMatch(SstFileMetaData::beingCompacted)) {
+      return false;
+    }
+    if (stepsLeft < 0) {
+      // Level 0 tables overlap, so all are merged at once. Elsewhere one table keeps a step short.
+      stepsLeft = level == 0 ? 1 : tables.size();
+    }
+    if (tables.isEmpty() || stepsLeft == 0) {
+      stepsLeft = -1;
+      done = ++level == last;
+      return true;
+    }
+    int target = level + 1;
+    while (target < last && levels.get(target).files().isEmpty()) {
+      target++;
+    }
+    List<String> names =
+        tables.stream()
+            .sorted(Comparator.comparingLong(SstFileMetaData::smallestSeqno))
+            .limit(level == 0 ? tables.size() : 1)
+            .map(table -> Path.of(table.fileName()).getFileName().toString())
+            .toList();
+    boolean merged = merge(names, target);
+    stepsLeft -= merged ? 1 : 0;
+    return merged;
+  }
+
+  private boolean merge(List<String> tables, int target) throws RocksDBException {
     try (CompactionOptions options =
             new CompactionOptions()
                 .setCompression(CompressionType.NO_COMPRESSION)
-                .setOutputFileSizeLimit(tableBytes);
+                .setOutputFileSizeLimit(DatabaseOptions.FILE_BYTES);
         CompactionJobInfo unused = new CompactionJobInfo()) {
-      List<String> names = tables.stream().map(TableMerge::name).toList();
-      rocks.compactFiles(options, names, toLevel, -1, unused);
+      handle.rocks.compactFiles(options, family, tables, target, -1, unused);
       return true;
     } catch (RocksDBException e) {
       // RocksDB reports this if a table is already being merged or no longer exists.
@@ -64,9 +92,5 @@ record TableMerge(List<LiveFileMetaData> tables, int toLevel) {
       }
       throw e;
     }
-  }
-
-  private static String name(LiveFileMetaData table) {
-    return Path.of(table.fileName()).getFileName().toString();
   }
 }

@@ -33,7 +33,7 @@ import synod.store.DamageMark;
 import synod.store.StoredPosition;
 
 /**
- * The checkpoints of a node's state: complete copies that share unchanged tables with the state, so
+ * The checkpoints of a node's state: complete copies that share unchanged files with the state, so
  * that one costs little time, and only the space of what has changed since.
  *
  * <pre>
@@ -61,9 +61,12 @@ public final class Checkpoints {
   private static final String UNFINISHED = "next.tmp";
   private static final Pattern SLOT = Pattern.compile("[0-9]{1,18}");
 
-  /** The files of a closed database; the rest is RocksDB's info log. */
+  /**
+   * The files of a closed database; the rest are RocksDB's info log and its empty write-ahead log.
+   */
   private static final Pattern PARTS =
-      Pattern.compile("CURRENT|IDENTITY|ACKNOWLEDGED|(MANIFEST|OPTIONS)-[0-9]+|[0-9]+\\.(sst|log)");
+      Pattern.compile(
+          "CURRENT|IDENTITY|ACKNOWLEDGED|(MANIFEST|OPTIONS)-[0-9]+|[0-9]+\\.(sst|blob)");
 
   private final Path directory;
   private final Identity identity;
@@ -146,8 +149,8 @@ public final class Checkpoints {
 
   /**
    * Creates a checkpoint of a pinned state, and deletes checkpoints that are no longer needed. The
-   * checkpoint is durable on return. Reads every table that is not in an earlier checkpoint.
-   * Blocks, so it must not be called on the thread that writes the state.
+   * checkpoint is durable on return. Reads every file that is not in an earlier checkpoint. Blocks,
+   * so it must not be called on the thread that writes the state.
    *
    * @param pinned always closed by this method
    * @return the new checkpoint, or an earlier one if nothing has been applied since
@@ -228,20 +231,19 @@ public final class Checkpoints {
     }
   }
 
-  /** Tables come first: they are the largest files, and never change. */
+  /** Tables and blob files come first: they are the largest files, and never change. */
   private List<SnapshotContents.Part> parts(Path state) throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> entries = Files.list(state)) {
       for (Path file : entries.sorted().toList()) {
-        // An empty log holds nothing.
-        if (PARTS.matcher(file.getFileName().toString()).matches() && Files.size(file) > 0) {
+        if (PARTS.matcher(file.getFileName().toString()).matches()) {
           files.add(file);
         } else {
           DurableFiles.deleteTree(file);
         }
       }
     }
-    files.sort((a, b) -> Boolean.compare(isTable(b), isTable(a)));
+    files.sort((a, b) -> Boolean.compare(isData(b), isData(a)));
     Map<Object, String> known = knownDigests();
     List<SnapshotContents.Part> parts = new ArrayList<>();
     for (Path file : files) {
@@ -255,7 +257,7 @@ public final class Checkpoints {
     return parts;
   }
 
-  /** The digests of tables in earlier checkpoints, by {@link #key}. */
+  /** The checksums of data files in earlier checkpoints, by {@link #key}. */
   private Map<Object, String> knownDigests() throws IOException {
     List<Checkpoint> earlier;
     synchronized (this) {
@@ -265,7 +267,7 @@ public final class Checkpoints {
     for (Checkpoint checkpoint : earlier) {
       for (SnapshotContents.Part part : checkpoint.contents.files()) {
         Path file = checkpoint.path.resolve(STATE).resolve(part.name());
-        if (isTable(file) && Files.exists(file)) {
+        if (isData(file) && Files.exists(file)) {
           digests.put(key(file), part.digest());
         }
       }
@@ -279,8 +281,8 @@ public final class Checkpoints {
     return key == null ? file : key;
   }
 
-  private static boolean isTable(Path file) {
-    return file.getFileName().toString().endsWith(".sst");
+  private static boolean isData(Path file) {
+    return PinnedFiles.isData(file.getFileName().toString());
   }
 
   /** Adds a new checkpoint; returns those that it makes unnecessary. */

@@ -251,6 +251,9 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   private void verify() throws IOException {
     closeFile();
+    if (contents == null) {
+      throw new SnapshotException("the snapshot's contents have no end");
+    }
     deleteUnknownFiles();
     for (SnapshotContents.Part part : contents.files()) {
       String digest = Sha256.of(file(part));

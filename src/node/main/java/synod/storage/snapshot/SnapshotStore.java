@@ -20,9 +20,9 @@ public interface SnapshotStore extends Snapshots {
   boolean isDue(long bytes);
 
   /**
-   * Takes a snapshot of the current state. Both the snapshot and the state up to it are durable
-   * when the callback is called. Blocks for as long as a {@link
-   * synod.store.backend.OrderedStore#flush()} does.
+   * Takes a snapshot of the current state, or of a slightly later one. Both the snapshot and the
+   * state up to it are durable when the callback is called. Blocks for as long as a {@link
+   * synod.store.backend.OrderedStore#write()} does.
    *
    * @param onFailed takes the reason; nothing is left of it, and earlier snapshots are unaffected
    */
@@ -33,7 +33,7 @@ public interface SnapshotStore extends Snapshots {
 
   /**
    * Frees the disk space of data deleted from the state, in the background; older snapshots still
-   * hold it. Blocks for as long as a {@link synod.store.backend.OrderedStore#flush()} does.
+   * hold it. Blocks for as long as a {@link synod.store.backend.OrderedStore#write()} does.
    */
   void dropDeleted();
 

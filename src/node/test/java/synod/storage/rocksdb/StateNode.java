@@ -1,6 +1,7 @@
 package synod.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,10 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import synod.paxos.Snapshot;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.DataDirectory;
+import synod.storage.file.DirectorySize;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.Checkpoints;
@@ -77,6 +80,20 @@ public final class StateNode implements AutoCloseable {
     new java.util.Random(seed).nextBytes(value);
     state.commit(List.of(new Change(key(key), value)));
     apply();
+    if (state.wantsWrite()) {
+      state.write();
+    }
+  }
+
+  /** Asks once for deleted data to be dropped, and waits until the state is at most this large. */
+  public static void awaitSize(StateStorage state, Path data, long bytes) {
+    state.dropDeleted();
+    long deadline = System.nanoTime() + 20_000_000_000L;
+    long size;
+    while ((size = DirectorySize.byPart(data).get("state")) > bytes) {
+      assertThat(System.nanoTime()).as("%d bytes", size).isLessThan(deadline);
+      LockSupport.parkNanos(10_000_000);
+    }
   }
 
   public long applied() {
@@ -84,7 +101,7 @@ public final class StateNode implements AutoCloseable {
   }
 
   public Snapshot checkpoint() {
-    return checkpoints.create(state.pin());
+    return checkpoints.create(state.pin().get());
   }
 
   /** The state's contents without the state machine's own records: keys to digests of values. */

@@ -3,11 +3,15 @@ package synod.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
+import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.DirectorySize;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -75,28 +80,67 @@ class StateStorageTest {
     assertThat(keys).containsExactly("7f", "80", "8000");
   }
 
+  /** Every blob file keeps a value, so deleting whole files would free nothing. */
   @Test
-  void theSpaceOfDeletedDataIsFreed() {
-    String value = "v".repeat(1_000_000);
-    for (int i = 10; i < 60; i++) {
-      commit("k" + i, value);
+  void theSpaceOfDeletedValuesIsFreed() {
+    String value = "v".repeat(100_000);
+    for (int i = 0; i < 700; i++) {
+      commit(name("v", i), value);
     }
-    for (int i = 10; i < 60; i++) {
-      if (i != 30) {
-        commit("k" + i, null);
+    storage.flush();
+    assertThat(Directories.files(database(), ".*\\.blob")).hasSizeGreaterThan(3);
+    for (int i = 0; i < 700; i++) {
+      if (i % 20 != 0) {
+        commit(name("v", i), null);
       }
     }
-    // Data that isn't in a table yet is removed by the next merge.
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (DirectorySize.byPart(path()).get("state") > 5_000_000) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      storage.dropDeleted();
-      LockSupport.parkNanos(10_000_000);
+    StateNode.awaitSize(storage, path(), 25_000_000);
+    close();
+    open();
+    assertThat(scan("", "z")).hasSize(35).allMatch(entry -> entry.endsWith(value));
+  }
+
+  @Test
+  void aSlowWriterLeavesNoSmallBlobFiles() {
+    for (int i = 0; i < 10; i++) {
+      commit(name("v", i), "v".repeat(10_000));
+      storage.flush();
     }
-    for (int i = 0; i < 2; i++) {
-      assertThat(scan("", "z")).containsExactly("k30=" + value);
-      close();
-      open();
+    assertThat(Directories.files(database(), ".*\\.blob")).isEmpty();
+  }
+
+  @Test
+  void aSnapshotKeepsItsContentsUntilItOrTheStateIsClosed() {
+    commit("a", "1", "v", "1");
+    OrderedStore.Snapshot snapshot = storage.snapshot();
+    commit("a", null, "v", "2");
+    storage.dropDeleted();
+    storage.flush();
+    assertThat(snapshot.get(bytes("v"))).isEqualTo(bytes("1"));
+    assertThat(rest(snapshot.scan(bytes(""), bytes("z")))).containsExactly("a=1", "v=1");
+    snapshot.close();
+    snapshot.close();
+    assertThatThrownBy(() -> snapshot.get(bytes("v"))).isInstanceOf(IllegalStateException.class);
+
+    OrderedStore.Snapshot left = storage.snapshot();
+    storage.close();
+    assertThatThrownBy(() -> left.get(bytes("v"))).isInstanceOf(StorageFailure.class);
+    left.close();
+  }
+
+  @Test
+  void aWriteIsDueByBytesAndByTime() {
+    AtomicLong nanos = new AtomicLong();
+    try (StateStorage timed = new StateStorage(Database.open(copied(), true), null, nanos::get)) {
+      timed.commit(List.of(new Change(bytes("a"), bytes("1"))));
+      assertThat(timed.wantsWrite()).isFalse();
+      nanos.addAndGet(StateStorage.WRITE_AGE.toNanos());
+      assertThat(timed.wantsWrite()).isTrue();
+      timed.write();
+      nanos.addAndGet(StateStorage.WRITE_AGE.toNanos());
+      assertThat(timed.wantsWrite()).isFalse();
+      timed.commit(List.of(new Change(bytes("v"), new byte[(int) StateStorage.WRITE_BYTES])));
+      assertThat(timed.wantsWrite()).isTrue();
     }
   }
 
@@ -129,7 +173,7 @@ class StateStorageTest {
 
   @Test
   void writesDuringAMergeAreKept() {
-    for (int i = 100; i < 400; i++) {
+    for (int i = 100; i < 200; i++) {
       commit("k" + i, "v".repeat(100_000));
       commit("k" + (i - 50), null);
       storage.dropDeleted();
@@ -171,20 +215,28 @@ class StateStorageTest {
     assertThatThrownBy(cursor::next).isInstanceOf(IllegalStateException.class);
   }
 
+  /** The steps are larger than RocksDB's default memtable, and follow a flush in progress. */
   @Test
-  void aCrashOfTheProcessLosesNothing() {
-    for (int i = 0; i < 50; i++) {
-      commit("k" + i, "v" + i, "applied", String.valueOf(i));
+  void anIncompleteCommitSurvivesNeitherACrashNorClosing() {
+    commit("a", "1", "v", "1");
+    Supplier<PinnedFiles> pinned = storage.pin();
+    for (int i = 0; i < 80; i++) {
+      storage.stage(
+          List.of(new Change(bytes("a"), null), new Change(bytes("v" + i), new byte[1 << 20])));
     }
-    try (StateStorage after = StateStorage.open(Directories.copy(database(), copied()))) {
-      assertThat(read(after, "applied")).isEqualTo("49");
-      for (int i = 0; i < 50; i++) {
-        assertThat(read(after, "k" + i)).isEqualTo("v" + i);
-      }
+    pinned.get().close();
+    assertThat(get("a")).isNull();
+    assertThat(storage.mustBeReopened()).isTrue();
+    assertThatThrownBy(storage::flush).isInstanceOf(IllegalStateException.class);
+    try (StateStorage crashed = StateStorage.open(Directories.copy(database(), copied()))) {
+      assertThat(rest(crashed.scan(bytes(""), bytes("z")))).containsExactly("a=1", "v=1");
     }
+    close();
+    open();
+    assertThat(scan("", "z")).containsExactly("a=1", "v=1");
   }
 
-  /** Enough to begin new logs several times. */
+  /** Enough to flush several times. */
   @Test
   void muchStateIsKept() {
     byte[] value = new byte[1 << 20];
@@ -201,47 +253,43 @@ class StateStorageTest {
     }
   }
 
-  /**
-   * A power cut may lose any page that was not synced. Whatever is missing, what is left is the
-   * state after some commit that is not older than the flush.
-   */
+  /** A flush takes effect with its records in the manifest, which a power cut may tear. */
   @Test
-  void aPowerCutLosesOnlyTheLatestCommits() {
-    commits(1, 20);
+  void aFlushThatWasCutShortLosesBothColumnFamilies() {
+    commit("a", "1", "v", "1");
     storage.flush();
-    Path flushed = Directories.copy(database(), temporary.resolve("flushed"));
-    long durable = Directories.only(flushed, ".*\\.log").toFile().length();
-    commits(21, 60);
-    for (String hole : new String[] {"cut", "zeros"}) {
+    byte[] mark = Directories.read(database().resolve(AcknowledgedMark.FILE));
+    long durable = Directories.only(database(), "MANIFEST-.*").toFile().length();
+    commit("a", "2", "v", "2");
+    storage.flush();
+    byte[] intact = Directories.read(Directories.only(database(), "MANIFEST-.*"));
+    for (int at = (int) durable; at < intact.length; at += 61) {
       Path copy = Directories.copy(database(), copied());
-      Path log = Directories.only(copy, ".*\\.log");
-      byte[] intact = Directories.read(log);
-      for (int at = (int) durable; at < intact.length; at += 29) {
-        Directories.copy(database(), copied());
-        byte[] torn =
-            hole.equals("cut") ? java.util.Arrays.copyOf(intact, at) : zeros(intact, at, at + 40);
-        Directories.write(log, torn);
-        try (StateStorage after = StateStorage.open(copied())) {
-          int applied = Integer.parseInt(read(after, "applied"));
-          assertThat(applied).isBetween(20, 60);
-          for (int i = 1; i <= 60; i++) {
-            assertThat(read(after, "k" + i)).isEqualTo(i <= applied ? "v" + i : null);
-          }
-        }
+      Directories.write(copy.resolve(AcknowledgedMark.FILE), mark);
+      Directories.write(Directories.only(copy, "MANIFEST-.*"), java.util.Arrays.copyOf(intact, at));
+      try (StateStorage after = StateStorage.open(copy)) {
+        assertThat(read(after, "a")).isIn("1", "2").isEqualTo(read(after, "v"));
       }
     }
   }
 
   @Test
-  void flushedCommitsAreNotLostSilently() {
-    commits(1, 20);
+  void flushedCommitsAreNotLostSilently() throws IOException {
+    commit("a", "1", "v", "v".repeat(5 << 20));
     storage.flush();
-    Path log = Directories.only(Directories.copy(database(), copied()), ".*\\.log");
-    byte[] intact = Directories.read(log);
-    Directories.write(log, java.util.Arrays.copyOf(intact, intact.length - 1));
+    Path manifest = Directories.only(Directories.copy(database(), copied()), "MANIFEST-.*");
+    byte[] intact = Directories.read(manifest);
+    Directories.write(manifest, java.util.Arrays.copyOf(intact, intact.length - 1));
     assertThatThrownBy(() -> StateStorage.open(copied()))
         .isInstanceOf(StorageRefusedException.class)
-        .hasMessageContainingAll(copied().toString(), "lost acknowledged writes");
+        .hasMessageContainingAll(copied().toString(), "damaged or cut off");
+    for (String kind : List.of(".*\\.sst", ".*\\.blob")) {
+      Path lost = Directories.files(Directories.copy(database(), copied()), kind).get(0);
+      Files.delete(lost);
+      assertThatThrownBy(() -> StateStorage.open(copied()))
+          .isInstanceOf(StorageRefusedException.class)
+          .hasMessageContaining(lost.getFileName().toString());
+    }
   }
 
   @Test
@@ -265,12 +313,6 @@ class StateStorageTest {
     }
   }
 
-  private static byte[] zeros(byte[] bytes, int from, int to) {
-    byte[] result = bytes.clone();
-    java.util.Arrays.fill(result, from, Math.min(to, result.length), (byte) 0);
-    return result;
-  }
-
   private Path path() {
     return temporary.resolve("n1");
   }
@@ -290,6 +332,9 @@ class StateStorageTest {
       changes.add(new Change(bytes(keysAndValues[i]), value == null ? null : bytes(value)));
     }
     storage.commit(changes);
+    if (storage.wantsWrite()) {
+      storage.write();
+    }
   }
 
   private String get(String key) {

@@ -42,7 +42,7 @@ class CheckpointsTest {
   void holdsWhatWasCommittedWhenItWasPinnedAndNothingLater() throws Exception {
     node.apply("a", "1", "b", "1");
     node.apply("b", "2");
-    PinnedFiles pinned = node.state.pin();
+    PinnedFiles pinned = node.state.pin().get();
     Map<String, String> then = node.content();
     node.apply("a", "3", "c", "3");
     Snapshot snapshot = node.checkpoints.create(pinned);
@@ -57,14 +57,14 @@ class CheckpointsTest {
     assertThat(node.applied()).isEqualTo(3);
   }
 
-  /** Large enough that tables are written, logs begun and old ones deleted all the time. */
+  /** Large enough that files are written and deleted all the time. */
   @Test
   void isWholeAlthoughTheStateIsWrittenMeanwhile() throws Exception {
     for (int i = 0; i < 12; i++) {
       node.applyBytes("k" + i, MEBIBYTE, i);
     }
     for (int round = 0; round < 4; round++) {
-      PinnedFiles pinned = node.state.pin();
+      PinnedFiles pinned = node.state.pin().get();
       long slot = node.applied();
       Map<String, String> then = node.content();
       AtomicReference<Snapshot> made = new AtomicReference<>();
@@ -93,28 +93,13 @@ class CheckpointsTest {
     assertThat(node.content()).hasSize(12);
   }
 
-  /** RocksDB may have begun to delete it before deletions were disabled. */
   @Test
-  void aLogThatVanishesWhilePinnedIsNotNeeded() throws Exception {
+  void aCheckpointWithoutATableThatIsNeededIsNotMade() throws Exception {
     node.apply("a", "1");
-    Path old = node.path.resolve("state").resolve("000001.log");
-    Files.createFile(old);
-    PinnedFiles pinned = node.state.pin();
-    Files.delete(old);
-
-    Snapshot snapshot = node.checkpoints.create(pinned);
-
-    assertThat(snapshot.slot()).isEqualTo(1);
-  }
-
-  /** One that is needed is missed, since RocksDB knows it or what it held. */
-  @Test
-  void aCheckpointWithoutALogThatIsNeededIsNotMade() throws Exception {
-    node.apply("a", "1");
-    PinnedFiles pinned = node.state.pin();
+    PinnedFiles pinned = node.state.pin().get();
     try (var files = Files.list(node.path.resolve("state"))) {
-      for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
-        Files.delete(log);
+      for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+        Files.delete(table);
       }
     }
 
@@ -209,15 +194,15 @@ class CheckpointsTest {
   void thatCantBeMadeLeavesNothingAndHarmsNothing() throws Exception {
     Snapshot before = next();
     node.applyBytes("a", MEBIBYTE, 1);
-    PinnedFiles pinned = node.state.pin();
-    for (Path log : Directories.files(node.path.resolve("state"), ".*\\.log")) {
-      Files.move(log, temporary.resolve(log.getFileName()));
+    PinnedFiles pinned = node.state.pin().get();
+    for (Path table : Directories.files(node.path.resolve("state"), ".*\\.sst")) {
+      Files.move(table, temporary.resolve(table.getFileName()));
     }
     assertThatThrownBy(() -> node.checkpoints.create(pinned))
         .isInstanceOf(SnapshotException.class)
         .hasMessageContaining("can't make a checkpoint of the files of " + node.path);
-    for (Path log : Directories.files(temporary, ".*\\.log")) {
-      Files.move(log, node.path.resolve("state").resolve(log.getFileName()));
+    for (Path table : Directories.files(temporary, ".*\\.sst")) {
+      Files.move(table, node.path.resolve("state").resolve(table.getFileName()));
     }
     assertThat(checkpointFiles()).containsExactly("1");
     assertThat(node.checkpoints.newest()).contains(before);
@@ -238,16 +223,15 @@ class CheckpointsTest {
   @Test
   void filesAreDeletedAgainOnceNothingIsPinned() {
     for (int round = 0; round < 3; round++) {
-      PinnedFiles pinned = node.state.pin();
+      PinnedFiles pinned = node.state.pin().get();
       for (int i = 0; i < 20; i++) {
         node.applyBytes("k", MEBIBYTE, i);
       }
       pinned.close();
       pinned.close();
     }
-    node.reopen();
-    assertThat(Directories.files(node.path.resolve("state"), ".*\\.log").size()).isLessThan(4);
-    PinnedFiles left = node.state.pin();
+    StateNode.awaitSize(node.state, node.path, 2 * MEBIBYTE);
+    PinnedFiles left = node.state.pin().get();
     node.reopen();
     left.close();
   }

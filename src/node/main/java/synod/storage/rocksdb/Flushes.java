@@ -1,0 +1,149 @@
+package synod.storage.rocksdb;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
+import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
+
+/**
+ * Flushes a database's memtables to files, one flush at a time, and records in the {@link
+ * AcknowledgedMark} what has become durable. Only the writing thread may start a flush; any thread
+ * may wait for one.
+ */
+final class Flushes {
+  private static final long POLL_NANOS = 1_000_000;
+
+  /** Number of unmerged tables in a column family at which the writer waits for compaction. */
+  private static final int MAX_LEVEL0_TABLES = 64;
+
+  private final Handle handle;
+  private final AcknowledgedMark mark;
+
+  /** The sequence number of the last write in the latest flush. Guarded by this. */
+  private long started;
+
+  /** Invariant: all writes up to this sequence number are in files. Guarded by this. */
+  private long durable;
+
+  /**
+   * @param handle of a database that has just been opened
+   * @throws StorageRefusedException if the database holds less than the mark requires
+   */
+  Flushes(Handle handle, AcknowledgedMark mark) {
+    this.handle = handle;
+    this.mark = mark;
+    started = handle.rocks.getLatestSequenceNumber();
+    if (started < mark.sequence()) {
+      throw new StorageRefusedException(
+          "database "
+              + handle.directory
+              + " has lost acknowledged writes: it holds "
+              + started
+              + " changes, expected at least "
+              + mark.sequence());
+    }
+    // RocksDB checks the tables, but would not miss a blob file until it reads a value.
+    for (Path file : LiveFiles.of(handle).data()) {
+      if (!Files.exists(file)) {
+        throw new StorageRefusedException(
+            "database " + handle.directory + " has lost the file " + file.getFileName());
+      }
+    }
+    acknowledge();
+    mark.sync();
+  }
+
+  /**
+   * Starts flushing all writes so far, once the previous flush has ended.
+   *
+   * @return the sequence number to {@link #await}
+   */
+  long start() {
+    awaitStarted();
+    synchronized (this) {
+      handle.run(
+          "write",
+          () -> {
+            try (FlushOptions options =
+                new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+              handle.rocks.flush(options, handle.families);
+            }
+            started = handle.rocks.getLatestSequenceNumber();
+          });
+      return started;
+    }
+  }
+
+  /** Blocks until the latest flush has ended. Only for the writing thread. */
+  void awaitStarted() {
+    if (!await(started)) {
+      // A flush that waits reports the error.
+      try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
+        handle.run("write", () -> handle.rocks.flush(options, handle.families));
+      }
+      throw failed();
+    }
+  }
+
+  /** The exception for a failure whose cause only RocksDB's info log has. */
+  TransientStorageFailure failed() {
+    return new TransientStorageFailure(
+        "can't write " + handle.directory + ": a flush has failed; see the file LOG", null);
+  }
+
+  /** Blocks until the writes up to this one are durable; returns false if flushing has failed. */
+  boolean await(long sequence) {
+    while (!isDurable(sequence)) {
+      if (handle.hasBackgroundError()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    return true;
+  }
+
+  private synchronized boolean isDurable(long sequence) {
+    if (durable < sequence && handle.property("num-immutable-mem-table") == 0) {
+      acknowledge();
+    }
+    return durable >= sequence;
+  }
+
+  private void acknowledge() {
+    LiveFiles files = LiveFiles.of(handle);
+    mark.raise(started, files.manifest().number(), files.manifestBytes());
+    durable = started;
+  }
+
+  /** Blocks while compaction lags far behind the flushes. */
+  void awaitCompaction() {
+    while (handle.options.compacts()
+        && handle.call("read", this::level0Tables) >= MAX_LEVEL0_TABLES
+        && !handle.hasBackgroundError()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private int level0Tables() throws RocksDBException {
+    int most = 0;
+    for (ColumnFamilyHandle family : handle.families) {
+      String tables = handle.rocks.getProperty(family, "rocksdb.num-files-at-level0");
+      most = Math.max(most, Integer.parseInt(tables));
+    }
+    return most;
+  }
+
+  /** Closes the mark. The handle must have been closed, so that no thread can raise it. */
+  synchronized void close(boolean sync) {
+    try (mark) {
+      if (sync) {
+        mark.sync();
+      }
+    }
+  }
+}

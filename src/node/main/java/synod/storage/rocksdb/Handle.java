@@ -1,0 +1,161 @@
+package synod.storage.rocksdb;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.backend.StoreKeys;
+
+/**
+ * The native objects of an open database. They are used only within {@link #call}, so that closing
+ * the database makes other threads' calls fail instead of crashing the process. Thread-safe.
+ */
+final class Handle implements AutoCloseable {
+  /** The lowest key of the column family for values. All lower keys are in the default family. */
+  static final byte[] FIRST_VALUE = {StoreKeys.VALUES};
+
+  final Path directory;
+  final DatabaseOptions options;
+  final RocksDB rocks;
+  final List<ColumnFamilyHandle> families = new ArrayList<>();
+
+  private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
+
+  /** Shared while native memory is in use, exclusive to free it. */
+  private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
+
+  private volatile boolean closed;
+
+  /** A native object that must be freed exactly once, before the database is closed. */
+  interface Resource {
+    void free();
+  }
+
+  interface Call<T> {
+    T run() throws RocksDBException;
+  }
+
+  interface Task {
+    void run() throws RocksDBException;
+  }
+
+  /**
+   * @param options closed with this handle
+   */
+  Handle(Path directory, DatabaseOptions options, boolean readOnly) throws RocksDBException {
+    this.directory = directory;
+    this.options = options;
+    String path = directory.toString();
+    rocks =
+        readOnly
+            ? RocksDB.openReadOnly(options.database, path, options.families(), families)
+            : RocksDB.open(options.database, path, options.families(), families);
+  }
+
+  ColumnFamilyHandle records() {
+    return families.get(0);
+  }
+
+  ColumnFamilyHandle values() {
+    return families.get(1);
+  }
+
+  ColumnFamilyHandle familyOf(byte[] key) {
+    return isValue(key) ? values() : records();
+  }
+
+  static boolean isValue(byte[] key) {
+    return key.length > 0 && Byte.toUnsignedInt(key[0]) >= StoreKeys.VALUES;
+  }
+
+  /**
+   * @param action a verb for the error message
+   * @throws StorageFailure if the database is closed or RocksDB fails
+   * @throws TransientStorageFailure if RocksDB cannot open a file
+   */
+  <T> T call(String action, Call<T> call) {
+    use.readLock().lock();
+    try {
+      if (closed) {
+        throw new StorageFailure("can't " + action + " " + directory + ": it is closed", null);
+      }
+      return call.run();
+    } catch (RocksDBException e) {
+      throw TransientStorageFailure.or(
+          "can't " + action + " " + directory + ": " + e.getMessage(), e);
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
+  /** Like {@link #call}, without a result. */
+  void run(String action, Task task) {
+    call(
+        action,
+        () -> {
+          task.run();
+          return null;
+        });
+  }
+
+  /** Creates a resource that is freed by {@link #release} or when the database is closed. */
+  <T extends Resource> T acquire(Call<T> create) {
+    return call(
+        "read",
+        () -> {
+          T resource = create.run();
+          resources.add(resource);
+          return resource;
+        });
+  }
+
+  /** Frees a resource, unless that has happened already. */
+  void release(Resource resource) {
+    use.readLock().lock();
+    try {
+      if (resources.remove(resource)) {
+        resource.free();
+      }
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
+  /** The sum of a numeric RocksDB property over the column families. */
+  long property(String name) {
+    return call("read", () -> rocks.getAggregatedLongProperty("rocksdb." + name));
+  }
+
+  /** Whether a flush or compaction has failed, after which RocksDB starts no others. */
+  boolean hasBackgroundError() {
+    return property("background-errors") > 0;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Discards everything that has not been flushed. Must be called only once. */
+  @Override
+  public void close() {
+    rocks.cancelAllBackgroundWork(false);
+    use.writeLock().lock();
+    try {
+      closed = true;
+      resources.forEach(Resource::free);
+      resources.clear();
+      families.forEach(ColumnFamilyHandle::close);
+      rocks.close();
+      options.close();
+    } finally {
+      use.writeLock().unlock();
+    }
+  }
+}
