@@ -2,7 +2,6 @@ package synod.client;
 
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
-import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.request.Outcome.Reason;
 
@@ -25,9 +24,6 @@ final class Refusals {
     if (result instanceof Result.LeaseExists) {
       return invalid("a lease with this id already exists");
     }
-    if (result instanceof Result.LeaseFull) {
-      return invalid("the lease has the maximum number of keys: use another lease");
-    }
     if (result instanceof Result.TooManyLeases) {
       return new RefusedException(
           Reason.OVERLOADED,
@@ -36,12 +32,6 @@ final class Refusals {
     }
     if (result instanceof Result.NotFound) {
       return invalid("a put cannot keep the value or lease of a key that doesn't exist");
-    }
-    if (result instanceof Result.RangeTooLarge) {
-      return invalid(
-          "the transaction's ranges have more than "
-              + KvLimits.MAX_TRANSACTION_KEYS
-              + " keys, or more than 16 MiB of keys: use smaller ranges");
     }
     if (result instanceof Result.Unreadable unreadable) {
       return invalid(

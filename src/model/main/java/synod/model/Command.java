@@ -16,6 +16,11 @@ public sealed interface Command {
     return 0;
   }
 
+  /** Whether the command asks for {@link Result.Applied#previous}. */
+  default boolean wantPrevious() {
+    return false;
+  }
+
   /** Returns the command without its {@link Authorized} wrapper, if it has one. */
   default Command bare() {
     return this;
@@ -305,6 +310,11 @@ public sealed interface Command {
     @Override
     public Command bare() {
       return command;
+    }
+
+    @Override
+    public boolean wantPrevious() {
+      return command.wantPrevious();
     }
 
     @Override

@@ -38,12 +38,6 @@ public final class KvLimits {
   /** Maximum total size of a transaction's keys and values in bytes. */
   public static final int MAX_TRANSACTION_BYTES = MAX_VALUE_BYTES;
 
-  /** Maximum number of keys in the ranges that a transaction compares or deletes. */
-  public static final int MAX_TRANSACTION_KEYS = 10_000;
-
-  /** Approximate limit on the bytes read for the ranges that a transaction compares or deletes. */
-  public static final int MAX_TRANSACTION_RANGE_BYTES = 16 * 1024 * 1024;
-
   /** Minimum TTL of a session or lease. A session's TTL is how long it stays open while unused. */
   public static final long MIN_TTL_MILLIS = 1_000;
 
@@ -52,14 +46,6 @@ public final class KvLimits {
 
   /** Maximum TTL of a lease: about 285 years, as in etcd. */
   public static final long MAX_LEASE_TTL_MILLIS = 9_000_000_000_000L;
-
-  /**
-   * The size in bytes at which a lease accepts no more keys. Each key counts as its length plus 1
-   * KiB for its record, so about 10,000 keys fit. The limit exists because a single log entry
-   * deletes all of a lease's keys, and blocks other commands meanwhile; compare {@link
-   * #MAX_TRANSACTION_KEYS}.
-   */
-  public static final int MAX_LEASE_SIZE = 10 * 1024 * 1024;
 
   /** Maximum length of a client's address, which is kept in memory with its leases. */
   private static final int MAX_ADDRESS_LENGTH = 64;
@@ -72,9 +58,6 @@ public final class KvLimits {
 
   /** Maximum difference between a command's sequence number and the one that it acknowledges. */
   public static final int SESSION_WINDOW = 1024;
-
-  /** Values up to this size are stored in their key's record, and count towards a lease's size. */
-  public static final int MAX_INLINE_BYTES = 1024;
 
   private KvLimits() {}
 

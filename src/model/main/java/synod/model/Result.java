@@ -56,13 +56,6 @@ public sealed interface Result {
   record Unreadable(long oldest, long revision) implements Result {}
 
   /**
-   * A transaction's comparisons and deletes had more keys than {@link
-   * KvLimits#MAX_TRANSACTION_KEYS}, or more bytes to read than {@link
-   * KvLimits#MAX_TRANSACTION_RANGE_BYTES}. Nothing changed.
-   */
-  record RangeTooLarge() implements Result {}
-
-  /**
    * @param ttlMillis the TTL that was granted
    */
   record LeaseGranted(long id, long ttlMillis) implements Result {}
@@ -91,12 +84,6 @@ public sealed interface Result {
 
   /** The lease is unknown or has ended. Nothing changed. */
   record LeaseNotFound() implements Result {}
-
-  /**
-   * The lease has reached {@link KvLimits#MAX_LEASE_SIZE} and accepts no more keys. Nothing
-   * changed.
-   */
-  record LeaseFull() implements Result {}
 
   record SessionOpened(SessionId session, long ttlMillis) implements Result {}
 

@@ -4,8 +4,8 @@ import java.util.Objects;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.Command;
-import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader;
 
 /**
  * A set of members and the first slot that they decide. {@link Command.Configure} starts the next
@@ -25,7 +25,7 @@ public record Epoch(long number, long from, byte[] members) {
   }
 
   /** Reads the epoch from a state. */
-  public static Epoch load(OrderedStore store) {
+  public static Epoch load(StoreReader store) {
     byte[] stored = store.get(StoreKeys.epoch());
     if (stored == null) {
       return FIRST;

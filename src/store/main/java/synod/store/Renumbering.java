@@ -58,10 +58,10 @@ public final class Renumbering {
     long base = now > highest ? now : highest + LEAST_GAP;
 
     Changes changes = new Changes(store);
-    ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state.sum());
+    ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state);
     Restores.Restore restore = new Restores.Restore(base, state.revision(), state.applied());
     records.put(StoreKeys.restore(base), null, restore.encode());
-    changes.put(StoreKeys.state(), state.restored(base, records.sum()).encode());
+    changes.put(StoreKeys.state(), state.restored(base, records).encode());
     changes.delete(StoreKeys.renumbering());
     changes.commit();
   }

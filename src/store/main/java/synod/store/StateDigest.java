@@ -20,18 +20,6 @@ import synod.store.backend.StoreKeys;
  * it was at the start.
  */
 public final class StateDigest implements AutoCloseable {
-  private static final byte[] SPACES = {
-    StoreKeys.LEASED,
-    StoreKeys.EPOCH,
-    StoreKeys.LEASES,
-    StoreKeys.HISTORY,
-    StoreKeys.KEYS,
-    StoreKeys.RESTORES,
-    StoreKeys.SESSIONS,
-    StoreKeys.ACCESS,
-    StoreKeys.VALUES
-  };
-
   private final MessageDigest sha256 = sha256();
 
   /** Cursors over the key spaces that have not been read completely. */
@@ -39,7 +27,7 @@ public final class StateDigest implements AutoCloseable {
 
   StateDigest(OrderedStore store) {
     add(StateRecord.load(store).encode());
-    for (byte space : SPACES) {
+    for (byte space : StoreKeys.replicated()) {
       left.add(store.scan(StoreKeys.start(space), StoreKeys.end(space)));
     }
   }

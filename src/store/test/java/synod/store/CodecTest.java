@@ -454,7 +454,6 @@ class CodecTest {
                 Arbitraries.integers().greaterOrEqual(0).list().ofMaxSize(3))
             .as(Result.Transacted::new),
         Combinators.combine(longs, longs).as(Result.Unreadable::new),
-        Arbitraries.just(new Result.RangeTooLarge()),
         Combinators.combine(sessionIds(), longs).as(Result.SessionOpened::new),
         Combinators.combine(longs, longs).as(Result.LeaseGranted::new),
         longs.list().ofMaxSize(3).map(Result.LeasesRenewed::new),
@@ -471,7 +470,6 @@ class CodecTest {
             new Result.LeaseExists(),
             new Result.TooManyLeases(),
             new Result.LeaseNotFound(),
-            new Result.LeaseFull(),
             new Result.Configured(Long.MAX_VALUE),
             new Result.OtherEpoch(1),
             new Result.OutsideWindow()));

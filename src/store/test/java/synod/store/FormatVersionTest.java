@@ -61,6 +61,6 @@ class FormatVersionTest {
   }
 
   private void upgrade() {
-    replica.machine = new KvStateMachine(replica.store, NEXT);
+    replica.machine = new KvStateMachine(replica.store, NEXT, replica.views);
   }
 }

@@ -49,7 +49,9 @@ class KvStateMachinePropertiesTest {
     Script script = new Script(parts);
     Replica replica = new Replica();
     for (int i = 0; i < script.entries.size(); i++) {
-      assertThat(replica.machine.apply(i + 1, List.of(script.entries.get(i))))
+      assertThat(
+              Replica.applyWithPrevious(
+                  replica.machine, replica.views, List.of(script.entries.get(i))))
           .isEqualTo(script.expected.get(i));
     }
     assertThatStateIs(script, replica);
@@ -87,12 +89,7 @@ class KvStateMachinePropertiesTest {
     flat(results).forEach(applied -> Statistics.collect(applied.result().getClass()));
     Statistics.coverage(
         coverage -> {
-          Set<Class<?>> needMuch =
-              Set.of(
-                  Result.TooManySessions.class,
-                  Result.RangeTooLarge.class,
-                  Result.TooManyLeases.class,
-                  Result.LeaseFull.class);
+          Set<Class<?>> needMuch = Set.of(Result.TooManySessions.class, Result.TooManyLeases.class);
           for (Class<?> kind : Result.class.getPermittedSubclasses()) {
             if (!needMuch.contains(kind)) {
               coverage.check(kind).percentage(percentage -> percentage > 0.5);
@@ -130,7 +127,9 @@ class KvStateMachinePropertiesTest {
       for (int i = from; i < to; i++) {
         oneByOne.machine.apply(i + 1, List.of(script.entries.get(i)));
       }
-      assertThat(grouped.machine.apply(from + 1, script.entries.subList(from, to)))
+      assertThat(
+              Replica.applyWithPrevious(
+                  grouped.machine, grouped.views, script.entries.subList(from, to)))
           .isEqualTo(flat(script.expected.subList(from, to)));
       assertThat(grouped.machine.digest()).isEqualTo(oneByOne.machine.digest());
       assertThat(grouped.machine.report()).isEqualTo(oneByOne.machine.report());
@@ -149,7 +148,9 @@ class KvStateMachinePropertiesTest {
     while (crashing.machine.applied() < last) {
       int from = (int) crashing.machine.applied();
       int to = from + 1 + random.nextInt(Math.min(4, last - from));
-      assertThat(crashing.machine.apply(from + 1, script.entries.subList(from, to)))
+      assertThat(
+              Replica.applyWithPrevious(
+                  crashing.machine, crashing.views, script.entries.subList(from, to)))
           .isEqualTo(flat(script.expected.subList(from, to)));
       if (random.nextInt(3) == 0) {
         crashing.store.flush();
@@ -299,16 +300,7 @@ class KvStateMachinePropertiesTest {
     Replica replica = new Replica();
     replica.machine.apply(1, script.entries);
     List<OrderedStore.Change> records = new ArrayList<>();
-    for (byte space :
-        new byte[] {
-          StoreKeys.LEASED,
-          StoreKeys.LEASES,
-          StoreKeys.HISTORY,
-          StoreKeys.KEYS,
-          StoreKeys.SESSIONS,
-          StoreKeys.ACCESS,
-          StoreKeys.VALUES
-        }) {
+    for (byte space : StoreKeys.replicated()) {
       try (OrderedStore.Cursor cursor =
           replica.store.scan(StoreKeys.start(space), StoreKeys.end(space))) {
         while (cursor.next()) {
@@ -319,7 +311,7 @@ class KvStateMachinePropertiesTest {
     // A log may leave no record that could be damaged.
     Assume.that(!records.isEmpty());
     OrderedStore.Change record = records.get(random.nextInt(records.size()));
-    byte[] damaged = record.value().clone();
+    byte[] damaged = Arrays.copyOf(record.value(), Math.max(1, record.value().length));
     damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
     boolean isLost = random.nextInt(4) == 0;
     replica.store.commit(List.of(new OrderedStore.Change(record.key(), isLost ? null : damaged)));
@@ -360,7 +352,9 @@ class KvStateMachinePropertiesTest {
           Set<Long> around = new TreeSet<>(sequences);
           sequences.forEach(sequence -> around.add(sequence + KvLimits.SESSION_WINDOW));
           for (long sequence : around) {
-            assertThat(replica.machine.lookup(id, sequence)).isEqualTo(known(model, id, sequence));
+            assertThat(replica.machine.lookup(id, sequence))
+                .isEqualTo(
+                    known(model, id, sequence).map(KvStateMachinePropertiesTest::withoutPrevious));
           }
         });
   }
@@ -401,5 +395,35 @@ class KvStateMachinePropertiesTest {
         .ofMaxSize(8)
         .list()
         .ofMaxSize(20);
+  }
+
+  /** A stored result has no previous value, so only those of first attempts are compared. */
+  private static void assertResults(
+      Replica replica, List<byte[]> entries, List<AppliedCommand> expected) {
+    long revision = replica.machine.revision();
+    List<AppliedCommand> results =
+        Replica.applyWithPrevious(replica.machine, replica.views, entries);
+    assertThat(results).hasSameSizeAs(expected);
+    for (int i = 0; i < results.size(); i++) {
+      AppliedCommand result = results.get(i);
+      if (result.result() instanceof Result.Applied applied && applied.revision() <= revision) {
+        assertThat(withoutPrevious(result)).isEqualTo(withoutPrevious(expected.get(i)));
+      } else {
+        assertThat(result).isEqualTo(expected.get(i));
+        revision =
+            result.result() instanceof Result.Applied applied ? applied.revision() : revision;
+      }
+    }
+  }
+
+  private static AppliedCommand withoutPrevious(AppliedCommand done) {
+    return new AppliedCommand(
+        done.origin(), done.incarnation(), done.tag(), done.slot(), withoutPrevious(done.result()));
+  }
+
+  private static Result withoutPrevious(Result result) {
+    return result instanceof Result.Applied applied
+        ? new Result.Applied(applied.revision(), applied.version(), null)
+        : result;
   }
 }

@@ -103,13 +103,13 @@ class RenumberingTest {
   @Test
   void aRevisionThatTheBackupDoesNotHaveIsNeverReached() {
     Replica restored = restored(FORMED);
-    assertThat(restored.machine.neverHad(0)).isFalse();
-    assertThat(restored.machine.neverHad(4)).isFalse();
+    assertThat(restored.neverHad(0)).isFalse();
+    assertThat(restored.neverHad(4)).isFalse();
     for (long revision = 5; revision <= old.machine.revision(); revision++) {
-      assertThat(restored.machine.neverHad(revision)).isTrue();
+      assertThat(restored.neverHad(revision)).isTrue();
     }
-    assertThat(restored.machine.neverHad(restored.machine.revision())).isFalse();
-    assertThat(restored.machine.neverHad(restored.machine.revision() + 1)).isFalse();
+    assertThat(restored.neverHad(restored.machine.revision())).isFalse();
+    assertThat(restored.neverHad(restored.machine.revision() + 1)).isFalse();
   }
 
   @Test
@@ -124,7 +124,7 @@ class RenumberingTest {
     SessionId id = first.open(TTL);
 
     assertThat(second.machine.revision()).isGreaterThan(seen);
-    assertThat(second.machine.neverHad(seen)).isTrue();
+    assertThat(second.neverHad(seen)).isTrue();
     assertThat(second.open(TTL)).isGreaterThan(id);
     assertThat(second.machine.lookup(id, 1)).contains(new Result.SessionExpired());
   }
@@ -139,9 +139,9 @@ class RenumberingTest {
       Replica again = restored(clock);
       assertThat(again.machine.revision()).isGreaterThan(before + 1_000_000);
       assertThat(again.open(TTL)).isGreaterThan(first.open(TTL));
-      assertThat(again.machine.neverHad(before)).isFalse();
-      assertThat(again.machine.neverHad(before + 1)).isTrue();
-      assertThat(again.machine.neverHad(5)).isTrue();
+      assertThat(again.neverHad(before)).isFalse();
+      assertThat(again.neverHad(before + 1)).isTrue();
+      assertThat(again.neverHad(5)).isTrue();
       assertThat(again.isSound(100)).isTrue();
     }
   }

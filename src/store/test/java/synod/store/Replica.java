@@ -3,10 +3,12 @@ package synod.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import synod.model.Command;
+import synod.model.FormatVersion;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -24,6 +26,7 @@ import synod.store.log.SessionCommand;
 /** A state machine on a store of its own, for tests: applies one entry at a time and restarts. */
 public final class Replica {
   public final MemoryStore store;
+  public final ReadViews views = new ReadViews();
   public KvStateMachine machine;
   public long time = 1_000_000;
 
@@ -42,9 +45,40 @@ public final class Replica {
   }
 
   public List<Result> apply(byte[] entry) {
-    return machine.apply(machine.applied() + 1, List.of(entry)).stream()
+    return applyWithPrevious(machine, views, List.of(entry)).stream()
         .map(AppliedCommand::result)
         .toList();
+  }
+
+  /** Applies entries, and adds the previous values that their commands ask for, as a node does. */
+  public static List<AppliedCommand> applyWithPrevious(
+      KvStateMachine machine, ReadViews views, List<byte[]> entries) {
+    Iterator<SessionCommand> commands =
+        entries.stream()
+            .filter(entry -> !EntryCodec.isNoOp(entry))
+            .flatMap(entry -> EntryCodec.decode(entry).batches().stream())
+            .flatMap(batch -> batch.commands().stream())
+            .iterator();
+    List<AppliedCommand> results = new ArrayList<>();
+    try (ReadViews.Reservation reservation = views.reserve()) {
+      for (AppliedCommand done : machine.apply(machine.applied() + 1, entries)) {
+        Result result = done.result();
+        if (commands.next().command().wantPrevious() && result instanceof Result.Applied applied) {
+          try (ReadView view = reservation.pin(done.slot())) {
+            result = view.withPrevious(applied).orElse(applied);
+          }
+        }
+        results.add(
+            new AppliedCommand(done.origin(), done.incarnation(), done.tag(), done.slot(), result));
+      }
+    }
+    return results;
+  }
+
+  public boolean neverHad(long revision) {
+    try (ReadView view = views.pin()) {
+      return view.neverHad(revision);
+    }
   }
 
   public Result applyOne(SessionCommand command) {
@@ -61,7 +95,7 @@ public final class Replica {
   }
 
   public void restart() {
-    machine = new KvStateMachine(store);
+    machine = new KvStateMachine(store, FormatVersion.LATEST, views);
   }
 
   public KeyValue get(String key) {

@@ -78,6 +78,7 @@ class ReplicaComparisonTest {
     byte[] damaged = other.store.get(key);
     damaged[damaged.length - 1] ^= 1;
     other.store.commit(List.of(new OrderedStore.Change(key, damaged)));
+    other.restart(); // Until then, apply uses the intact version in the index.
     client.put("b", "1");
     other.apply(replica.machine.log(3, 1).get(0));
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());

@@ -37,7 +37,7 @@ import synod.store.log.SessionCommand;
  */
 final class Script {
   /** Large enough to have a record of its own. */
-  private static final String LARGE = "large".repeat(KvLimits.MAX_INLINE_BYTES / 4);
+  private static final String LARGE = "large".repeat(256);
 
   private static final Transaction READS_THE_FUTURE =
       new Transaction(

@@ -134,49 +134,29 @@ class TransactionTest {
   }
 
   @Test
-  void rangesThatKeepEverybodyWaitingAreRefused() {
-    String large = "x".repeat(KvLimits.MAX_VALUE_BYTES);
-    for (int i = 0; i < 17; i++) {
-      client.put("k" + i, large);
-    }
-    Comparison valuesDiffer = new Comparison(ALL, Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
-    Transaction reading = new Transaction(List.of(valuesDiffer), List.of(), List.of());
-    assertThat(client.apply(new Command.Transact(reading))).isEqualTo(new Result.RangeTooLarge());
-    Step deleteAll = new Transaction.Delete(ALL, false);
-    assertThat(apply(deleteAll))
-        .isEqualTo(new Result.Transacted(19, 17, List.of(true), List.of(17)));
-
-    client.putMany(KvLimits.MAX_TRANSACTION_KEYS);
-    client.put("one more", "");
-    long revision = replica.machine.revision();
-    assertThat(apply(deleteAll)).isEqualTo(new Result.RangeTooLarge());
-    assertThat(replica.machine.revision()).isEqualTo(revision);
-  }
-
-  @Test
-  void deletedKeysDoNotCount() {
-    client.putMany(KvLimits.MAX_TRANSACTION_KEYS);
-    assertThat(apply(new Transaction.Delete(ALL, false))).isInstanceOf(Result.Transacted.class);
+  void aDeleteCoversAnyNumberOfKeys() {
+    client.putMany(12_000);
+    assertThat(apply(new Transaction.Delete(ALL, false)))
+        .isEqualTo(new Result.Transacted(12_002, 12_000, List.of(true), List.of(12_000)));
     client.put("left", "1");
     assertThat(((Result.Transacted) apply(new Transaction.Delete(ALL, false))).deleted())
         .containsExactly(1);
+    assertThat(replica.isSound(1 << 20)).isTrue();
   }
 
-  /** A few bytes can ask for values of any size, all of which are in memory at once. */
   @Test
-  void valuesThatAreReadOrKeptCountHoweverFewBytesAskForThem() {
+  void aPutThatKeepsItsValueDoesNotCopyIt() {
     client.put("large", "x".repeat(MIB));
-    Comparison differs =
-        new Comparison(
-            KeyRange.of(bytes("large")), Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
-    assertThat(holds(Collections.nCopies(16, differs))).isEqualTo(succeeded());
-    assertThat(holds(Collections.nCopies(17, differs))).isEqualTo(new Result.RangeTooLarge());
-
     Command keep = new Command.Transact(new Transaction(List.of(), List.of(kept()), List.of()));
-    List<Result> together = client.applyMany(17, number -> keep);
-    assertThat(together.subList(0, 16)).allMatch(Result.Transacted.class::isInstance);
-    assertThat(together.get(16)).isEqualTo(new Result.RangeTooLarge());
-    assertThat(client.apply(keep)).isInstanceOf(Result.Transacted.class);
+    assertThat(client.applyMany(17, number -> keep)).allMatch(Result.Transacted.class::isInstance);
+    assertThat(replica.machine.dataBytes()).isLessThan(2 * MIB);
+
+    client.apply(new Command.Compact(replica.machine.revision()));
+    client.apply(new Command.KeepAlive());
+    assertThat(replica.machine.isSweeping()).isFalse();
+    assertThat(replica.get("large").value()).hasSize(MIB);
+    Comparison differs = new Comparison(ALL, Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
+    assertThat(holds(Collections.nCopies(17, differs))).isEqualTo(succeeded());
   }
 
   private static Step kept() {

@@ -321,7 +321,8 @@ public final class Client {
     if (result instanceof Result.Applied applied) {
       highestRevision = Math.max(highestRevision, applied.revision());
       return new synod.lab.history.Response.Applied(
-          applied.revision(), wantsPrevious(command) ? seen(applied.previous()) : null);
+          applied.revision(),
+          command.wantPrevious() ? seen(sim.watch().withPrevious(applied).previous()) : null);
     } else if (result instanceof Result.NotFound) {
       return new synod.lab.history.Response.NotFound();
     } else if (result instanceof Result.ConditionFailed failed) {
@@ -329,12 +330,6 @@ public final class Client {
     }
     throw new SimulationFailure(
         "sessions apply once", "%s received %s for %s", name, result, Payloads.describe(command));
-  }
-
-  private static boolean wantsPrevious(Command command) {
-    return command instanceof Command.Put put
-        ? put.wantPrevious()
-        : ((Command.Delete) command).wantPrevious();
   }
 
   private void read(Query.KeyAnswer answer) {

@@ -49,6 +49,7 @@ public final class Watchers implements Watcher {
   private final ReplicasAgree replicas;
   private final Chronicle chronicle = new Chronicle();
   private final List<Watcher> all = new ArrayList<>();
+  private ReferenceReplica reference;
   private SimulationFailure broken;
 
   public Watchers(Swarm swarm) {
@@ -94,7 +95,13 @@ public final class Watchers implements Watcher {
 
   /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */
   public void addReplica() {
-    all.add(new ReferenceReplica(replicas, chronicle));
+    reference = new ReferenceReplica(replicas, chronicle);
+    all.add(reference);
+  }
+
+  /** Adds the previous value for clients of real actors, which bypass the node's service layer. */
+  public Result.Applied withPrevious(Result.Applied result) {
+    return reference == null ? result : reference.withPrevious(result);
   }
 
   /**

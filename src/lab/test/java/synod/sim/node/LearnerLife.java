@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.gateway.Gateway;
+import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -15,6 +16,8 @@ import synod.paxos.learner.Learner;
 import synod.sim.mutant.Mutant;
 import synod.storage.log.LearnerLog;
 import synod.store.KvStateMachine;
+import synod.store.ReadViews;
+import synod.store.Replica;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 
@@ -25,6 +28,7 @@ public final class LearnerLife extends RoleLife {
    */
   private static final int SLOTS_PER_DIGEST = 50;
 
+  private final ReadViews views = new ReadViews();
   private final KvStateMachine machine;
   private final LearnerLog log;
   private final Learner learner;
@@ -37,7 +41,7 @@ public final class LearnerLife extends RoleLife {
 
   LearnerLife(SimNode node, int number) {
     super(node, Role.LEARNER, number);
-    machine = new KvStateMachine(node.disk().state());
+    machine = new KvStateMachine(node.disk().state(), FormatVersion.LATEST, views);
     log = node.disk().learnerLog();
     sim.mutant().replayed(node, log).replay(machine.applied(), this::applyInGroups);
     node.logTime(machine.logTime());
@@ -166,7 +170,7 @@ public final class LearnerLife extends RoleLife {
     for (byte[] value : values) {
       mutated.add(sim.mutant().toApply(node, firstSlot + mutated.size(), value));
     }
-    List<AppliedCommand> results = new ArrayList<>(machine.apply(firstSlot, mutated));
+    List<AppliedCommand> results = Replica.applyWithPrevious(machine, views, mutated);
     results.removeIf(result -> result.origin().equals(Mutant.ORIGIN));
     node.logTime(machine.logTime());
     sim.watch().applied(node, firstSlot, values, results);

@@ -2,10 +2,14 @@ package synod.sim.rule;
 
 import java.util.List;
 import java.util.TreeMap;
+import synod.model.FormatVersion;
+import synod.model.Result;
 import synod.paxos.Ballot;
 import synod.sim.Chronicle;
 import synod.sim.client.Watcher;
 import synod.store.KvStateMachine;
+import synod.store.ReadView;
+import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -16,7 +20,8 @@ public final class ReferenceReplica implements Watcher {
   private final ReplicasAgree replicas;
   private final Chronicle chronicle;
   private final MemoryStore store = new MemoryStore();
-  private final KvStateMachine machine = new KvStateMachine(store);
+  private final ReadViews views = new ReadViews();
+  private final KvStateMachine machine = new KvStateMachine(store, FormatVersion.LATEST, views);
 
   /** Chosen values above a slot that isn't chosen yet. */
   private final TreeMap<Long, byte[]> waiting = new TreeMap<>();
@@ -24,6 +29,13 @@ public final class ReferenceReplica implements Watcher {
   public ReferenceReplica(ReplicasAgree replicas, Chronicle chronicle) {
     this.replicas = replicas;
     this.chronicle = chronicle;
+  }
+
+  /** Adds the previous value, which a node's service layer reads from a view after the write. */
+  public Result.Applied withPrevious(Result.Applied result) {
+    try (ReadView view = views.pin()) {
+      return view.withPrevious(result).orElseThrow();
+    }
   }
 
   @Override

@@ -40,11 +40,9 @@ public final class ResultCodec {
           entry(7, new Result.AlreadyAcknowledged()),
           entry(8, new Result.TooManySessions()),
           entry(9, new Result.OutsideWindow()),
-          entry(15, new Result.RangeTooLarge()),
           entry(18, new Result.LeaseExists()),
           entry(19, new Result.TooManyLeases()),
-          entry(22, new Result.LeaseNotFound()),
-          entry(23, new Result.LeaseFull()));
+          entry(22, new Result.LeaseNotFound()));
 
   private static final Map<Result, Integer> KINDS =
       WITHOUT_FIELDS.keySet().stream()

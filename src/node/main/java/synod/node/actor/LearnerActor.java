@@ -48,10 +48,7 @@ import synod.store.log.EntryCodec;
 public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
 
-  /**
-   * Limit on the results of one run of entries. It is twice the memory that clients can reserve for
-   * previous values, so that ordinary requests don't reach it.
-   */
+  /** Limit on the stored results that one run of entries loads for this node's retries. */
   private static final long RESULT_BYTES = Runtime.getRuntime().maxMemory() / 20;
 
   /**
@@ -161,7 +158,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     try {
       Renumbering.carryOut(
           node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
-      return new KvStateMachine(node.storage().state(), node.formatVersion());
+      return new KvStateMachine(node.storage().state(), node.formatVersion(), node.views());
     } catch (CodecException e) {
       throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
     }
@@ -193,7 +190,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     List<Effect> others = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       if (effect instanceof Effect.Apply values) {
-        others.addAll(work.doOrDefer(() -> machine.mayBlock(values.values()), () -> apply(values)));
+        others.addAll(work.doOrDefer(BlockingWork.ALWAYS, () -> apply(values)));
       } else if (effect instanceof Effect.KeepSnapshotPart part) {
         snapshotting.keep(part);
       } else if (effect instanceof Effect.InstallSnapshot whole) {
@@ -328,6 +325,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    * Stops this replica, even across process restarts, until its state is fetched from another node.
    */
   private void stopServing(String reason) {
+    node.views().close();
     DamageMark.write(node.storage().state(), reason);
     throw new InvariantViolation(
         "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");

@@ -11,6 +11,7 @@ import synod.node.message.GatewayMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.store.KvStateMachine;
+import synod.store.ReadView;
 
 /**
  * The gateway's reads of this node's replica. Each is answered as soon as the replica has applied
@@ -34,7 +35,7 @@ final class LocalReads {
     if (isOverdue(read)) {
       return;
     }
-    if (machine.neverHad(read.minRevision())) {
+    if (neverHad(read.minRevision())) {
       gateway.tell(
           new GatewayMessage.ReadRefused(
               read.incarnation(),
@@ -61,7 +62,7 @@ final class LocalReads {
 
   /** Whether the disk may be needed to answer this read. */
   static boolean mayBlock(Gateway.LocalRead read, KvStateMachine machine) {
-    return read.queries().stream().anyMatch(machine::mayBlock);
+    return read.queries().stream().anyMatch(query -> !(query instanceof Query.Revisions));
   }
 
   /** Answers the waiting reads that the replica has caught up with. */
@@ -74,6 +75,12 @@ final class LocalReads {
         reads.remove();
         answer(read, machine);
       }
+    }
+  }
+
+  private boolean neverHad(long revision) {
+    try (ReadView view = node.views().pin()) {
+      return view.neverHad(revision);
     }
   }
 

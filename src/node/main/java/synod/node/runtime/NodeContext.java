@@ -8,6 +8,7 @@ import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
 import synod.paxos.PaxosSettings;
 import synod.storage.NodeStorage;
+import synod.store.ReadViews;
 
 /**
  * The fixed dependencies of a node's actors. Time and randomness come from here, so that a whole
@@ -53,6 +54,11 @@ public record NodeContext(
 
   public String name() {
     return config.self().name();
+  }
+
+  /** The views of this node's replica. */
+  public ReadViews views() {
+    return status.views();
   }
 
   /** The settings of the Paxos cores. */

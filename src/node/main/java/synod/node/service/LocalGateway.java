@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -17,6 +18,8 @@ import synod.node.runtime.NodeDispatchers;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.store.ReadView;
+import synod.store.ReadViews;
 
 /**
  * The node's gateway for non-actor code. Every request gets exactly one outcome, soon after its
@@ -86,9 +89,29 @@ public final class LocalGateway implements AutoCloseable {
       // A removed node's replica is no longer updated, and neither are its users and roles.
       return refused("this node is no member any more; send the request to one that is");
     }
+    if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
+      ReadViews.Reservation reservation = status.views().reserve();
+      return forward(operation, session, timeout)
+          .thenApply(outcome -> withPrevious(outcome, reservation))
+          .whenComplete((outcome, failure) -> reservation.close());
+    }
     return operation instanceof Operation.StaleRead && !status.hasBeenCurrent()
         ? afterCatchingUp(operation, session, timeout)
         : forward(operation, session, timeout);
+  }
+
+  private static Outcome withPrevious(Outcome outcome, ReadViews.Reservation reservation) {
+    if (!(outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Applied applied)) {
+      return outcome;
+    }
+    try (ReadView view = reservation.pin(written.slot())) {
+      return view.withPrevious(applied)
+          .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
+          .orElse(
+              new Outcome.Unknown(
+                  "an earlier attempt was applied, but its previous value is compacted"));
+    }
   }
 
   /**

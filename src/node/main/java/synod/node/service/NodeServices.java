@@ -14,6 +14,7 @@ import synod.node.message.RelayMessage;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
 import synod.storage.snapshot.SnapshotReader;
+import synod.store.ReadViews;
 
 /**
  * The services of a running node for the modules above.
@@ -39,4 +40,9 @@ public record NodeServices(
     ActorRef<MembersMessage> membership,
     ActorRef<LeaderMessage> leadership,
     SnapshotReader snapshots,
-    ActorRef<RelayMessage> relay) {}
+    ActorRef<RelayMessage> relay) {
+  /** The views of this node's replica. */
+  public ReadViews views() {
+    return status.views();
+  }
+}

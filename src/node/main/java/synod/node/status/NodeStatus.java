@@ -14,6 +14,7 @@ import synod.paxos.Ballot;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
+import synod.store.ReadViews;
 
 /**
  * A node's status, for status pages, health checks and metrics. Written by the node's actors, read
@@ -288,6 +289,7 @@ public final class NodeStatus {
   private volatile boolean hasBeenCurrent;
 
   private final NodeLoad load = new NodeLoad();
+  private final ReadViews views = new ReadViews();
 
   public NodeStatus(String node, Set<Role> roles) {
     Map<Role, RoleView> views = new EnumMap<>(Role.class);
@@ -376,6 +378,11 @@ public final class NodeStatus {
 
   public NodeLoad load() {
     return load;
+  }
+
+  /** The views of this node's replica. */
+  public ReadViews views() {
+    return views;
   }
 
   public synchronized void updateReplica(UnaryOperator<ReplicaView> change) {

@@ -170,8 +170,7 @@ public final class LeaseService {
   private <A extends Message> CompletionStage<Answer<A>> withMemory(
       Answers<?> call, Supplier<CompletionStage<A>> answer) {
     return read(new Query.GetLease(0, FIRST, 0), call)
-        .thenCompose(
-            heard -> RangeReader.reserve(resources, KvLimits.MAX_LEASE_SIZE, call.timeout()))
+        .thenCompose(heard -> RangeReader.reserve(resources, 10 << 20, call.timeout()))
         .thenCompose(
             memory ->
                 answer

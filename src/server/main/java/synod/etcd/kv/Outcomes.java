@@ -69,11 +69,6 @@ public final class Outcomes {
 
   /** The error for a command that changed nothing. */
   public static EtcdError error(Result result) {
-    if (result instanceof Result.RangeTooLarge) {
-      return EtcdError.of(
-          EtcdError.Code.RESOURCE_EXHAUSTED,
-          "the ranges that are compared or deleted have too many keys for one request");
-    }
     if (result instanceof Result.LeaseNotFound) {
       return EtcdError.LEASE_NOT_FOUND;
     }
@@ -82,11 +77,6 @@ public final class Outcomes {
     }
     if (result instanceof Result.TooManyLeases) {
       return EtcdError.TOO_MANY_REQUESTS;
-    }
-    if (result instanceof Result.LeaseFull) {
-      return EtcdError.of(
-          EtcdError.Code.RESOURCE_EXHAUSTED,
-          "the lease has too many keys to delete them together; use another one");
     }
     if (result instanceof Result.FutureRevision) {
       return EtcdError.FUTURE;

@@ -2,7 +2,6 @@ package synod.http.io;
 
 import java.util.List;
 import java.util.Locale;
-import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.request.Outcome;
@@ -90,13 +89,6 @@ public final class Problems {
     if (result instanceof Result.FutureRevision future) {
       return future(future.revision());
     }
-    if (result instanceof Result.RangeTooLarge) {
-      return new Problem(
-          Problem.Type.CONFLICT,
-          "the transaction's ranges have more than "
-              + KvLimits.MAX_TRANSACTION_KEYS
-              + " keys, or more than 16 MiB of them; nothing was changed: use smaller ranges");
-    }
     if (result instanceof Result.Unreadable unreadable) {
       return new Problem(
               Problem.Type.CONFLICT,
@@ -123,11 +115,6 @@ public final class Problems {
       return new Problem(
           Problem.Type.TOO_MANY_LEASES,
           "too many leases are open, for this client or in total: revoke some, or wait until they expire");
-    }
-    if (result instanceof Result.LeaseFull) {
-      return new Problem(
-          Problem.Type.CONFLICT,
-          "the lease has the maximum number of keys; nothing was changed: use another lease");
     }
     return ofSession(result);
   }

@@ -1,127 +1,80 @@
 package synod.store.backend;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.model.KeyRange;
-import synod.store.backend.OrderedStore.Change;
 
 /**
- * The uncommitted changes on top of a store, at most one per key. Reads see the state with these
- * changes.
+ * The changes of the next commit. They are collected in memory, at most one per key, and staged in
+ * the store whenever they exceed a fixed size. A commit of any size therefore needs a bounded
+ * amount of heap. Reads see all changes.
  */
-public final class Changes {
+public final class Changes implements StoreReader {
+  private static final int STEP_BYTES = 1024 * 1024;
+
   /** Approximate memory overhead of a change. */
-  private static final int OVERHEAD_BYTES = 64;
+  private static final int OVERHEAD_BYTES = 160;
 
   private final OrderedStore store;
-  private final Map<Key, Change> pending = new HashMap<>();
-  private long bytes;
+  private final Map<ByteBuffer, OrderedStore.Change> pending = new HashMap<>();
+  private long pendingBytes;
+  private long stagedBytes;
 
   public Changes(OrderedStore store) {
     this.store = store;
   }
 
-  /** A key with its hash, which is needed more than once. */
-  public static final class Key {
-    private final byte[] bytes;
-    private final int hash;
-
-    public Key(byte[] bytes) {
-      this.bytes = bytes;
-      this.hash = Arrays.hashCode(bytes);
-    }
-
-    int length() {
-      return bytes.length;
-    }
-
-    /** Whether it is in {@code [from, to)}. */
-    boolean isWithin(byte[] from, byte[] to) {
-      return Arrays.compareUnsigned(bytes, from) >= 0 && Arrays.compareUnsigned(bytes, to) < 0;
-    }
-
-    boolean isWithin(KeyRange range) {
-      return range.contains(bytes);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Key key && hash == key.hash && Arrays.equals(bytes, key.bytes);
-    }
-
-    @Override
-    public int hashCode() {
-      return hash;
-    }
-  }
-
-  /** Approximate memory that the changes take. */
+  /** The approximate size of all changes since the last commit. */
   public long bytes() {
-    return bytes;
+    return stagedBytes + pendingBytes;
   }
 
-  /** The value as it will be after the commit, or null. Nobody may write to it. */
-  byte[] get(byte[] key) {
-    Change change = pending.isEmpty() ? null : pending.get(new Key(key));
+  @Override
+  public byte[] get(byte[] key) {
+    OrderedStore.Change change = pending.get(ByteBuffer.wrap(key));
     return change == null ? store.get(key) : change.value();
   }
 
-  /**
-   * The keys in {@code [from, to)} as they will be after the commit; to be closed by the caller.
-   * Later changes don't show in it.
-   */
-  OrderedStore.Cursor scan(byte[] from, byte[] to) {
-    List<Change> within = new ArrayList<>();
-    for (Change change : pending.values()) {
-      if (Arrays.compareUnsigned(change.key(), from) >= 0
-          && Arrays.compareUnsigned(change.key(), to) < 0) {
-        within.add(change);
-      }
-    }
-    OrderedStore.Cursor stored = store.scan(from, to);
-    return within.isEmpty() ? stored : new MergedCursor(sorted(within), stored);
+  @Override
+  public Cursor scan(byte[] from, byte[] to) {
+    stage();
+    return store.scan(from, to);
   }
 
   /**
-   * @param value kept as it is: nobody may write to it
+   * @param value must not be modified afterwards; null to delete the key
    */
   public void put(byte[] key, byte[] value) {
-    add(new Change(key, value));
+    if (pendingBytes > STEP_BYTES) {
+      stage();
+    }
+    pending.put(ByteBuffer.wrap(key), new OrderedStore.Change(key, value));
+    pendingBytes += OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
   }
 
   public void delete(byte[] key) {
-    add(new Change(key, null));
+    put(key, null);
   }
 
-  /** Deletes a key that is only ever put once. */
-  void deletePutOnce(byte[] key) {
-    add(new Change(key, null));
+  private void stage() {
+    if (!pending.isEmpty()) {
+      store.stage(takePending());
+    }
   }
 
-  private void add(Change change) {
-    Change old = pending.put(new Key(change.key()), change);
-    bytes += size(change) - (old == null ? 0 : size(old));
-  }
-
-  private static long size(Change change) {
-    return OVERHEAD_BYTES
-        + change.key().length
-        + (change.value() == null ? 0 : change.value().length);
-  }
-
-  /** Commits the changes atomically; there are none afterwards. */
+  /** Commits all changes atomically. */
   public void commit() {
-    store.commit(new ArrayList<>(pending.values()));
-    pending.clear();
-    bytes = 0;
+    store.commit(takePending());
+    stagedBytes = 0;
   }
 
-  private static List<Change> sorted(List<Change> changes) {
-    changes.sort(Comparator.comparing(Change::key, Arrays::compareUnsigned));
-    return changes;
+  private List<OrderedStore.Change> takePending() {
+    List<OrderedStore.Change> taken = new ArrayList<>(pending.values());
+    pending.clear();
+    stagedBytes += pendingBytes;
+    pendingBytes = 0;
+    return taken;
   }
 }

@@ -1,90 +1,83 @@
 package synod.store.backend;
 
 /**
- * The records that replicas hold in common: keys, leases, sessions, history and restores. Every
- * change of them goes through here, and updates their sum incrementally, however large the state
- * is.
+ * The replicated records: those in {@link StoreKeys#replicated}. Every change to them goes through
+ * this class, which keeps their checksum and size up to date without reading the store.
  *
- * <p>Invariant: {@link #sum} is the sum of {@link RecordHash} over all records of the common
- * spaces, modulo 2^64; so replicas with the same records have the same sum, whatever the order in
- * which the records came.
+ * <p>Invariant: {@link #sum} is the sum of {@link RecordHash} over all these records, modulo 2^64.
+ * Replicas with the same records therefore have the same sum, in whatever order they were written.
  */
-public final class ChecksummedStore {
+public final class ChecksummedStore implements StoreReader {
   private final Changes changes;
   private final Scrub scrub;
   private long sum;
+  private long bytes;
 
-  /**
-   * @param sum of the records that the store holds
-   */
-  public ChecksummedStore(Changes changes, Scrub scrub, long sum) {
+  public ChecksummedStore(Changes changes, Scrub scrub, StateRecord state) {
     this.changes = changes;
     this.scrub = scrub;
-    this.sum = sum;
+    this.sum = state.sum();
+    this.bytes = state.dataBytes();
   }
 
   public long sum() {
     return sum;
   }
 
-  /** The record as it will be after the commit, or null. Nobody may write to it. */
+  /** The total length of the records and their keys. */
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
   public byte[] get(byte[] key) {
     return changes.get(key);
   }
 
-  /** See {@link Changes#scan}. */
-  public OrderedStore.Cursor scan(byte[] from, byte[] to) {
+  @Override
+  public Cursor scan(byte[] from, byte[] to) {
     return changes.scan(from, to);
   }
 
   /**
-   * @param old what {@link #get} gives for the key now
-   * @param value kept as it is: nobody may write to it
+   * @param old the present record; null if there is none
+   * @param value must not be modified afterwards
    */
   public void put(byte[] key, byte[] old, byte[] value) {
-    replaced(key, old, value);
-    changes.put(key, value);
+    if (old != null) {
+      count(key, -RecordHash.of(key, old), -key.length - old.length);
+    }
+    putNew(key, value);
   }
 
   /**
-   * @param old what {@link #get} gives for the key now
-   */
-  public void delete(byte[] key, byte[] old) {
-    replaced(key, old, null);
-    changes.delete(key);
-  }
-
-  /** Deletes a record whose key is only ever put once. */
-  public void deletePutOnce(byte[] key, byte[] old) {
-    replaced(key, old, null);
-    changes.deletePutOnce(key);
-  }
-
-  /**
-   * Puts a record under a key that never had one.
+   * Puts a record under a key that has none.
    *
-   * @param value kept as it is: nobody may write to it
    * @return the record's hash, for {@link #deleteUnread}
    */
-  public long putOnce(byte[] key, byte[] value) {
+  public long putNew(byte[] key, byte[] value) {
     long hash = RecordHash.of(key, value);
-    changed(key, hash);
+    count(key, hash, key.length + value.length);
     changes.put(key, value);
     return hash;
   }
 
-  /** Deletes a record whose key is only ever put once, and which needn't be read for that. */
-  public void deleteUnread(byte[] key, long hash) {
-    changed(key, -hash);
-    changes.deletePutOnce(key);
+  /**
+   * @param old the present record
+   */
+  public void delete(byte[] key, byte[] old) {
+    deleteUnread(key, RecordHash.of(key, old), old.length);
   }
 
-  private void replaced(byte[] key, byte[] old, byte[] value) {
-    changed(key, RecordHash.of(key, value) - RecordHash.of(key, old));
+  /** Deletes a record of which only the hash and the length are known. */
+  public void deleteUnread(byte[] key, long hash, int length) {
+    count(key, -hash, -key.length - length);
+    changes.delete(key);
   }
 
-  private void changed(byte[] key, long difference) {
-    sum += difference;
-    scrub.replaced(key, difference);
+  private void count(byte[] key, long hashDifference, long sizeDifference) {
+    sum += hashDifference;
+    bytes += sizeDifference;
+    scrub.replaced(key, hashDifference);
   }
 }

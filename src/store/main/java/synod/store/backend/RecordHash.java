@@ -3,6 +3,7 @@ package synod.store.backend;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
 
 /**
  * A fast, non-cryptographic 64-bit hash of a record: it detects accidental damage, not forgery. The
@@ -16,11 +17,21 @@ public final class RecordHash {
   private static final long SEED = 0x9e3779b97f4a7c15L;
   private static final long FACTOR = 0xd6e8feb86659fd93L;
 
+  /**
+   * Longer values are reduced with CRC-32C first, which processors compute several times faster.
+   */
+  private static final int MAX_MIXED_BYTES = 256;
+
   private RecordHash() {}
 
-  /** The hash of a record; 0 if it doesn't exist, which a null value means. */
+  /** Returns the hash of a record. */
   public static long of(byte[] key, byte[] value) {
-    return value == null ? 0 : finish(add(add(SEED, key), value));
+    if (value.length <= MAX_MIXED_BYTES) {
+      return finish(add(add(SEED, key), value));
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(value);
+    return finish(mix(mix(add(SEED, key), value.length), crc.getValue()));
   }
 
   /** With the length, so that no two lists of parts look the same. */

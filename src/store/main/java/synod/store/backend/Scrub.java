@@ -12,18 +12,6 @@ import java.util.Optional;
  * <p>Local to a replica: nothing in the state depends on it.
  */
 public final class Scrub {
-  private static final byte[] SPACES = {
-    StoreKeys.LEASED,
-    StoreKeys.EPOCH,
-    StoreKeys.LEASES,
-    StoreKeys.HISTORY,
-    StoreKeys.KEYS,
-    StoreKeys.RESTORES,
-    StoreKeys.SESSIONS,
-    StoreKeys.ACCESS,
-    StoreKeys.VALUES
-  };
-
   private final OrderedStore store;
 
   /** Invariant: {@code counted} is the sum of the records whose key is not above this one. */
@@ -51,7 +39,7 @@ public final class Scrub {
    */
   public Optional<Boolean> step(long maxBytes, long sum) {
     long bytes = 0;
-    for (byte space : SPACES) {
+    for (byte space : StoreKeys.replicated()) {
       byte[] end = StoreKeys.end(space);
       if (Arrays.compareUnsigned(position, end) >= 0) {
         continue;

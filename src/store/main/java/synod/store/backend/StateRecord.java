@@ -13,8 +13,9 @@ import synod.model.FormatVersion;
  * @param logTime the log's time in milliseconds, {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}
  * @param compacted changes up to this revision can't be read any more
- * @param oldestHistory no stored record of changes is of revisions below this one
- * @param historyBytes the size of the records of changes
+ * @param oldestRevision with {@code oldestPosition}, the first change that has not been swept
+ * @param historyBytes the size of the history
+ * @param dataBytes see {@link ChecksummedStore#bytes}
  * @param sum see {@link ChecksummedStore#sum}
  */
 public record StateRecord(
@@ -23,8 +24,10 @@ public record StateRecord(
     long logTime,
     int version,
     long compacted,
-    long oldestHistory,
+    long oldestRevision,
+    int oldestPosition,
     long historyBytes,
+    long dataBytes,
     long sum) {
   public static final long NO_TIME = -1;
 
@@ -32,7 +35,7 @@ public record StateRecord(
 
   /** The record of a store to which nothing was applied yet. */
   static final StateRecord FRESH =
-      new StateRecord(0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0);
+      new StateRecord(0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0, 0);
 
   public static StateRecord load(OrderedStore store) {
     byte[] stored = store.get(StoreKeys.state());
@@ -49,6 +52,8 @@ public record StateRecord(
             from.intVarint(),
             from.varint(),
             from.varint(),
+            from.intVarint(),
+            from.varint(),
             from.varint(),
             from.varint());
     from.end();
@@ -60,9 +65,18 @@ public record StateRecord(
    *
    * @param base the revision from which the store goes on
    */
-  public StateRecord restored(long base, long newSum) {
+  public StateRecord restored(long base, ChecksummedStore records) {
     return new StateRecord(
-        applied, base, logTime, version, base, oldestHistory, historyBytes, newSum);
+        applied,
+        base,
+        logTime,
+        version,
+        base,
+        oldestRevision,
+        oldestPosition,
+        historyBytes,
+        records.bytes(),
+        records.sum());
   }
 
   public byte[] encode() {
@@ -73,8 +87,10 @@ public record StateRecord(
         .varint(logTime)
         .varint(version)
         .varint(compacted)
-        .varint(oldestHistory)
+        .varint(oldestRevision)
+        .varint(oldestPosition)
         .varint(historyBytes)
+        .varint(dataBytes)
         .varint(sum)
         .toBytes();
   }

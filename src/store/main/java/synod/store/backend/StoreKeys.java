@@ -3,30 +3,28 @@ package synod.store.backend;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import synod.model.AccessControl;
-import synod.model.KeyRange;
 import synod.model.SessionId;
 
 /**
  * The layout of the replicated state in its {@link OrderedStore}: the first byte of a key is its
- * space, numbers are big-endian so that they sort. Other first bytes are unused. Every value but a
- * log entry's begins with a format version.
+ * space, numbers are big-endian so that they sort. Other first bytes are unused. Every record but a
+ * log entry and a client's value begins with a format version.
  *
  * <pre>
- *   a damage                     why this replica must not serve: see {@link synod.store.DamageMark}
- *   a renumber                   there if the state needs a {@link synod.store.Renumbering}
- *   b lease key                  there if the key belongs to the lease: {@link synod.store.expiry.Leases}
- *   c epoch                      {@link synod.store.Epoch}, from the first change of members on
- *   e lease                      {@code Lease}
- *   h revision                   the changes of an entry whose last one this is: {@link synod.store.mvcc.History}
- *   k key                        {@link synod.store.mvcc.KeyRecord}
- *   l slot                       the chosen log entry, as it came
- *   m state                      {@link StateRecord}
- *   r base                       {@link synod.store.Restores.Restore}
- *   s slot index                 {@link synod.store.expiry.Session}
- *   s slot index sequence        the result of that command of the session, and perhaps of those
- *                                right before it: {@link synod.store.expiry.Sessions}
- *   u                            {@link AccessControl}
- *   v revision key               the key's value of that revision, if it is large: {@link synod.store.mvcc.KeyRecord}
+ *   a damage             why this replica must not serve: {@link synod.store.DamageMark}
+ *   a renumber           present if the state needs a {@link synod.store.Renumbering}
+ *   b lease key          present if the key is attached to the lease
+ *   c epoch              {@link synod.store.Epoch}, from the first membership change on
+ *   e lease              an open lease: {@link synod.store.expiry.Leases}
+ *   h revision position  {@link synod.store.mvcc.Change}
+ *   k key                the key's latest {@link synod.store.mvcc.KeyVersion}
+ *   l slot               the chosen log entry
+ *   m state              {@link StateRecord}
+ *   r base               {@link synod.store.Restores.Restore}
+ *   s session            {@link synod.store.expiry.Session}
+ *   t session sequence   the results of a session's commands up to that sequence number
+ *   u sers               {@link AccessControl}
+ *   v revision position  the value that this change put
  * </pre>
  */
 public final class StoreKeys {
@@ -38,6 +36,7 @@ public final class StoreKeys {
   public static final byte LOG = 'l';
   public static final byte RESTORES = 'r';
   public static final byte SESSIONS = 's';
+  public static final byte RESULTS = 't';
   public static final byte ACCESS = 'u';
   public static final byte VALUES = 'v';
 
@@ -48,21 +47,31 @@ public final class StoreKeys {
 
   private StoreKeys() {}
 
+  /** The spaces that are the same on all replicas at the same slot, in key order. */
+  public static byte[] replicated() {
+    return new byte[] {
+      LEASED, EPOCH, LEASES, HISTORY, KEYS, RESTORES, SESSIONS, RESULTS, ACCESS, VALUES
+    };
+  }
+
   public static byte[] key(byte[] key) {
     return ByteBuffer.allocate(1 + key.length).put(KEYS).put(key).array();
   }
 
-  public static byte[] value(long revision, byte[] key) {
-    return ByteBuffer.allocate(1 + Long.BYTES + key.length)
-        .put(VALUES)
-        .putLong(revision)
-        .put(key)
-        .array();
+  public static byte[] value(long revision, int position) {
+    return pair(VALUES, revision, position);
   }
 
-  /** The bound behind the keys of a range that isn't of one key alone. */
-  public static byte[] behind(KeyRange range) {
-    return range.isOpen() ? end(KEYS) : key(range.end());
+  public static byte[] history(long revision, int position) {
+    return pair(HISTORY, revision, position);
+  }
+
+  private static byte[] pair(byte space, long first, int second) {
+    return ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES)
+        .put(space)
+        .putLong(first)
+        .putInt(second)
+        .array();
   }
 
   /** The key that the client knows. */
@@ -83,7 +92,7 @@ public final class StoreKeys {
   }
 
   public static byte[] access() {
-    return new byte[] {ACCESS};
+    return new byte[] {ACCESS, 's', 'e', 'r', 's'};
   }
 
   public static byte[] epoch() {
@@ -106,14 +115,6 @@ public final class StoreKeys {
     return ByteBuffer.wrap(restoreKey).getLong(1);
   }
 
-  public static byte[] history(long revision) {
-    return ByteBuffer.allocate(1 + Long.BYTES).put(HISTORY).putLong(revision).array();
-  }
-
-  public static long revision(byte[] historyKey) {
-    return ByteBuffer.wrap(historyKey).getLong(1);
-  }
-
   public static byte[] lease(long id) {
     return ByteBuffer.allocate(LEASE_BYTES).put(LEASES).putLong(id).array();
   }
@@ -126,8 +127,8 @@ public final class StoreKeys {
         .array();
   }
 
-  /** The bound behind the keys of a lease. */
-  public static byte[] behindLeased(long lease) {
+  /** The exclusive upper bound of a lease's keys. */
+  public static byte[] endOfLeased(long lease) {
     return leased(lease + 1, new byte[0]);
   }
 
@@ -142,27 +143,19 @@ public final class StoreKeys {
   }
 
   public static byte[] session(SessionId id) {
-    return ByteBuffer.allocate(SESSION_BYTES)
-        .put(SESSIONS)
-        .putLong(id.slot())
-        .putInt(id.index())
-        .array();
+    return pair(SESSIONS, id.slot(), id.index());
   }
 
   public static byte[] result(SessionId id, long sequence) {
     return ByteBuffer.allocate(SESSION_BYTES + Long.BYTES)
-        .put(SESSIONS)
+        .put(RESULTS)
         .putLong(id.slot())
         .putInt(id.index())
         .putLong(sequence)
         .array();
   }
 
-  /** Whether a key of the sessions' space is that of a session itself and not of a result. */
-  public static boolean isSession(byte[] sessionKey) {
-    return sessionKey.length == SESSION_BYTES;
-  }
-
+  /** The id in the key of a session, or of its results. */
   public static SessionId sessionId(byte[] sessionKey) {
     ByteBuffer key = ByteBuffer.wrap(sessionKey);
     return new SessionId(key.getLong(1), key.getInt(1 + Long.BYTES));
@@ -177,7 +170,7 @@ public final class StoreKeys {
     return new byte[] {space};
   }
 
-  /** The bound behind a space, to scan to. */
+  /** The exclusive upper bound of a space, to scan to. */
   public static byte[] end(byte space) {
     return new byte[] {(byte) (space + 1)};
   }

@@ -70,11 +70,6 @@ final class ForgottenResults {
         .set((int) (sequence % GROUP));
   }
 
-  /** Whether earlier entries have left results to delete. */
-  boolean isLeft() {
-    return !left.isEmpty();
-  }
-
   /** Deletes records left by earlier entries, within the current entry's allowance. */
   void endEntry() {
     var groups = left.entrySet().iterator();
@@ -100,7 +95,7 @@ final class ForgottenResults {
   private void deleteNow(SessionId session, long sequence) {
     byte[] key = StoreKeys.result(session, sequence);
     byte[] result = records.get(key);
-    records.deletePutOnce(key, result);
+    records.delete(key, result);
     recordsAllowed--;
     bytesAllowed -= result.length;
   }

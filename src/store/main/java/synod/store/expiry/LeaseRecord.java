@@ -3,23 +3,16 @@ package synod.store.expiry;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.Command;
-import synod.model.KvLimits;
 
 /**
  * An open lease.
  *
  * @param ttlMillis the lease expires if it is not renewed for longer than this
  * @param renewedAt the log time when the lease was granted or last renewed
- * @param size the total size of its keys: see {@link #sizeOf}
  * @param client see {@link Command.GrantLease}
  */
-record LeaseRecord(long id, long ttlMillis, long renewedAt, int size, String client) {
+record LeaseRecord(long id, long ttlMillis, long renewedAt, String client) {
   private static final int VERSION = 1;
-
-  /** The size that a key adds to its lease: its length plus an allowance for its record. */
-  static int sizeOf(byte[] key) {
-    return key.length + KvLimits.MAX_INLINE_BYTES;
-  }
 
   /** The last log time at which the lease is still open. */
   long deadline() {
@@ -27,19 +20,14 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, int size, String cli
   }
 
   LeaseRecord renewed(long logTime) {
-    return new LeaseRecord(id, ttlMillis, logTime, size, client);
-  }
-
-  LeaseRecord resized(int newSize) {
-    return new LeaseRecord(id, ttlMillis, renewedAt, newSize, client);
+    return new LeaseRecord(id, ttlMillis, logTime, client);
   }
 
   static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
     // A client's leases share one copy of its name, which would otherwise dominate their memory.
-    LeaseRecord lease =
-        new LeaseRecord(id, from.varint(), from.varint(), from.intVarint(), from.string().intern());
+    LeaseRecord lease = new LeaseRecord(id, from.varint(), from.varint(), from.string().intern());
     from.end();
     return lease;
   }
@@ -49,7 +37,6 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, int size, String cli
         .oneByte(VERSION)
         .varint(ttlMillis)
         .varint(renewedAt)
-        .varint(size)
         .string(client)
         .toBytes();
   }

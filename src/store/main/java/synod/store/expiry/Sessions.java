@@ -12,13 +12,12 @@ import synod.bytes.ByteWriter;
 import synod.model.AccessControl;
 import synod.model.KvLimits;
 import synod.model.Principal;
-import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.model.request.ResultCodec;
 import synod.store.backend.ChecksummedStore;
-import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader;
 
 /**
  * The table of open sessions, which makes retries idempotent. A retry of an applied command is
@@ -65,26 +64,25 @@ public final class Sessions {
     this.forgotten = new ForgottenResults(records);
   }
 
-  /** Loads the sessions in a store; changes to them go to {@code records}. */
-  public static Sessions load(OrderedStore store, ChecksummedStore records) {
+  /** Loads the open sessions, and finds the results that are still to be deleted. */
+  public static Sessions load(ChecksummedStore records) {
     Sessions sessions = new Sessions(records);
-    Session session = null;
-    try (OrderedStore.Cursor cursor =
-        store.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.SESSIONS))) {
+    try (StoreReader.Cursor cursor =
+        records.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.SESSIONS))) {
       while (cursor.next()) {
-        byte[] key = cursor.key();
-        if (StoreKeys.isSession(key)) {
-          session = Session.decode(StoreKeys.sessionId(key), cursor.value());
-          sessions.add(session);
+        sessions.add(Session.decode(StoreKeys.sessionId(cursor.key()), cursor.value()));
+      }
+    }
+    try (StoreReader.Cursor cursor =
+        records.scan(StoreKeys.start(StoreKeys.RESULTS), StoreKeys.end(StoreKeys.RESULTS))) {
+      while (cursor.next()) {
+        SessionId id = StoreKeys.sessionId(cursor.key());
+        long sequence = StoreKeys.sequence(cursor.key());
+        Session session = sessions.get(id);
+        if (session != null && sequence > session.acknowledged()) {
+          session.stored(sequence, beginResults(new ByteReader(cursor.value())));
         } else {
-          SessionId id = StoreKeys.sessionId(key);
-          long sequence = StoreKeys.sequence(key);
-          boolean isOpen = session != null && session.id().equals(id);
-          if (isOpen && sequence > session.acknowledged()) {
-            session.stored(sequence, beginResults(new ByteReader(cursor.value())));
-          } else {
-            sessions.forgotten.deleteLater(id, sequence);
-          }
+          sessions.forgotten.deleteLater(id, sequence);
         }
       }
     }
@@ -147,27 +145,6 @@ public final class Sessions {
     }
   }
 
-  /**
-   * Returns a page of the open sessions, ordered by id. An out-of-range limit is clamped.
-   *
-   * @param revision the store's revision, to include in the answer
-   */
-  public Query.SessionsAnswer list(Query.ListSessions query, long logTime, long revision) {
-    int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
-    List<Query.OpenSession> page =
-        open.values().stream()
-            .filter(session -> query.after() == null || session.id().compareTo(query.after()) > 0)
-            .filter(
-                session ->
-                    query.client().isEmpty() || session.holder().client().equals(query.client()))
-            .sorted(Comparator.comparing(Session::id))
-            .limit(limit + 1L)
-            .map(session -> session.show(logTime))
-            .toList();
-    boolean more = page.size() > limit;
-    return new Query.SessionsAnswer(more ? page.subList(0, limit) : page, more, revision);
-  }
-
   /** Returns the session, or null if it is unknown or has expired. */
   public Session get(SessionId id) {
     return open.get(id);
@@ -219,24 +196,6 @@ public final class Sessions {
   private static int beginResults(ByteReader from) {
     from.version(VERSION, "a record of results");
     return from.intVarint();
-  }
-
-  // For BlockingPredictor
-
-  /** Whether any session expires before this log time. */
-  public boolean expireBefore(long logTime) {
-    return !byDeadline.isEmpty() && byDeadline.first().deadline() < logTime;
-  }
-
-  /** Whether results of earlier entries are still to be deleted. */
-  public boolean isForgetting() {
-    return forgotten.isLeft();
-  }
-
-  /** Whether the command was applied, so that a repeat is answered with its stored result. */
-  public boolean keepsResult(SessionId id, long sequence) {
-    Session session = open.get(id);
-    return session != null && session.keeps(sequence);
   }
 
   /** Retains a command's result for retries. */
@@ -320,10 +279,8 @@ public final class Sessions {
     if (result instanceof Result.LeasesRenewed renewed) {
       return 32 + 4 * renewed.ttlsMillis().size();
     }
-    if (result instanceof Result.Transacted done) {
-      return 32 + done.succeeded().size() + 4 * done.deleted().size();
-    }
-    boolean withPrevious = result instanceof Result.Applied applied && applied.previous() != null;
-    return withPrevious ? 64 + ((Result.Applied) result).previous().value().length : 32;
+    return result instanceof Result.Transacted done
+        ? 32 + done.succeeded().size() + 4 * done.deleted().size()
+        : 32;
   }
 }

@@ -1,106 +1,90 @@
 package synod.store.mvcc;
 
+import java.util.Arrays;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
+import synod.store.backend.StoreKeys;
 
 /**
- * The revisions of some earlier changes of a key, stored with each of its versions, so that any
- * older version is found in few steps however often the key has changed.
+ * Links from a version of a key to some of the key's earlier changes, so that any past version is
+ * found in a logarithmic number of steps.
  *
- * <p>The changes of a key are counted from 1. For each power of two, this names the latest change
- * whose number is a multiple of it, if that is readable. So a search takes the earliest change
- * named here that is later than the revision that it looks for, and goes on at the version before
- * that change; each step leaves the next lower power, and there are at most as many as the number
- * of changes has bits.
+ * <p>The changes of a key are numbered from 1. For each power of two, a version links to the latest
+ * change whose number is a multiple of that power. For example, change 13 links to changes 12 (for
+ * 2 and 4) and 8. A search follows the earliest link that is still later than the wanted moment,
+ * and continues at the version which that change ended.
+ *
+ * <p>The encoding is the change's own number, followed by the links from the latest to the
+ * earliest. Each link is the distance to the preceding link's revision, and a position. Powers of
+ * which the own number is a multiple have no link.
  */
 final class RevisionSkipList {
-  static final RevisionSkipList NONE = new RevisionSkipList(0, new long[0], 0);
+  /** The list of a key's first change. Most keys have this one, so they share the array. */
+  private static final byte[] FIRST = {1};
 
-  /** The number of the version's own change; 0 if it wasn't counted. */
-  private final long number;
+  private RevisionSkipList() {}
 
-  /**
-   * The first {@link #length} are the revisions, from the latest to the earliest. The first is that
-   * of the lowest power of two that {@code number} isn't a multiple of: for those below it is the
-   * version's own change.
-   */
-  private final long[] revisions;
+  static byte[] shared(byte[] list) {
+    return Arrays.equals(list, FIRST) ? FIRST : list;
+  }
 
-  private final int length;
-
-  private RevisionSkipList(long number, long[] revisions, int length) {
-    this.number = number;
-    this.revisions = revisions;
-    this.length = length;
+  /** Whether the key had no version, and no tombstone, before this one. */
+  static boolean isFirst(KeyVersion version) {
+    return Arrays.equals(version.earlier(), FIRST);
   }
 
   /**
-   * The earlier changes of the key's next version.
+   * Encodes the list of a key's next version.
    *
-   * @param own the revision of this version's own change
-   * @param unreadable the changes up to this revision needn't be found any more
+   * @param present null if the key has no version yet
+   * @param revision the revision of the next version
+   * @param compacted changes up to this revision get no link
    */
-  RevisionSkipList next(long own, long unreadable) {
-    if (number == 0 || own <= unreadable) {
-      return new RevisionSkipList(number + 1, NONE.revisions, 0);
+  static byte[] next(KeyVersion present, long revision, long compacted) {
+    if (present == null) {
+      return FIRST;
     }
-    int ofOwn = Long.numberOfTrailingZeros(number) + 1;
-    int ofNext = Long.numberOfTrailingZeros(number + 1) + 1;
-    long[] next = new long[Math.max(0, ofOwn + length - ofNext)];
-    int kept = 0;
-    for (int power = ofNext; power < ofOwn + length; power++) {
-      long revision = power < ofOwn ? own : revisions[power - ofOwn];
-      if (revision <= unreadable) {
+    ByteReader from = new ByteReader(present.earlier());
+    long number = from.varint();
+    ByteWriter to = new ByteWriter(present.earlier().length + 16).varint(number + 1);
+    long linked = present.modRevision();
+    int position = present.position();
+    long written = revision;
+    for (int power = 1; linked > compacted; power++) {
+      if (power > Long.numberOfTrailingZeros(number)) {
+        if (from.remaining() == 0) {
+          break;
+        }
+        linked -= from.varint();
+        position = from.intVarint();
+      }
+      if (power > Long.numberOfTrailingZeros(number + 1) && linked > compacted) {
+        to.varint(written - linked).varint(position);
+        written = linked;
+      }
+    }
+    return to.toBytes();
+  }
+
+  /**
+   * Returns the history key of the earliest linked change after a moment.
+   *
+   * @param version must be later than the moment; its own change is returned if no link is
+   */
+  static byte[] earliestAfter(KeyVersion version, Moment moment) {
+    ByteReader from = new ByteReader(version.earlier());
+    from.varint();
+    long revision = version.modRevision();
+    int position = version.position();
+    while (from.remaining() > 0) {
+      long linked = revision - from.varint();
+      int linkedPosition = from.intVarint();
+      if (moment.includes(linked, linkedPosition)) {
         break;
       }
-      next[kept++] = revision;
+      revision = linked;
+      position = linkedPosition;
     }
-    return new RevisionSkipList(number + 1, next, kept);
-  }
-
-  /**
-   * The earliest change named here that is later than a revision.
-   *
-   * @param own the revision of the version's own change, which is later
-   */
-  long earliestAfter(long revision, long own) {
-    long earliest = own;
-    for (int i = 0; i < length && revisions[i] > revision; i++) {
-      earliest = revisions[i];
-    }
-    return earliest;
-  }
-
-  /** The number of bytes that {@link #write} writes. */
-  int size(long own) {
-    int size = ByteWriter.sizeOfVarint(number);
-    long later = own;
-    for (int i = 0; i < length; i++) {
-      size += ByteWriter.sizeOfVarint(later - revisions[i]);
-      later = revisions[i];
-    }
-    return size;
-  }
-
-  void write(ByteWriter to, long own) {
-    to.varint(number);
-    long later = own;
-    for (int i = 0; i < length; i++) {
-      to.varint(later - revisions[i]);
-      later = revisions[i];
-    }
-  }
-
-  /** Reads to the end. */
-  static RevisionSkipList read(ByteReader from, long own) {
-    long number = from.varint();
-    long[] revisions = new long[from.remaining()];
-    int length = 0;
-    long later = own;
-    while (from.remaining() > 0) {
-      later -= from.varint();
-      revisions[length++] = later;
-    }
-    return new RevisionSkipList(number, revisions, length);
+    return StoreKeys.history(revision, position);
   }
 }

@@ -3,113 +3,81 @@ package synod.store.mvcc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongFunction;
-import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.Transaction;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Step;
-import synod.store.backend.OrderedStore;
-import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;
 
 /**
- * A transaction while it is applied: the comparisons first, then the checks of all steps that they
- * lead to, then the steps. Only these change anything, and none of them can fail.
+ * A transaction while it is applied. The comparisons are evaluated first, then all steps of the
+ * chosen branches are checked, and only then are the steps taken, none of which can fail.
  */
 public final class RunningTransaction {
   private final Keys keys;
   private final History history;
   private final Leases leases;
+  private final LeaseCheck leaseCheck;
 
-  /** The store's before the transaction. */
-  private final long revision;
-
-  /** Whether each transaction that was reached succeeded, an outer one before those in it. */
+  /** Whether the comparisons held, for each transaction that was reached, the outer one first. */
   private final List<Boolean> succeeded = new ArrayList<>();
 
   /** The steps to take, without nested transactions. */
-  private final List<Step> steps = new ArrayList<>();
+  private final List<Transaction.Step> steps = new ArrayList<>();
 
-  /** The keys, and the bytes of their records, that ranges may still have. */
-  private long keysLeft = KvLimits.MAX_TRANSACTION_KEYS;
+  /** Decides whether the sender may move a key from one lease to another (0 for none). */
+  public interface LeaseCheck {
+    /** Returns the refusal; null if the key may move. */
+    Result refusal(long from, long to);
+  }
 
-  private long bytesLeft = KvLimits.MAX_TRANSACTION_RANGE_BYTES;
-
-  private final EntryBudget budget;
-
-  /** The bytes that its steps write or end beyond its own. */
-  private long bytesTaken;
-
-  private final LongFunction<Result> whyNotJoin;
-
-  /**
-   * @param whyNotJoin why a client may not add a key to a lease; null if it may
-   */
-  public RunningTransaction(
-      Keys keys,
-      History history,
-      Leases leases,
-      EntryBudget budget,
-      long revision,
-      LongFunction<Result> whyNotJoin) {
-    this.whyNotJoin = whyNotJoin;
+  public RunningTransaction(Keys keys, History history, Leases leases, LeaseCheck leaseCheck) {
     this.keys = keys;
     this.history = history;
     this.leases = leases;
-    this.budget = budget;
-    this.revision = revision;
+    this.leaseCheck = leaseCheck;
   }
 
+  /** Applies a transaction. An instance applies only one. */
   public Result apply(Transaction transaction) {
     choose(transaction);
-    if (isTooLarge()) {
-      return new Result.RangeTooLarge();
-    }
-    for (Step step : steps) {
+    for (Transaction.Step step : steps) {
       Result refusal = step instanceof Transaction.Put put ? refusal(put) : null;
       if (refusal != null) {
         return refusal;
       }
     }
-    long oldest = history.oldestReadable();
-    for (Step step : steps) {
+    long oldest = Math.max(history.compacted(), 1);
+    for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0
-          && (read.revision() < oldest || read.revision() > revision)) {
-        return new Result.Unreadable(oldest, revision);
+          && (read.revision() < oldest || read.revision() > keys.revision())) {
+        return new Result.Unreadable(oldest, keys.revision());
       }
     }
-    List<List<byte[]>> toDelete = new ArrayList<>();
-    for (Step step : steps) {
-      if (step instanceof Transaction.Delete delete) {
-        toDelete.add(keysOf(delete.range()));
-      }
-    }
-    return isTooLarge() || !budget.take(bytesTaken) ? new Result.RangeTooLarge() : take(toDelete);
+    return takeSteps();
   }
 
-  /** Why a key can't be put; null if it can. */
   private Result refusal(Transaction.Put put) {
     if (put.value() != null && put.lease() == 0) {
       return null;
     }
-    KeyRecord present = keys.existing(put.key());
+    KeyVersion present = keys.get(put.key());
     if (present == null && (put.value() == null || put.keepsLease())) {
       return new Result.NotFound();
     }
-    if (put.value() == null) {
-      bytesTaken += present.valueBytes(); // It is written anew.
-    }
-    long last = present == null ? 0 : present.lease();
-    return keys.leaseRefusal(last, put.keepsLease() ? last : put.lease(), whyNotJoin);
+    return leaseCheck.refusal(present == null ? 0 : present.lease(), lease(put));
+  }
+
+  private long lease(Transaction.Put put) {
+    return put.keepsLease() ? keys.get(put.key()).lease() : put.lease();
   }
 
   private void choose(Transaction transaction) {
-    boolean holds = transaction.comparisons().stream().allMatch(this::holds);
+    boolean holds = true;
+    for (Transaction.Comparison comparison : transaction.comparisons()) {
+      holds = holds && holds(comparison);
+    }
     succeeded.add(holds);
-    for (Step step : holds ? transaction.success() : transaction.failure()) {
+    for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
       if (step instanceof Transaction.Nested nested) {
         choose(nested.transaction());
       } else {
@@ -118,100 +86,43 @@ public final class RunningTransaction {
     }
   }
 
-  private boolean holds(Comparison comparison) {
-    if (comparison.range().isOneKey()) {
-      byte[] key = comparison.range().key();
-      KeyRecord found = keys.existing(key);
-      boolean isRead = found != null && comparison.target() == Transaction.Target.VALUE;
-      return (!isRead || mayLookAt(found, true)) && holds(comparison, key, found);
-    }
-    boolean isEmpty = true;
-    try (OrderedStore.Cursor cursor = keys.scan(comparison.range())) {
-      while (cursor.next()) {
-        KeyRecord found = KeyRecord.decode(cursor.value());
-        if (!mayLookAt(found, comparison.target() == Transaction.Target.VALUE)) {
-          return false;
-        }
-        if (!found.isDeleted()) {
-          isEmpty = false;
-          if (!holds(comparison, StoreKeys.clientKey(cursor.key()), found)) {
-            return false;
-          }
-        }
-      }
-    }
-    return !isEmpty || holds(comparison, null, null);
+  private boolean holds(Transaction.Comparison comparison) {
+    boolean[] isEmpty = {true};
+    boolean holdsForAll =
+        keys.visit(
+            comparison.range(),
+            version -> {
+              isEmpty[0] = false;
+              return comparison.relation().holds(compare(version, comparison));
+            });
+    // For a missing key, the numeric fields are 0 and comparisons of the value fail.
+    return isEmpty[0]
+        ? comparison.target() != Transaction.Target.VALUE
+            && comparison.relation().holds(Long.compare(0, comparison.number()))
+        : holdsForAll;
   }
 
-  private boolean holds(Comparison comparison, byte[] key, KeyRecord found) {
-    int order =
-        switch (comparison.target()) {
-          case VERSION -> Long.compare(found == null ? 0 : found.version(), comparison.number());
-          case CREATE_REVISION ->
-              Long.compare(found == null ? 0 : found.createRevision(), comparison.number());
-          case MOD_REVISION ->
-              Long.compare(found == null ? 0 : found.modRevision(), comparison.number());
-          case LEASE ->
-              Long.compare(
-                  found == null || !leases.isOpen(found.lease()) ? 0 : found.lease(),
-                  comparison.number());
-          case VALUE ->
-              found == null
-                  ? 0
-                  : Arrays.compareUnsigned(keys.value(key, found), comparison.value());
-        };
-    boolean isMissing = found == null && comparison.target() == Transaction.Target.VALUE;
-    return !isMissing && comparison.relation().holds(order);
+  private int compare(KeyVersion version, Transaction.Comparison comparison) {
+    long number = comparison.number();
+    return switch (comparison.target()) {
+      case VERSION -> Long.compare(version.version(), number);
+      case CREATE_REVISION -> Long.compare(version.createRevision(), number);
+      case MOD_REVISION -> Long.compare(version.modRevision(), number);
+      case LEASE -> Long.compare(leases.isOpen(version.lease()) ? version.lease() : 0, number);
+      case VALUE -> Arrays.compareUnsigned(keys.value(version), comparison.value());
+    };
   }
 
-  private List<byte[]> keysOf(KeyRange range) {
-    List<byte[]> found = new ArrayList<>();
-    if (range.isOneKey()) {
-      found.add(range.key());
-      return found;
-    }
-    try (OrderedStore.Cursor cursor = keys.scan(range)) {
-      while (cursor.next()) {
-        KeyRecord each = KeyRecord.decode(cursor.value());
-        if (!mayLookAt(each, false)) {
-          return found;
-        }
-        if (!each.isDeleted()) {
-          found.add(StoreKeys.clientKey(cursor.key()));
-          bytesTaken += cursor.key().length + each.stored().length;
-        }
-      }
-    }
-    return found;
-  }
-
-  /** Those of deleted keys count only for the time that it takes to pass them. */
-  private boolean mayLookAt(KeyRecord found, boolean withValue) {
-    keysLeft -= found.isDeleted() ? 0 : 1;
-    bytesLeft -= withValue ? found.valueBytes() : found.stored().length;
-    return !isTooLarge();
-  }
-
-  private boolean isTooLarge() {
-    return keysLeft < 0 || bytesLeft < 0;
-  }
-
-  private Result take(List<List<byte[]>> toDelete) {
-    int changes = 0;
+  private Result takeSteps() {
     List<Integer> deleted = new ArrayList<>();
-    for (Step step : steps) {
+    for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Put put) {
-        keys.set(put, revision + 1);
-        changes++;
-      } else if (step instanceof Transaction.Delete) {
-        int before = changes;
-        for (byte[] key : toDelete.get(deleted.size())) {
-          changes += keys.remove(key, revision + 1) ? 1 : 0;
-        }
-        deleted.add(changes - before);
+        keys.put(put.key(), put.value(), lease(put));
+      } else if (step instanceof Transaction.Delete delete) {
+        deleted.add(keys.delete(delete.range()));
       }
     }
-    return new Result.Transacted(
-        changes == 0 ? revision : revision + 1, changes, succeeded, deleted);
+    int changes = keys.endRevision();
+    return new Result.Transacted(keys.revision(), changes, succeeded, deleted);
   }
 }

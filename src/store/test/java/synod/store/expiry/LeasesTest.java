@@ -6,7 +6,6 @@ import static synod.store.Replica.bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,6 @@ import synod.model.Command;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.Selection;
@@ -241,29 +239,15 @@ class LeasesTest {
   }
 
   @Test
-  void aLeaseHasNoMoreKeysThanAnEntryCanDelete() {
+  void aLeaseHoldsAnyNumberOfKeys() {
     grant(7, TTL);
-    grant(8, TTL);
-    String padding = "x".repeat(4_000);
-    int keys = 0;
-    Result result = new Result.Done();
-    while (!(result instanceof Result.LeaseFull)) {
-      String[] next =
-          IntStream.range(keys, keys + KvLimits.MAX_TRANSACTION_STEPS)
-              .mapToObj(key -> key + padding)
-              .toArray(String[]::new);
-      result = put(7, next);
-      keys += next.length;
-    }
-    assertThat(keys).isBetween(2_000, 2_500);
-    assertThat(put(7, "0" + padding)).as("it has this key already").isNotEqualTo(result);
-    put(8, "other");
-    assertThat(put(7, "other")).isEqualTo(result);
-    client.delete("0" + padding);
-    long before = replica.machine.revision();
-    pass(TTL + 1);
-    assertThat(replica.machine.revision()).isEqualTo(before + 1);
-    assertThat(replica.keys()).extracting(KeyValue::lease).containsExactly(8L);
+    client.applyMany(
+        12_000,
+        i ->
+            new Command.Put(Replica.bytes("k" + i), new byte[1], Command.Condition.NONE, false, 7));
+    assertThat(client.apply(new Command.RevokeLease(7))).isEqualTo(new Result.LeaseRevoked(12_002));
+    assertThat(replica.keys()).isEmpty();
+    assertThat(replica.isSound(1 << 20)).isTrue();
   }
 
   @Test

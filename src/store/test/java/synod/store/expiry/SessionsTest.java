@@ -475,7 +475,7 @@ class SessionsTest {
 
   /** A retry reads all of a record. */
   @Test
-  void largeResultsAreNotStoredTogether() {
+  void previousValuesAreNotStoredWithResults() {
     SessionId id = replica.open(TTL);
     long before = sessionRecords();
     Command.Condition any = Command.Condition.NONE;
@@ -485,7 +485,7 @@ class SessionsTest {
         writes, i -> sent(id, i + 1, 0, new Command.Put(new byte[] {1}, value, any, true)));
     List<Result> results = replica.apply(writes);
 
-    assertThat(sessionRecords() - before).isEqualTo(writes.length / 2);
+    assertThat(sessionRecords() - before).isEqualTo(1);
     replica.restart();
     assertThat(replica.apply(writes)).isEqualTo(results);
   }
@@ -542,8 +542,7 @@ class SessionsTest {
   private static long sessionRecords(Replica replica) {
     long records = 0;
     try (OrderedStore.Cursor cursor =
-        replica.store.scan(
-            StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.SESSIONS))) {
+        replica.store.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.RESULTS))) {
       while (cursor.next()) {
         records++;
       }

@@ -13,8 +13,8 @@ import synod.model.request.ResultCodec;
 import synod.store.Restores;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
-import synod.store.mvcc.History;
-import synod.store.mvcc.KeyRecord;
+import synod.store.mvcc.Change;
+import synod.store.mvcc.KeyVersion;
 import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the binary formats of requests, the log and stored records. */
@@ -26,8 +26,8 @@ public final class StoreFuzzTargets {
   /** The records in a backup. The first byte of an input selects the kind. */
   private static final List<FuzzTarget.Parser> RECORDS =
       List.of(
-          KeyRecord::decode,
-          History::readChanges,
+          record -> KeyVersion.decode(record, record),
+          Change::decode,
           record -> Session.decode(new SessionId(1, 0), record),
           record -> LeaseRecord.decode(1, record),
           record -> Restores.Restore.decode(1, record),

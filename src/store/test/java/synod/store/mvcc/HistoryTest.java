@@ -23,7 +23,7 @@ class HistoryTest {
   private final Replica.Client client = replica.client();
 
   @Test
-  void everyChangeStandsUnderItsRevision() {
+  void everyChangeIsListedUnderItsRevision() {
     client.put("a", "1");
     client.put("a", "2");
     client.delete("a");
@@ -42,9 +42,9 @@ class HistoryTest {
   }
 
   @Test
-  void aChangeTellsTheVersionThatItHasEndedIfAskedFor() {
+  void aChangeHasItsPreviousVersionOnRequest() {
     client.put("a", "1");
-    client.put("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1));
+    client.put("a", "x".repeat(2_000));
     client.delete("a");
     client.put("a", "2");
     Query query = new Query.ListChanges(bytes("a"), 1, 10, true);
@@ -53,19 +53,19 @@ class HistoryTest {
         .containsExactly(
             null,
             Replica.keyValue("a", "1", 2, 2, 1),
-            Replica.keyValue("a", "x".repeat(KvLimits.MAX_INLINE_BYTES + 1), 2, 3, 2),
+            Replica.keyValue("a", "x".repeat(2_000), 2, 3, 2),
             null);
   }
 
   @Test
-  void theChangesOfOneEntryAreOneRecordThatCanBeReadFromItsMiddle() {
+  void eachChangeOfAnEntryHasItsOwnRecord() {
     SessionCommand[] puts = new SessionCommand[10];
     for (int i = 0; i < puts.length; i++) {
       puts[i] = Replica.sent(client.session, i + 1, 0, Replica.put("k" + i, "v"));
     }
     replica.apply(puts);
 
-    assertThat(records()).isEqualTo(1);
+    assertThat(records()).isEqualTo(10);
     assertThat(revisions(replica.changes("", 4, 3))).isEqualTo(range(4, 11));
     assertThat(replica.page("", 4, 3).next()).isEqualTo(7);
     assertThat(revisions(replica.changes("k7", 1, 3))).containsExactly(9L);
@@ -83,19 +83,17 @@ class HistoryTest {
 
   @Test
   void aQueryWithoutMatchesStillMakesProgress() {
-    byte[] inline = new byte[KvLimits.MAX_INLINE_BYTES];
-    client.applyMany(
-        10_000, i -> new Command.Put(bytes("k"), inline, Command.Condition.NONE, false));
+    client.putMany(25_000);
     Query.ChangesAnswer page = replica.page("other", 1, 10);
     assertThat(page.changes()).isEmpty();
-    assertThat(page.next()).isBetween(4_000L, 6_000L);
+    assertThat(page.next()).isEqualTo(20_002L);
     assertThat(replica.changes("other", 1, 10)).isEmpty();
   }
 
   @Test
   void aCompactionIsSeenAtOnceAndSweptAFewRecordsAtATime() {
 
-    int changes = 3 * History.SWEEP_RECORDS;
+    int changes = 3 * 128;
     for (int i = 1; i <= changes; i++) {
       replica.apply(Replica.sent(client.session, 1_000 + i, 999 + i, Replica.put("k", "v" + i)));
     }
@@ -106,20 +104,22 @@ class HistoryTest {
         .containsExactly(new Result.Compacted(compacted));
 
     assertThat(replica.machine.isSweeping()).isTrue();
-    assertThat(records()).isEqualTo(changes - History.SWEEP_RECORDS);
+    assertThat(records()).isEqualTo(changes);
+    sweep();
+    assertThat(records()).isEqualTo(changes - 128);
     assertThat(replica.page("", compacted, 10).changes()).isEmpty();
     assertThat(replica.page("", compacted, 10).compacted()).isEqualTo(compacted);
     assertThat(revisions(replica.changes("", compacted + 1, 7)))
         .isEqualTo(range(compacted + 1, last));
 
     replica.restart();
-    replica.apply(new byte[0]);
-    replica.apply(new byte[0]);
+    sweep();
+    sweep();
     assertThat(replica.machine.isSweeping()).isFalse();
     assertThat(records()).isEqualTo(10);
     assertThat(replica.isSound(1_000)).isTrue();
     assertThat(replica.get("k").value()).isEqualTo(bytes("v" + changes));
-    assertThat(replica.machine.historyBytes()).isEqualTo(recordBytes());
+    assertThat(replica.machine.historyBytes()).isEqualTo(recordBytes() + 10 * "v123".length());
   }
 
   @Test
@@ -130,9 +130,11 @@ class HistoryTest {
     }
     replica.apply(puts);
     replica.apply(Replica.sent(client.session, 30, 19, compact(5)));
+    sweep();
     assertThat(revisions(replica.changes("", 6, 3))).isEqualTo(range(6, 11));
     assertThat(replica.page("", 5, 3).changes()).isEmpty();
     replica.apply(Replica.sent(client.session, 31, 19, compact(11)));
+    sweep();
     assertThat(records()).isZero();
     assertThat(replica.machine.historyBytes()).isZero();
   }
@@ -159,10 +161,9 @@ class HistoryTest {
     }
   }
 
-  /** In keys and history: the log has them too, until it is trimmed. */
   private int timesStored(String text) {
     int times = 0;
-    for (byte space : new byte[] {StoreKeys.KEYS, StoreKeys.HISTORY}) {
+    for (byte space : new byte[] {StoreKeys.KEYS, StoreKeys.HISTORY, StoreKeys.VALUES}) {
       try (OrderedStore.Cursor cursor = scan(space)) {
         while (cursor.next()) {
           String record = new String(cursor.value(), ISO_8859_1);
@@ -181,10 +182,12 @@ class HistoryTest {
     }
     client.put("c", "2");
     client.apply(compact(5));
+    sweep();
     assertThat(records(StoreKeys.KEYS)).isEqualTo(1);
     client.delete("c");
     assertThat(records(StoreKeys.KEYS)).isEqualTo(1);
     client.apply(compact(9));
+    sweep();
     assertThat(records(StoreKeys.KEYS)).isZero();
     assertThat(records(StoreKeys.HISTORY)).isZero();
     assertThat(client.put("c", "3")).isEqualTo(new Result.Applied(10, 1, null));
@@ -192,7 +195,7 @@ class HistoryTest {
 
   @Test
   void aLargeValueStaysInItsPlaceUntilItsEndIsCompacted() {
-    byte[] large = new byte[KvLimits.MAX_INLINE_BYTES + 1];
+    byte[] large = new byte[2_000];
     for (int i = 0; i < 3; i++) {
       client.apply(new Command.Put(bytes("a"), large, Command.Condition.NONE, false));
     }
@@ -202,15 +205,17 @@ class HistoryTest {
     assertThat(replica.changes("", 1, 10)).hasSize(4);
     assertThat(replica.changes("", 4, 10).get(0).value()).isEqualTo(large);
     client.apply(compact(4));
+    sweep();
     assertThat(records(StoreKeys.VALUES)).isEqualTo(1);
     client.apply(compact(5));
+    sweep();
     assertThat(records(StoreKeys.VALUES)).isZero();
     assertThat(replica.machine.historyBytes()).isZero();
     assertThat(replica.isSound(1_000)).isTrue();
   }
 
   @Test
-  void manyDeletionsAreSweptAFewEntriesAtATime() {
+  void aTickSweepsMoreThanOtherEntries() {
     SessionCommand[] commands = new SessionCommand[2 * 200];
     for (int entry = 0; entry < 4; entry++) {
       for (int i = 0; i < commands.length; i += 2) {
@@ -223,10 +228,16 @@ class HistoryTest {
       replica.apply(commands);
     }
     replica.apply(Replica.sent(client.session, 2_000, 1_999, compact(replica.machine.revision())));
-    assertThat(records(StoreKeys.HISTORY)).isEqualTo(2);
-    replica.apply(new byte[0]);
+    sweep();
+    assertThat(records(StoreKeys.HISTORY)).isEqualTo(4 * 400 - 128);
+    replica.apply(Replica.sent(client.session, 2_001, 2_000, new Command.Tick()));
     assertThat(records(StoreKeys.HISTORY)).isZero();
     assertThat(records(StoreKeys.KEYS)).isZero();
+  }
+
+  /** Applies an entry without commands, which sweeps 128 changes. */
+  private void sweep() {
+    replica.apply();
   }
 
   private static Command compact(long revision) {

@@ -38,7 +38,7 @@ class KeysTest {
 
   /** Each of these versions is found in a record of half a mebibyte. */
   @Test
-  void aPageOfThePastEndsWhenItHasReadEnough() {
+  void aPageOfThePastIsCompleteHoweverManyOtherKeysHaveChanged() {
 
     String value = "x".repeat(1_000);
     client.applyMany(500, key -> Replica.put("other" + key, value));
@@ -52,8 +52,8 @@ class KeysTest {
     }
     Query past = new Query.ListKeys(bytes("a"), bytes(""), 100, revision, false, KeyRange.ALL);
     Query.PageAnswer page = (Query.PageAnswer) replica.machine.read(past);
-    assertThat(page.more()).isTrue();
-    assertThat(page.entries()).hasSizeBetween(2, 15);
+    assertThat(page.more()).isFalse();
+    assertThat(page.entries()).hasSize(20).allMatch(entry -> entry.text().equals("1"));
   }
 
   @Test

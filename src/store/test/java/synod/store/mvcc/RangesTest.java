@@ -34,7 +34,7 @@ class RangesTest {
     client.put("changed", "2");
     client.delete("deleted");
     client.apply(new Command.Compact(4));
-    replica.apply(new byte[0]);
+    replica.apply();
 
     assertThat(replica.machine.isSweeping()).isFalse();
     assertThat(read(ALL, 4).entries())
@@ -87,18 +87,14 @@ class RangesTest {
   }
 
   @Test
-  void aQueryLooksAtABoundedNumberOfKeys() {
+  void aCountNeedsOneQuery() {
     client.putMany(50_000);
     Selection number =
         new Selection(ALL, 0, Order.KEY, false, Bounds.NONE, Bounds.NONE, Content.COUNT);
     Query.RangeAnswer part =
         (Query.RangeAnswer) replica.machine.read(new Query.Range(number, Query.Range.PRESENT));
-    assertThat(part.count()).isBetween(20_000L, 49_000L);
-    assertThat(part.next()).isNotNull();
-    assertThat(
-            ((Query.RangeAnswer) replica.read(new Query.Range(number, Query.Range.PRESENT)))
-                .count())
-        .isEqualTo(50_000);
+    assertThat(part.count()).isEqualTo(50_000);
+    assertThat(part.next()).isNull();
   }
 
   @Test

@@ -2,58 +2,50 @@ package synod.store.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import synod.bytes.ByteReader;
-import synod.bytes.ByteWriter;
+import synod.model.Query;
+import synod.store.backend.StoreKeys;
 
 class RevisionSkipListTest {
-  /** A key that changes often, now and then compacted: what is stored with each of its versions. */
   @Property(tries = 200)
   void everyReadableVersionIsFoundInFewSteps(@ForAll Random random) {
-    List<Long> revisions = new ArrayList<>();
-    List<RevisionSkipList> stored = new ArrayList<>();
-    RevisionSkipList earlier = RevisionSkipList.NONE.next(0, 0);
+    List<KeyVersion> versions = new ArrayList<>();
+    Map<ByteBuffer, Integer> numbers = new HashMap<>();
+    KeyVersion latest = null;
     long revision = 0;
     long compacted = 0;
     int changes = 1 + random.nextInt(1 << random.nextInt(11));
     for (int i = 0; i < changes; i++) {
       revision += 1 + random.nextInt(1 << random.nextInt(10));
-      revisions.add(revision);
-      stored.add(earlier);
+      byte[] earlier = RevisionSkipList.next(latest, revision, compacted);
+      latest = KeyVersion.tombstone(new byte[1], 1, revision, random.nextInt(200), earlier);
+      versions.add(latest);
+      numbers.put(ByteBuffer.wrap(StoreKeys.history(revision, latest.position())), i);
       if (random.nextInt(50) == 0) {
-        compacted = Math.max(compacted, revisions.get(random.nextInt(revisions.size())));
+        compacted = Math.max(compacted, versions.get(random.nextInt(i + 1)).modRevision());
       }
-      earlier = read(write(earlier, revision), revision).next(revision, compacted);
     }
-
     int bits = Integer.SIZE - Integer.numberOfLeadingZeros(changes);
     for (int i = 0; i < 100; i++) {
-      long sought = compacted + random.nextLong(revision - compacted + 1);
-      int version = changes - 1;
+      Moment sought =
+          new Moment(
+              compacted + random.nextLong(revision - compacted + 1), Query.Range.ALL_CHANGES);
+      int at = changes - 1;
       int steps = 0;
-      while (version >= 0 && revisions.get(version) > sought) {
-        long change = stored.get(version).earliestAfter(sought, revisions.get(version));
-        version = revisions.indexOf(change) - 1;
-        steps++;
+      for (; at >= 0 && !sought.includes(versions.get(at)); steps++) {
+        at =
+            numbers.get(ByteBuffer.wrap(RevisionSkipList.earliestAfter(versions.get(at), sought)))
+                - 1;
       }
-      long sure = sought;
-      assertThat(version + 1).isEqualTo((int) revisions.stream().filter(r -> r <= sure).count());
+      assertThat(at + 1L).isEqualTo(versions.stream().filter(sought::includes).count());
       assertThat(steps).isLessThanOrEqualTo(bits);
     }
-  }
-
-  private static byte[] write(RevisionSkipList earlier, long own) {
-    ByteWriter to = new ByteWriter();
-    earlier.write(to, own);
-    assertThat(to.toBytes()).hasSize(earlier.size(own));
-    return to.toBytes();
-  }
-
-  private static RevisionSkipList read(byte[] bytes, long own) {
-    return RevisionSkipList.read(new ByteReader(bytes), own);
   }
 }

@@ -1,0 +1,312 @@
+package synod.store;
+
+import java.util.List;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Result;
+import synod.store.backend.ChecksummedStore;
+import synod.store.backend.StoreKeys;
+import synod.store.expiry.Leases;
+import synod.store.mvcc.History;
+import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.Keys;
+import synod.store.mvcc.RunningTransaction;
+
+/**
+ * Carries out commands that are not retries, on behalf of the {@link KvStateMachine}, after
+ * checking their sender's permissions. Revisions work as in etcd: each command that changes keys
+ * creates the next revision. A failed condition or the deletion of a missing key creates none.
+ */
+final class CommandExecutor implements Command.Visitor<Result> {
+  /**
+   * The number of a lease's keys for which write permission is checked when a client renews the
+   * lease or attaches a key to it. A client that may not revoke a lease must not fill it either.
+   * Checking some keys is enough, because each key passed the same check when it was attached.
+   */
+  private static final int KEYS_CHECKED = 16;
+
+  private final ChecksummedStore records;
+  private final Keys keys;
+  private final History history;
+  private final Leases leases;
+  private final int knownVersion;
+
+  private AccessControl access;
+  private int version;
+  private Epoch epoch;
+
+  /** The members of the next epoch if the current entry has replaced them; otherwise null. */
+  private byte[] nextMembers;
+
+  /** The sender of the command being executed. */
+  private Principal principal = Principal.NODE;
+
+  CommandExecutor(
+      ChecksummedStore records,
+      Keys keys,
+      History history,
+      Leases leases,
+      int version,
+      int knownVersion) {
+    this.records = records;
+    this.keys = keys;
+    this.history = history;
+    this.leases = leases;
+    this.version = version;
+    this.knownVersion = knownVersion;
+    access = AccessControl.decode(records.get(StoreKeys.access()));
+    epoch = Epoch.load(records);
+  }
+
+  AccessControl access() {
+    return access;
+  }
+
+  int version() {
+    return version;
+  }
+
+  Epoch epoch() {
+    return epoch;
+  }
+
+  static Principal sender(Command sent) {
+    return sent instanceof Command.Authorized authorized
+        ? authorized.principal()
+        : Principal.NOBODY;
+  }
+
+  Result execute(Command sent) {
+    principal = sender(sent);
+    AccessControl.Verdict verdict = access.judge(principal, sent.bare());
+    return verdict == AccessControl.Verdict.ALLOWED
+        ? sent.bare().accept(this)
+        : new Result.NotPermitted(verdict);
+  }
+
+  // Keys
+
+  @Override
+  public Result put(Command.Put put) {
+    KeyVersion present = keys.get(put.key());
+    if (!holds(put.condition(), present)) {
+      return conditionFailed(present);
+    }
+    Result refusal = leaseRefusal(present == null ? 0 : present.lease(), put.lease());
+    if (refusal != null) {
+      return refusal;
+    }
+    long keyVersion = keys.put(put.key(), put.value(), put.lease());
+    keys.endRevision();
+    return new Result.Applied(keys.revision(), keyVersion, null);
+  }
+
+  @Override
+  public Result delete(Command.Delete delete) {
+    KeyVersion present = keys.get(delete.key());
+    if (!holds(delete.condition(), present)) {
+      return conditionFailed(present);
+    }
+    if (present == null) {
+      return new Result.NotFound();
+    }
+    keys.delete(present);
+    keys.endRevision();
+    return new Result.Applied(keys.revision(), 0, null);
+  }
+
+  private static boolean holds(Command.Condition condition, KeyVersion present) {
+    if (condition instanceof Command.Condition.ModRevision expected) {
+      return expected.revision() == (present == null ? 0 : present.modRevision());
+    }
+    return condition instanceof Command.Condition.None
+        || (condition instanceof Command.Condition.Absent) == (present == null);
+  }
+
+  private static Result conditionFailed(KeyVersion present) {
+    return new Result.ConditionFailed(present == null ? 0 : present.modRevision());
+  }
+
+  @Override
+  public Result transact(Command.Transact transact) {
+    return new RunningTransaction(keys, history, leases, this::leaseRefusal)
+        .apply(transact.transaction());
+  }
+
+  @Override
+  public Result compact(Command.Compact compact) {
+    if (isRestricted()) {
+      return new Result.NotPermitted(AccessControl.Verdict.DENIED);
+    }
+    if (compact.revision() > keys.revision()) {
+      return new Result.FutureRevision(keys.revision());
+    }
+    history.compact(compact.revision());
+    return new Result.Compacted(history.compacted());
+  }
+
+  // Leases
+
+  /** Ends the leases that have expired, as many as one entry may. */
+  void endExpiredLeases() {
+    int deleted = 0;
+    for (int ended = 0; ended < Leases.ENDED && deleted < Leases.ENDED; ended++) {
+      long id = leases.firstExpired();
+      if (id == 0) {
+        return;
+      }
+      deleted += endLease(id);
+    }
+  }
+
+  /** Ends a lease and deletes its keys in one revision. Returns the number of keys. */
+  private int endLease(long id) {
+    leases.visitKeys(
+        id,
+        key -> {
+          keys.delete(keys.get(key));
+          return true;
+        });
+    leases.remove(id);
+    return keys.endRevision();
+  }
+
+  @Override
+  public Result grantLease(Command.GrantLease grant) {
+    // A user's leases are counted together, regardless of the client's address.
+    String client = isRestricted() ? "user " + principal.user() : grant.client();
+    if (isRestricted() && !access.mayHoldMore(principal, leases.heldBy(client), leases.free())) {
+      return new Result.TooManyLeases();
+    }
+    if (leases.isEnding(grant.id())) {
+      endLease(grant.id());
+    }
+    return leases.grant(grant.id(), grant.ttlMillis(), client);
+  }
+
+  @Override
+  public Result renewLeases(Command.RenewLeases renewal) {
+    for (long id : isRestricted() ? renewal.ids() : List.<Long>of()) {
+      Result refusal = leases.isOpen(id) ? writeRefusal(id, KEYS_CHECKED) : null;
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return leases.renew(renewal.ids());
+  }
+
+  @Override
+  public Result revokeLease(Command.RevokeLease revocation) {
+    if (!leases.isOpen(revocation.id())) {
+      return new Result.LeaseNotFound();
+    }
+    Result refusal = writeRefusal(revocation.id(), Long.MAX_VALUE);
+    if (refusal != null) {
+      return refusal;
+    }
+    endLease(revocation.id());
+    return new Result.LeaseRevoked(keys.revision());
+  }
+
+  /** Returns why a key cannot move from one lease to another (0 for none); null if it can. */
+  private Result leaseRefusal(long from, long to) {
+    if (to != 0 && !leases.isOpen(to)) {
+      return new Result.LeaseNotFound();
+    }
+    return to == 0 || to == from ? null : writeRefusal(to, KEYS_CHECKED);
+  }
+
+  /** Returns a refusal unless the sender may write the first {@code limit} keys of a lease. */
+  private Result writeRefusal(long lease, long limit) {
+    if (!isRestricted()) {
+      return null;
+    }
+    AccessControl.Verdict[] verdict = {AccessControl.Verdict.ALLOWED};
+    long[] left = {limit};
+    leases.visitKeys(
+        lease,
+        key -> {
+          verdict[0] = access.judge(principal, KeyRange.of(key), true);
+          return verdict[0] == AccessControl.Verdict.ALLOWED && --left[0] > 0;
+        });
+    return verdict[0] == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict[0]);
+  }
+
+  /** Whether the sender is an ordinary user, who may not compact and whose leases are limited. */
+  private boolean isRestricted() {
+    return !access.isUnrestricted(principal);
+  }
+
+  // The cluster
+
+  @Override
+  public Result setAccess(Command.SetAccess change) {
+    AccessControl next = change.access();
+    if (next.revision() != access.revision() + 1) {
+      return new Result.ConditionFailed(access.revision());
+    }
+    records.put(StoreKeys.access(), records.get(StoreKeys.access()), next.encode());
+    access = next;
+    return new Result.Done();
+  }
+
+  @Override
+  public Result raiseVersion(Command.RaiseVersion raise) {
+    FormatVersion.requireKnown(raise.version(), knownVersion);
+    version = Math.max(version, raise.version());
+    return new Result.Done();
+  }
+
+  @Override
+  public Result configure(Command.Configure change) {
+    long next = epoch.number() + 1;
+    if (change.from() != epoch.number() || nextMembers != null) {
+      return new Result.OtherEpoch(nextMembers == null ? epoch.number() : next);
+    }
+    nextMembers = change.members();
+    return new Result.Configured(next);
+  }
+
+  /** Starts the next epoch. If the membership change had no effect, the members stay the same. */
+  void beginEpoch(long firstSlot) {
+    byte[] members = nextMembers == null ? epoch.members() : nextMembers;
+    nextMembers = null;
+    epoch = new Epoch(epoch.number() + 1, firstSlot, members);
+    records.put(StoreKeys.epoch(), records.get(StoreKeys.epoch()), epoch.encode());
+  }
+
+  // Commands that the state machine handles itself
+
+  @Override
+  public Result keepAlive() {
+    return new Result.Done();
+  }
+
+  @Override
+  public Result reportState(Command.ReportState report) {
+    return new Result.Done();
+  }
+
+  @Override
+  public Result tick() {
+    return new Result.Done();
+  }
+
+  @Override
+  public Result openSession(Command.OpenSession open) {
+    throw new IllegalStateException("opening a session is not a command in a session");
+  }
+
+  @Override
+  public Result closeSession() {
+    throw new IllegalStateException("closing a session has no result to store");
+  }
+
+  @Override
+  public Result authorized(Command.Authorized authorized) {
+    throw new IllegalStateException("only the wrapped command is executed");
+  }
+}

@@ -1,0 +1,175 @@
+package synod.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import synod.model.Command;
+import synod.model.KvLimits;
+import synod.model.Result;
+import synod.model.SessionId;
+import synod.store.backend.StateRecord;
+import synod.store.expiry.Leases;
+import synod.store.expiry.Session;
+import synod.store.expiry.Sessions;
+import synod.store.log.AppliedCommand;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.LogClock;
+import synod.store.log.SessionCommand;
+import synod.store.mvcc.Keys;
+
+/**
+ * Applies one log entry: advances the log time, sweeps compacted history, ends expired sessions and
+ * leases, and passes each command that is not a retry to the {@link CommandExecutor}.
+ */
+final class EntryApplier {
+  /**
+   * The number of compacted changes that every entry sweeps. An entry sweeps two more for each key
+   * that it may put, one for the put and one for a later delete, so the sweep cannot fall behind.
+   */
+  private static final int SWEEP_PER_ENTRY = 128;
+
+  /** The additional changes that a {@link Command.Tick} sweeps, so that an idle store finishes. */
+  private static final int SWEEP_PER_TICK = 2048;
+
+  private final CommandExecutor executor;
+  private final Keys keys;
+  private final Leases leases;
+  private final Sessions sessions;
+  private final Restores restores;
+  private final ReplicaComparison agreement;
+  private long logTime;
+
+  /** Collects the results that one node waits for: see {@link KvStateMachine#apply}. */
+  static final class Results {
+    final List<AppliedCommand> list = new ArrayList<>();
+    private final Predicate<String> isWanted;
+    private long repeatedBytesLeft;
+
+    Results(Predicate<String> isWanted, long maxRepeatedBytes) {
+      this.isWanted = isWanted;
+      this.repeatedBytesLeft = maxRepeatedBytes;
+    }
+  }
+
+  EntryApplier(
+      CommandExecutor executor,
+      Keys keys,
+      Leases leases,
+      Sessions sessions,
+      Restores restores,
+      ReplicaComparison agreement,
+      long logTime) {
+    this.executor = executor;
+    this.keys = keys;
+    this.leases = leases;
+    this.sessions = sessions;
+    this.restores = restores;
+    this.agreement = agreement;
+    this.logTime = logTime;
+  }
+
+  long logTime() {
+    return logTime;
+  }
+
+  /** Applies an entry that is not a no-op. */
+  void apply(long slot, byte[] entry, Results results) {
+    EntryCodec.Contents contents = EntryCodec.decode(entry);
+    logTime = advance(logTime, contents.timestampMillis());
+    if (keys.isSweeping()) {
+      // Before the commands, so that the view after a compaction still has what they read.
+      keys.sweep(sweepLimit(contents));
+    }
+    sessions.beginEntry(logTime);
+    long opening = restores.sessionNumber(slot);
+    leases.beginEntry(logTime, opening);
+    executor.endExpiredLeases();
+    int index = 0;
+    for (CommandCodec.Batch batch : contents.batches()) {
+      boolean isReported = results.isWanted.test(batch.origin());
+      for (SessionCommand sent : batch.commands()) {
+        Result result =
+            applyOnce(
+                sent, new SessionId(opening, index++), batch.origin(), isReported ? results : null);
+        if (sent.command() instanceof Command.ReportState report) {
+          agreement.compare(batch.origin(), report);
+        }
+        if (isReported) {
+          results.list.add(
+              new AppliedCommand(batch.origin(), batch.incarnation(), sent.tag(), slot, result));
+        }
+      }
+    }
+    sessions.endEntry();
+    if (EntryCodec.endsEpoch(entry, executor.epoch().number())) {
+      executor.beginEpoch(slot + 1);
+    }
+  }
+
+  private static long advance(long logTime, long proposed) {
+    if (logTime == StateRecord.NO_TIME) {
+      return proposed;
+    }
+    return Math.max(logTime, Math.min(proposed, logTime + LogClock.MAX_STEP_MILLIS));
+  }
+
+  private static long sweepLimit(EntryCodec.Contents entry) {
+    long limit = SWEEP_PER_ENTRY;
+    for (CommandCodec.Batch batch : entry.batches()) {
+      for (SessionCommand sent : batch.commands()) {
+        Command command = sent.command().bare();
+        if (command instanceof Command.Transact transact) {
+          limit += 2L * transact.transaction().size();
+        } else {
+          limit += command instanceof Command.Tick ? SWEEP_PER_TICK : 2;
+        }
+      }
+    }
+    return limit;
+  }
+
+  /**
+   * @param opened the id of the session that the command opens, if it opens one
+   * @param node the node whose gateway sent it
+   * @param results null if nobody on this node waits for the result
+   * @return null for a retry whose stored result was not loaded
+   */
+  private Result applyOnce(SessionCommand sent, SessionId opened, String node, Results results) {
+    Command command = sent.command().bare();
+    if (command instanceof Command.OpenSession open) {
+      Session.Holder holder =
+          new Session.Holder(open.client(), node, CommandExecutor.sender(sent.command()));
+      Result refusal =
+          holder.isClient() ? sessions.refusal(holder.user(), executor.access()) : null;
+      return refusal != null ? refusal : sessions.open(opened, open.ttlMillis(), holder, logTime);
+    }
+    if (!KvLimits.inWindow(sent.sequence(), sent.acknowledged())) {
+      return new Result.OutsideWindow();
+    }
+    Session session = sessions.get(sent.session());
+    if (session == null || !session.admits(sent.command(), node, executor.access())) {
+      return new Result.SessionExpired();
+    }
+    sessions.renew(session, logTime);
+    sessions.acknowledge(session, sent.acknowledged());
+    if (session.keeps(sent.sequence()) && (results == null || results.repeatedBytesLeft <= 0)) {
+      return null;
+    }
+    Optional<Result> repeated = sessions.answer(session, sent.sequence());
+    if (repeated.isPresent()) {
+      if (results != null) {
+        results.repeatedBytesLeft -= Sessions.expectedSize(repeated.get());
+      }
+      return repeated.get();
+    }
+    if (command instanceof Command.CloseSession) {
+      sessions.close(session);
+      return new Result.Done();
+    }
+    Result result = executor.execute(sent.command());
+    sessions.record(session, sent.sequence(), result);
+    return result;
+  }
+}

@@ -1,0 +1,124 @@
+package synod.store;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import synod.model.AccessControl;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Result;
+import synod.store.backend.OrderedStore;
+import synod.store.expiry.ExpiryQueries;
+import synod.store.mvcc.KeyQueries;
+import synod.store.mvcc.KeySpace;
+
+/**
+ * The replicated state as it was after one slot. Later writes and compactions do not affect it, so
+ * an answer that is read from one view is consistent however long the reading takes.
+ *
+ * <p>A view retains disk space and memory until it is closed. Any thread may use it. Reads may
+ * block on the disk, and fail if the store has been closed or replaced by a snapshot.
+ */
+public final class ReadView implements AutoCloseable {
+  private final Shared shared;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /**
+   * @param pins the number of open views that share this state
+   */
+  record Shared(
+      OrderedStore.Snapshot store,
+      KeySpace keys,
+      long applied,
+      long logTime,
+      AccessControl access,
+      Restores restores,
+      AtomicInteger pins) {}
+
+  ReadView(Shared shared) {
+    this.shared = shared;
+    shared.pins().incrementAndGet();
+  }
+
+  /** Returns another view of the same state, which is closed separately. This one must be open. */
+  public ReadView pin() {
+    return new ReadView(shared);
+  }
+
+  /** The last slot applied. */
+  public long applied() {
+    return shared.applied();
+  }
+
+  public long revision() {
+    return keys().revision();
+  }
+
+  /** Changes up to this revision are compacted. */
+  public long compacted() {
+    return keys().compacted();
+  }
+
+  /** The keys and their history. Valid until this view is closed. */
+  public KeySpace keys() {
+    return shared.keys();
+  }
+
+  /** The users and roles in this state. */
+  public AccessControl access() {
+    return shared.access();
+  }
+
+  /**
+   * Whether a revision below the current one never existed in this store. A client can only have
+   * obtained such a revision from the cluster that a backup came from, and may have seen changes
+   * there that are missing here. See {@link Renumbering}.
+   */
+  public boolean neverHad(long aRevision) {
+    return shared.restores().leftOut(aRevision);
+  }
+
+  /** Answers a query, which must be within {@link KvLimits}. */
+  public Query.Answer read(Query query) {
+    if (query instanceof Query.Revisions) {
+      return new Query.RevisionsAnswer(compacted(), revision());
+    } else if (query instanceof Query.Get get) {
+      return KeyQueries.get(keys(), get);
+    } else if (query instanceof Query.ListKeys list) {
+      return KeyQueries.list(keys(), list);
+    } else if (query instanceof Query.Range range) {
+      return KeyQueries.range(keys(), range);
+    } else if (query instanceof Query.ListChanges list) {
+      return KeyQueries.changes(keys(), list);
+    }
+    ExpiryQueries expiring = new ExpiryQueries(shared.store(), shared.logTime(), revision());
+    if (query instanceof Query.ListSessions list) {
+      return expiring.sessions(list);
+    } else if (query instanceof Query.GetLease get) {
+      return expiring.lease(get);
+    }
+    return expiring.leases((Query.ListLeases) query);
+  }
+
+  /**
+   * Adds the previous value to the result of a put or delete.
+   *
+   * @return empty if that value has been compacted and swept
+   */
+  public Optional<Result.Applied> withPrevious(Result.Applied result) {
+    if (!keys().hasChanges(result.revision())) {
+      return Optional.empty();
+    }
+    KeyValue previous = keys().replacedBy(result.revision()).map(keys()::keyValue).orElse(null);
+    return Optional.of(new Result.Applied(result.revision(), result.version(), previous));
+  }
+
+  /** Releases the view. Further calls have no effect. */
+  @Override
+  public void close() {
+    if (isClosed.compareAndSet(false, true) && shared.pins().decrementAndGet() == 0) {
+      shared.store().close();
+    }
+  }
+}

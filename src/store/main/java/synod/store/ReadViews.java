@@ -1,0 +1,113 @@
+package synod.store;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Passes {@link ReadView}s from the state machine to readers. Thread-safe.
+ *
+ * <p>The response to a write, such as the ranges of a transaction, can be read from any later view
+ * until a compaction has been swept. The state machine therefore publishes a view after each entry
+ * that compacts, before the sweep begins, and that view is retained while a write that was
+ * submitted earlier is waiting for its response.
+ *
+ * <p>Invariant: while a {@link Reservation} is open, the view that it returns for a slot applied
+ * after it was made has everything that was readable at the start of that slot.
+ */
+public final class ReadViews implements AutoCloseable {
+  private ReadView latest;
+
+  /** The number of compactions that have been published. */
+  private long compactions;
+
+  /** The views after the latest compactions, oldest first. */
+  private final Deque<ReadView> retained = new ArrayDeque<>();
+
+  /** The open reservations, oldest first. */
+  private final Set<Reservation> reservations = new LinkedHashSet<>();
+
+  /**
+   * Takes ownership of the next view.
+   *
+   * @param hasCompacted whether the view's last entry compacted the history
+   */
+  synchronized void publish(ReadView view, boolean hasCompacted) {
+    if (latest != null) {
+      latest.close();
+    }
+    latest = view;
+    if (hasCompacted) {
+      compactions++;
+      retained.add(view.pin());
+      releaseUnneeded();
+    }
+  }
+
+  /** Returns the latest view, which the caller must close; null if none is published. */
+  public synchronized ReadView pin() {
+    return latest == null ? null : latest.pin();
+  }
+
+  /** Reserves the data for the response to a write. Call this before submitting the write. */
+  public synchronized Reservation reserve() {
+    Reservation reservation = new Reservation(compactions);
+    reservations.add(reservation);
+    return reservation;
+  }
+
+  private void releaseUnneeded() {
+    long needed =
+        reservations.isEmpty() ? 0 : compactions - reservations.iterator().next().compactionsBefore;
+    while (retained.size() > needed) {
+      retained.remove().close();
+    }
+  }
+
+  /** Withdraws all views until the next is published. Pinned views stay usable. */
+  @Override
+  public synchronized void close() {
+    retained.forEach(ReadView::close);
+    retained.clear();
+    if (latest != null) {
+      latest.close();
+      latest = null;
+    }
+  }
+
+  /** Protects the data for the response to one write from compaction, until it is closed. */
+  public final class Reservation implements AutoCloseable {
+    private final long compactionsBefore;
+
+    private Reservation(long compactionsBefore) {
+      this.compactionsBefore = compactionsBefore;
+    }
+
+    /**
+     * Returns a view for the response, which the caller must close; null if none is published. The
+     * view may lack the data if the write is a retry of one that was applied earlier, or if this
+     * replica skipped the slot by installing a snapshot.
+     *
+     * @param slot the slot in which the write was applied
+     */
+    public ReadView pin(long slot) {
+      synchronized (ReadViews.this) {
+        for (ReadView view : retained) {
+          if (view.applied() >= slot) {
+            return view.pin();
+          }
+        }
+        return ReadViews.this.pin();
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (ReadViews.this) {
+        reservations.remove(this);
+        releaseUnneeded();
+      }
+    }
+  }
+}

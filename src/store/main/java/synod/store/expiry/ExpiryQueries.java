@@ -1,0 +1,109 @@
+package synod.store.expiry;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader;
+
+/**
+ * Answers queries about leases and sessions from the stored records, with one page each.
+ * Out-of-range limits are clamped.
+ *
+ * @param logTime the log time of that state, in milliseconds
+ * @param revision its revision, to include in the answers
+ */
+public record ExpiryQueries(StoreReader store, long logTime, long revision) {
+  /** Returns a lease and a page of its keys. */
+  public Query.LeaseAnswer lease(Query.GetLease query) {
+    byte[] stored = store.get(StoreKeys.lease(query.id()));
+    Query.OpenLease lease = stored == null ? null : show(LeaseRecord.decode(query.id(), stored));
+    List<byte[]> keys = new ArrayList<>();
+    if (lease == null) {
+      return new Query.LeaseAnswer(null, keys, false, revision);
+    }
+    int limit = Math.max(0, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
+    long bytes = 0;
+    byte[] from = after(StoreKeys.leased(query.id(), query.after()));
+    try (StoreReader.Cursor leased = store.scan(from, StoreKeys.endOfLeased(query.id()))) {
+      while (leased.next()) {
+        byte[] key = StoreKeys.leasedKey(leased.key());
+        bytes += key.length;
+        if (keys.size() == limit || (bytes > KvLimits.MAX_PAGE_BYTES && !keys.isEmpty())) {
+          return new Query.LeaseAnswer(lease, keys, true, revision);
+        }
+        keys.add(key);
+      }
+    }
+    return new Query.LeaseAnswer(lease, keys, false, revision);
+  }
+
+  /** Returns a page of the open leases, ordered by id. */
+  public Query.LeasesAnswer leases(Query.ListLeases query) {
+    List<Query.OpenLease> page = new ArrayList<>();
+    boolean more =
+        fill(
+            page,
+            query.limit(),
+            after(StoreKeys.lease(Math.max(0, query.after()))),
+            record -> show(LeaseRecord.decode(StoreKeys.leaseId(record.key()), record.value())));
+    return new Query.LeasesAnswer(page, more, revision);
+  }
+
+  /** Returns null if the lease has expired and only waits for its keys to be deleted. */
+  private Query.OpenLease show(LeaseRecord lease) {
+    return lease.deadline() < logTime
+        ? null
+        : new Query.OpenLease(lease.id(), lease.ttlMillis(), lease.deadline() - logTime);
+  }
+
+  /** Returns a page of the open sessions, ordered by id. */
+  public Query.SessionsAnswer sessions(Query.ListSessions query) {
+    List<Query.OpenSession> page = new ArrayList<>();
+    boolean more =
+        fill(
+            page,
+            query.limit(),
+            query.after() == null
+                ? StoreKeys.start(StoreKeys.SESSIONS)
+                : after(StoreKeys.session(query.after())),
+            record -> {
+              Query.OpenSession session =
+                  Session.decode(StoreKeys.sessionId(record.key()), record.value()).show(logTime);
+              return query.client().isEmpty() || query.client().equals(session.client())
+                  ? session
+                  : null;
+            });
+    return new Query.SessionsAnswer(page, more, revision);
+  }
+
+  /**
+   * Fills a page from the records between a key and the end of its space.
+   *
+   * @param select converts a record; returns null to skip it
+   * @return whether further records would have been selected
+   */
+  private <T> boolean fill(
+      List<T> page, int limit, byte[] from, Function<StoreReader.Cursor, T> select) {
+    int size = Math.max(1, Math.min(limit, KvLimits.MAX_LIST_LIMIT));
+    try (StoreReader.Cursor cursor = store.scan(from, StoreKeys.end(from[0]))) {
+      while (cursor.next()) {
+        T selected = select.apply(cursor);
+        if (selected != null) {
+          if (page.size() == size) {
+            return true;
+          }
+          page.add(selected);
+        }
+      }
+    }
+    return false;
+  }
+
+  private static byte[] after(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+}

@@ -1,0 +1,45 @@
+package synod.store.mvcc;
+
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+
+/**
+ * One put or delete, as the history stores it. It refers to the old and the new value, and contains
+ * neither.
+ *
+ * @param version the version that the change created; a tombstone for a delete
+ * @param ended the version or tombstone that it replaced; null if there was none
+ */
+public record Change(KeyVersion version, KeyVersion ended) {
+  private static final int FORMAT = 1;
+
+  /** The key's version before the change; null if the key did not exist. */
+  public KeyVersion previous() {
+    return ended == null || ended.isDeleted() ? null : ended;
+  }
+
+  /** Whether no later version uses the value of the previous version. */
+  boolean endsValue() {
+    return previous() != null
+        && (version.valueRevision() != ended.valueRevision()
+            || version.valuePosition() != ended.valuePosition());
+  }
+
+  byte[] encode() {
+    ByteWriter to = new ByteWriter(128 + version.key().length).oneByte(FORMAT);
+    version.write(to.bytes(version.key()));
+    return to.optional(ended, (writer, old) -> old.write(writer)).toBytes();
+  }
+
+  /** Decodes a record of the history. */
+  public static Change decode(byte[] record) {
+    ByteReader from = new ByteReader(record);
+    from.version(FORMAT, "a stored change");
+    byte[] key = from.bytes();
+    Change change =
+        new Change(
+            KeyVersion.read(key, from), from.optional(reader -> KeyVersion.read(key, reader)));
+    from.end();
+    return change;
+  }
+}

@@ -1,0 +1,22 @@
+package synod.store.mvcc;
+
+import synod.store.backend.StoreReader;
+
+/** Reads changes in the order in which they were made. Not thread-safe; may block on the disk. */
+public final class ChangeCursor implements AutoCloseable {
+  private final StoreReader.Cursor records;
+
+  ChangeCursor(StoreReader.Cursor records) {
+    this.records = records;
+  }
+
+  /** Returns the next change; null if there is none. */
+  public Change next() {
+    return records.next() ? Change.decode(records.value()) : null;
+  }
+
+  @Override
+  public void close() {
+    records.close();
+  }
+}

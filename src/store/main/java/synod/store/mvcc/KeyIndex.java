@@ -1,0 +1,220 @@
+package synod.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import synod.model.KeyRange;
+
+/**
+ * An immutable, ordered index of the latest version of every key: a B+ tree whose changes copy the
+ * path to the root and share everything else. A deleted key remains as a tombstone until it is
+ * compacted, because reads of the past start from the latest version.
+ *
+ * <p>Each node knows how many live keys it holds and when it last changed. Counting a range
+ * therefore visits only its edges and the nodes that changed after the revision being read, and
+ * scans skip whole subtrees of tombstones.
+ *
+ * <p>Invariants: all leaves have the same depth; only the root may be empty; {@code live} is the
+ * number of versions below a node that are not tombstones; none of its versions is newer than
+ * {@code newest}. Nodes are not merged when they shrink. Their arrays are exactly as long as
+ * needed, so a sparse tree wastes little memory.
+ */
+final class KeyIndex {
+  private static final int FANOUT = 32;
+
+  static final KeyIndex EMPTY = new KeyIndex(new Object[0], 0, 0);
+
+  /** In key order: versions in a leaf, and otherwise nodes. */
+  private final Object[] items;
+
+  /** The lowest key; null if the index is empty. */
+  private final byte[] first;
+
+  private final int live;
+  private final long newest;
+
+  private KeyIndex(Object[] items, int live, long newest) {
+    this.items = items;
+    this.first = items.length == 0 ? null : key(items[0]);
+    this.live = live;
+    this.newest = newest;
+  }
+
+  /** Builds an index from versions in key order, in linear time. */
+  static KeyIndex of(List<?> sorted) {
+    if (sorted.size() <= FANOUT) {
+      return EMPTY.splice(0, 0, sorted.toArray());
+    }
+    List<KeyIndex> nodes = new ArrayList<>();
+    for (int from = 0; from < sorted.size(); from += FANOUT) {
+      nodes.add(of(sorted.subList(from, Math.min(from + FANOUT, sorted.size()))));
+    }
+    return of(nodes);
+  }
+
+  /** Returns the key's latest version, which may be a tombstone; null if there is none. */
+  KeyVersion get(byte[] key) {
+    int at = floor(key);
+    if (at < 0) {
+      return null;
+    }
+    if (items[at] instanceof KeyIndex child) {
+      return child.get(key);
+    }
+    return Arrays.equals(key(items[at]), key) ? (KeyVersion) items[at] : null;
+  }
+
+  /** Returns an index in which this version is its key's latest. */
+  KeyIndex put(KeyVersion version) {
+    KeyIndex root = insert(version);
+    return root.items.length > FANOUT ? EMPTY.splice(0, 0, root.halves()) : root;
+  }
+
+  /** The result may have one item too many, in which case the caller splits it. */
+  private KeyIndex insert(KeyVersion version) {
+    int at = floor(version.key());
+    int nearest = Math.max(at, 0);
+    if (items.length > 0 && items[nearest] instanceof KeyIndex child) {
+      KeyIndex changed = child.insert(version);
+      return changed.items.length > FANOUT
+          ? splice(nearest, 1, changed.halves())
+          : splice(nearest, 1, changed);
+    }
+    return at >= 0 && Arrays.equals(key(items[at]), version.key())
+        ? splice(at, 1, version)
+        : splice(at + 1, 0, version);
+  }
+
+  private Object[] halves() {
+    List<Object> all = Arrays.asList(items);
+    int half = items.length / 2;
+    return new Object[] {of(all.subList(0, half)), of(all.subList(half, items.length))};
+  }
+
+  /** Returns an index without a key, which must be in this index. */
+  KeyIndex remove(byte[] key) {
+    KeyIndex root = delete(key);
+    while (root.items.length == 1 && root.items[0] instanceof KeyIndex only) {
+      root = only;
+    }
+    return root;
+  }
+
+  private KeyIndex delete(byte[] key) {
+    int at = floor(key);
+    KeyIndex rest = items[at] instanceof KeyIndex child ? child.delete(key) : EMPTY;
+    return rest.items.length == 0 ? splice(at, 1) : splice(at, 1, rest);
+  }
+
+  /** Copies this node, replacing {@code removed} items at an index. */
+  private KeyIndex splice(int at, int removed, Object... added) {
+    Object[] copy = new Object[items.length - removed + added.length];
+    System.arraycopy(items, 0, copy, 0, at);
+    System.arraycopy(added, 0, copy, at, added.length);
+    System.arraycopy(items, at + removed, copy, at + added.length, items.length - at - removed);
+    int nextLive = live - (removed == 0 ? 0 : live(items[at]));
+    long nextNewest = newest;
+    for (Object item : added) {
+      nextLive += live(item);
+      nextNewest = Math.max(nextNewest, newest(item));
+    }
+    return new KeyIndex(copy, nextLive, nextNewest);
+  }
+
+  /**
+   * Counts the keys in {@code [from, to)} that existed at some moment. A null bound is open.
+   *
+   * @param completed the latest revision that was complete at that moment
+   * @param existed decides for a key's latest version, where the counts of the nodes cannot
+   */
+  long count(byte[] from, byte[] to, long completed, Predicate<KeyVersion> existed) {
+    if (from == null && to == null && newest <= completed) {
+      return live;
+    }
+    int low = from == null ? 0 : Math.max(floor(from), 0);
+    int high = to == null ? items.length - 1 : floor(to);
+    long count = 0;
+    for (int i = low; i <= high; i++) {
+      byte[] lower = i == low ? from : null;
+      byte[] upper = i == high ? to : null;
+      if (items[i] instanceof KeyIndex child) {
+        count += child.count(lower, upper, completed, existed);
+      } else if (isWithin(items[i], lower, upper) && existed.test((KeyVersion) items[i])) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /**
+   * Visits the latest versions of the keys in {@code [from, to)} in order, until the visitor
+   * returns false. A null bound is open.
+   *
+   * @param completed tombstones up to this revision are skipped
+   * @return false if the visitor ended the scan
+   */
+  boolean visit(
+      byte[] from, byte[] to, boolean descending, long completed, Predicate<KeyVersion> visitor) {
+    int low = from == null ? 0 : Math.max(floor(from), 0);
+    int high = to == null ? items.length - 1 : floor(to);
+    for (int step = 0; step <= high - low; step++) {
+      int i = descending ? high - step : low + step;
+      if (live(items[i]) == 0 && newest(items[i]) <= completed) {
+        continue;
+      }
+      byte[] lower = i == low ? from : null;
+      byte[] upper = i == high ? to : null;
+      boolean continues =
+          items[i] instanceof KeyIndex child
+              ? child.visit(lower, upper, descending, completed, visitor)
+              : !isWithin(items[i], lower, upper) || visitor.test((KeyVersion) items[i]);
+      if (!continues) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The exclusive upper bound of a range, as {@link #visit} and {@link #count} take it. */
+  static byte[] end(KeyRange range) {
+    return range.isOneKey() ? successor(range.key()) : range.isOpen() ? null : range.end();
+  }
+
+  /** The lowest key above this one. */
+  static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /** The index of the last item that starts at or before a key; -1 if there is none. */
+  private int floor(byte[] key) {
+    int low = 0;
+    int high = items.length;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(key(items[middle]), key) <= 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low - 1;
+  }
+
+  private static boolean isWithin(Object item, byte[] from, byte[] to) {
+    return (from == null || Arrays.compareUnsigned(key(item), from) >= 0)
+        && (to == null || Arrays.compareUnsigned(key(item), to) < 0);
+  }
+
+  private static byte[] key(Object item) {
+    return item instanceof KeyIndex node ? node.first : ((KeyVersion) item).key();
+  }
+
+  private static int live(Object item) {
+    return item instanceof KeyIndex node ? node.live : ((KeyVersion) item).isDeleted() ? 0 : 1;
+  }
+
+  private static long newest(Object item) {
+    return item instanceof KeyIndex node ? node.newest : ((KeyVersion) item).modRevision();
+  }
+}

@@ -1,0 +1,172 @@
+package synod.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.KvLimits;
+import synod.model.Query;
+import synod.model.Selection;
+
+/** Answers queries about keys with one page each. Out-of-range limits are clamped. */
+public final class KeyQueries {
+  /** Added to each entry's size, so that a page of small entries is bounded too. */
+  private static final int ENTRY_OVERHEAD_BYTES = 100;
+
+  /** The approximate number of changes that one query examines, whether or not they match. */
+  private static final int MAX_SCANNED_CHANGES = 20_000;
+
+  private static final byte[] NO_VALUE = {};
+
+  private KeyQueries() {}
+
+  public static Query.Answer get(KeySpace keys, Query.Get query) {
+    KeyVersion found = keys.get(query.key());
+    return found != null && found.valueBytes() > query.maxValueBytes()
+        ? new Query.LargeValue(keys.revision())
+        : new Query.KeyAnswer(found == null ? null : keys.keyValue(found), keys.revision());
+  }
+
+  public static Query.Answer list(KeySpace keys, Query.ListKeys query) {
+    long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
+    if (at < keys.oldestReadable() || at > keys.revision()) {
+      return new Query.Unreadable(keys.oldestReadable(), keys.revision());
+    }
+    KeyRange prefixed = KeyRange.withPrefix(query.prefix());
+    byte[] from = max(max(prefixed.key(), query.within().key()), KeyIndex.successor(query.after()));
+    int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
+    Selection rest = Selection.all(new KeyRange(from, prefixed.end()));
+    List<KeyValue> entries = new ArrayList<>();
+    long bytes = 0;
+    for (KeyVersion version : keys.range(new Query.Range(inKeyOrder(rest, limit + 1), at))) {
+      if (!query.within().contains(version.key())) {
+        break;
+      }
+      bytes += version.key().length + (query.keysOnly() ? 0 : version.valueBytes());
+      if (entries.size() == limit || (bytes > KvLimits.MAX_PAGE_BYTES && !entries.isEmpty())) {
+        return new Query.PageAnswer(entries, true, at, keys.revision());
+      }
+      entries.add(query.keysOnly() ? version.with(NO_VALUE) : keys.keyValue(version));
+    }
+    return new Query.PageAnswer(entries, false, at, keys.revision());
+  }
+
+  private static byte[] max(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, other) < 0 ? other : one;
+  }
+
+  /** Answers for the whole range if that fits in a page, and otherwise for its first keys. */
+  public static Query.Answer range(KeySpace keys, Query.Range query) {
+    long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
+    // Reading inside a transaction needs the changes of its revision, which a compaction discards.
+    long oldest = keys.oldestReadable() + (query.changes() == Query.Range.ALL_CHANGES ? 0 : 1);
+    if (at < oldest || at > keys.revision()) {
+      return new Query.Unreadable(oldest, keys.revision());
+    }
+    Selection selection = query.selection();
+    boolean hasValues =
+        selection.content() == Selection.Content.ALL || selection.order() == Selection.Order.VALUE;
+    Function<Selection, RangeScan> scanOf =
+        part -> keys.range(new Query.Range(part, at, query.changes()));
+    RangeScan scan = scanOf.apply(selection);
+    byte[] next = firstBeyond(scan, hasValues);
+    if (next != null) {
+      next = firstBeyond(scanOf.apply(inKeyOrder(selection, 0)), hasValues);
+      scan = scanOf.apply(before(next, selection));
+    }
+    List<KeyValue> entries = new ArrayList<>();
+    long bytes = 0;
+    for (KeyVersion version : scan) {
+      bytes += size(version, hasValues);
+      if (bytes > query.maxBytes()) {
+        return new Query.LargeValue(keys.revision());
+      }
+      entries.add(hasValues ? keys.keyValue(version) : version.with(NO_VALUE));
+    }
+    return new Query.RangeAnswer(entries, scan.more(), scan.count(), next, at, keys.revision());
+  }
+
+  /** The first key that does not fit in a page; null if all fit. The first key always fits. */
+  private static byte[] firstBeyond(RangeScan scan, boolean hasValues) {
+    long bytes = 0;
+    for (KeyVersion version : scan) {
+      if (bytes > 0 && bytes + size(version, hasValues) > KvLimits.MAX_PAGE_BYTES) {
+        return version.key();
+      }
+      bytes += size(version, hasValues);
+    }
+    return null;
+  }
+
+  private static long size(KeyVersion version, boolean hasValue) {
+    return ENTRY_OVERHEAD_BYTES + version.key().length + (hasValue ? version.valueBytes() : 0L);
+  }
+
+  private static Selection inKeyOrder(Selection of, int limit) {
+    return new Selection(
+        of.range(), limit, Selection.Order.KEY, false, of.modified(), of.created(), of.content());
+  }
+
+  private static Selection before(byte[] end, Selection of) {
+    KeyRange part = new KeyRange(of.range().key(), end);
+    return new Selection(
+        part, of.limit(), of.order(), of.descending(), of.modified(), of.created(), of.content());
+  }
+
+  /** Returns a page of changes that ends between two revisions. */
+  public static Query.ChangesAnswer changes(KeySpace keys, Query.ListChanges query) {
+    long from = Math.max(1, query.from());
+    if (from <= keys.compacted() || from > keys.revision()) {
+      return new Query.ChangesAnswer(List.of(), from, keys.compacted(), keys.revision());
+    }
+    KeyRange wanted = KeyRange.withPrefix(query.prefix());
+    int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
+    List<KeyChange> changes = new ArrayList<>();
+    List<KeyValue> previous = new ArrayList<>();
+    long next = keys.revision() + 1;
+    long bytes = 0;
+    int scanned = 0;
+    try (ChangeCursor cursor = keys.changes(from, 0)) {
+      for (Change change = cursor.next(); change != null; change = cursor.next()) {
+        KeyVersion version = change.version();
+        KeyVersion old = query.withPrevious() ? change.previous() : null;
+        boolean matches = wanted.contains(version.key());
+        if (matches) {
+          bytes += version.key().length + version.valueBytes();
+          bytes += old == null ? 0 : old.valueBytes();
+        }
+        boolean isFull =
+            matches
+                && !changes.isEmpty()
+                && changes.get(changes.size() - 1).revision() < version.modRevision()
+                && (changes.size() >= limit || bytes > KvLimits.MAX_PAGE_BYTES);
+        if (isFull || (scanned++ >= MAX_SCANNED_CHANGES && version.position() == 0)) {
+          next = version.modRevision();
+          break;
+        }
+        if (matches) {
+          changes.add(keyChange(keys, version));
+          if (query.withPrevious()) {
+            previous.add(old == null ? null : keys.keyValue(old));
+          }
+        }
+      }
+    }
+    return new Query.ChangesAnswer(changes, previous, next, keys.compacted(), keys.revision());
+  }
+
+  private static KeyChange keyChange(KeySpace keys, KeyVersion made) {
+    return made.isDeleted()
+        ? new KeyChange(made.modRevision(), made.key(), null, 0, 0)
+        : new KeyChange(
+            made.modRevision(),
+            made.key(),
+            keys.value(made),
+            made.createRevision(),
+            made.version(),
+            made.lease());
+  }
+}

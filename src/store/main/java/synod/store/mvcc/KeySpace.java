@@ -1,0 +1,142 @@
+package synod.store.mvcc;
+
+import java.util.HexFormat;
+import java.util.Optional;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader;
+
+/**
+ * The keys and their history as of one revision. Later writes and compactions do not affect it.
+ * Thread-safe; reading values or the past may block on the disk.
+ */
+public final class KeySpace {
+  private final StoreReader store;
+  private final KeyIndex index;
+  private final long revision;
+  private final long compacted;
+  private final long swept;
+
+  /**
+   * @param swept all changes after this revision are stored; at most {@code compacted}
+   */
+  KeySpace(StoreReader store, KeyIndex index, long revision, long compacted, long swept) {
+    this.store = store;
+    this.index = index;
+    this.revision = revision;
+    this.compacted = compacted;
+    this.swept = swept;
+  }
+
+  public long revision() {
+    return revision;
+  }
+
+  /** Changes up to this revision are compacted. */
+  public long compacted() {
+    return compacted;
+  }
+
+  /** The oldest revision that a new request may read. */
+  public long oldestReadable() {
+    return Math.max(compacted, 1);
+  }
+
+  /** Whether the data for a query is stored. It may be, even though its revision is compacted. */
+  public boolean has(Query.Range query) {
+    Moment moment = moment(query);
+    return moment.completed() >= swept && moment.revision() <= revision;
+  }
+
+  /**
+   * Prepares to read a range.
+   *
+   * @throws IllegalArgumentException unless this {@link #has} the data
+   */
+  public RangeScan range(Query.Range query) {
+    if (!has(query)) {
+      throw new IllegalArgumentException("revision " + query.revision() + " is not stored");
+    }
+    return new RangeScan(this, index, query.selection(), moment(query));
+  }
+
+  private Moment moment(Query.Range query) {
+    long at = query.revision() == Query.Range.PRESENT ? revision : query.revision();
+    return new Moment(at, query.changes());
+  }
+
+  /** Returns a key's present version; null if the key does not exist. Does not block. */
+  public KeyVersion get(byte[] key) {
+    KeyVersion latest = index.get(key);
+    return latest == null || latest.isDeleted() ? null : latest;
+  }
+
+  /** Reads the value of a version that was found in this key space. */
+  public byte[] value(KeyVersion version) {
+    return stored(version.valueKey());
+  }
+
+  /** Reads the value of a version that was found in this key space, and adds its metadata. */
+  public KeyValue keyValue(KeyVersion version) {
+    return version.with(value(version));
+  }
+
+  /**
+   * Returns the version that the first change of a revision replaced; empty if that change created
+   * its key.
+   *
+   * @throws IllegalArgumentException unless this {@link #hasChanges} of that revision
+   */
+  public Optional<KeyVersion> replacedBy(long aRevision) {
+    if (!hasChanges(aRevision)) {
+      throw new IllegalArgumentException("revision " + aRevision + " is not stored");
+    }
+    return Optional.ofNullable(Change.decode(stored(StoreKeys.history(aRevision, 0))).previous());
+  }
+
+  /** Whether all changes of a revision are stored, even if the revision is compacted. */
+  public boolean hasChanges(long aRevision) {
+    return aRevision > swept && aRevision <= revision;
+  }
+
+  /**
+   * Reads the changes from a position in a revision on. The caller must close the result.
+   *
+   * @throws IllegalArgumentException if changes of that revision have been swept
+   */
+  public ChangeCursor changes(long from, int position) {
+    if (from <= swept) {
+      throw new IllegalArgumentException("revision " + from + " is not stored");
+    }
+    return new ChangeCursor(
+        store.scan(StoreKeys.history(from, position), StoreKeys.end(StoreKeys.HISTORY)));
+  }
+
+  /** Returns a key's version at a moment, given its latest; null if the key did not exist then. */
+  KeyVersion at(KeyVersion latest, Moment moment) {
+    KeyVersion version = latest;
+    while (version != null && !moment.includes(version)) {
+      version =
+          RevisionSkipList.isFirst(version)
+              ? null
+              : Change.decode(stored(RevisionSkipList.earliestAfter(version, moment))).ended();
+    }
+    return version == null || version.isDeleted() ? null : version;
+  }
+
+  /** Like {@link #at}, but needs the disk only if the key was created after the moment. */
+  boolean existed(KeyVersion latest, Moment moment) {
+    return (!moment.includes(latest) && latest.createRevision() <= moment.completed())
+        || at(latest, moment) != null;
+  }
+
+  private byte[] stored(byte[] key) {
+    byte[] record = store.get(key);
+    if (record == null) {
+      throw new IllegalStateException(
+          "the state has lost the record " + HexFormat.of().formatHex(key));
+    }
+    return record;
+  }
+}

@@ -1,0 +1,200 @@
+package synod.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.PriorityQueue;
+import java.util.function.Predicate;
+import synod.model.Selection;
+
+/**
+ * The keys that a {@link Selection} picks at one moment, in its order and up to its limit. Values
+ * are read only to sort by them. The scan may be iterated more than once, for example first to
+ * compute the length of a response.
+ *
+ * <p>Memory is bounded whatever the size of the range, because keys are found a page at a time. In
+ * key order, the index yields the next page directly. In any other order, each page takes one pass
+ * over the range that keeps the first keys after the preceding page.
+ *
+ * <p>Not thread-safe; may block on the disk.
+ */
+public final class RangeScan implements Iterable<KeyVersion> {
+  private static final int PAGE_IN_KEY_ORDER = 1024;
+  private static final int SORTED_PAGE = 8192;
+
+  /** Sorting by value keeps this much of each value, and reads the rest again if that is a tie. */
+  private static final int VALUE_PREFIX_BYTES = 128;
+
+  private static final byte[] NO_PREFIX = {};
+
+  private final KeySpace keys;
+  private final KeyIndex index;
+  private final Selection selection;
+  private final Moment moment;
+  private final byte[] from;
+  private final byte[] to;
+  private final long limit;
+
+  /** Most ranges have only this page, so it is kept for the next iteration. Null until needed. */
+  private List<KeyVersion> firstPage;
+
+  private long count = -1;
+
+  RangeScan(KeySpace keys, KeyIndex index, Selection selection, Moment moment) {
+    this.keys = keys;
+    this.index = index;
+    this.selection = selection;
+    this.moment = moment;
+    this.from = selection.range().key();
+    this.to = KeyIndex.end(selection.range());
+    this.limit = selection.limit() == 0 ? Long.MAX_VALUE : selection.limit();
+  }
+
+  /** The number of keys in the range, regardless of the limit and the revision bounds. */
+  public long count() {
+    if (count < 0) {
+      count = index.count(from, to, moment.completed(), latest -> keys.existed(latest, moment));
+    }
+    return count;
+  }
+
+  /** Whether the limit excludes any key; always false if only the count is selected. */
+  public boolean more() {
+    if (selection.content() == Selection.Content.COUNT || count() <= limit) {
+      return false;
+    }
+    boolean isFiltered =
+        !selection.modified().equals(Selection.Bounds.NONE)
+            || !selection.created().equals(Selection.Bounds.NONE);
+    long[] matches = {0};
+    return !isFiltered || !visit(from, to, false, version -> ++matches[0] <= limit);
+  }
+
+  @Override
+  public Iterator<KeyVersion> iterator() {
+    if (selection.content() == Selection.Content.COUNT) {
+      return Collections.emptyIterator();
+    }
+    if (firstPage == null) {
+      firstPage = page(null, limit);
+    }
+    return new Iterator<>() {
+      private List<KeyVersion> page = firstPage;
+      private int next;
+      private long left = limit;
+
+      @Override
+      public boolean hasNext() {
+        if (next == pageSize() && left > 0) {
+          page = page(page.get(next - 1), left);
+          next = 0;
+        }
+        return next < page.size();
+      }
+
+      @Override
+      public KeyVersion next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        left--;
+        return page.get(next++);
+      }
+    };
+  }
+
+  private int pageSize() {
+    return selection.order() == Selection.Order.KEY ? PAGE_IN_KEY_ORDER : SORTED_PAGE;
+  }
+
+  /**
+   * @param last the last key of the preceding page; null for the first page
+   */
+  private List<KeyVersion> page(KeyVersion last, long left) {
+    int size = (int) Math.min(left, pageSize());
+    if (selection.order() != Selection.Order.KEY) {
+      return sortedPage(last == null ? null : candidate(last), size);
+    }
+    boolean descending = selection.descending();
+    List<KeyVersion> page = new ArrayList<>();
+    visit(
+        last == null || descending ? from : KeyIndex.successor(last.key()),
+        last == null || !descending ? to : last.key(),
+        descending,
+        version -> page.add(version) && page.size() < size);
+    return page;
+  }
+
+  private record Candidate(KeyVersion version, byte[] valuePrefix) {}
+
+  private List<KeyVersion> sortedPage(Candidate last, int size) {
+    Comparator<Candidate> order = this::compare;
+    PriorityQueue<Candidate> first = new PriorityQueue<>(order.reversed());
+    visit(
+        from,
+        to,
+        false,
+        version -> {
+          Candidate next = candidate(version);
+          if ((first.size() < size || compare(next, first.element()) < 0)
+              && (last == null || compare(next, last) > 0)) {
+            first.add(next);
+            if (first.size() > size) {
+              first.remove();
+            }
+          }
+          return true;
+        });
+    return first.stream().sorted(order).map(Candidate::version).toList();
+  }
+
+  private Candidate candidate(KeyVersion version) {
+    if (selection.order() != Selection.Order.VALUE) {
+      return new Candidate(version, NO_PREFIX);
+    }
+    int length = Math.min(version.valueBytes(), VALUE_PREFIX_BYTES);
+    return new Candidate(version, Arrays.copyOf(keys.value(version), length));
+  }
+
+  /** The same order as {@link Selection#comparator}: ties are in ascending key order. */
+  private int compare(Candidate one, Candidate other) {
+    KeyVersion a = one.version();
+    KeyVersion b = other.version();
+    int order =
+        switch (selection.order()) {
+          case KEY -> Arrays.compareUnsigned(a.key(), b.key());
+          case VERSION -> Long.compare(a.version(), b.version());
+          case CREATE_REVISION -> Long.compare(a.createRevision(), b.createRevision());
+          case MOD_REVISION -> Long.compare(a.modRevision(), b.modRevision());
+          case VALUE -> Arrays.compareUnsigned(one.valuePrefix(), other.valuePrefix());
+        };
+    if (order == 0 && one.valuePrefix().length == VALUE_PREFIX_BYTES) {
+      order = Arrays.compareUnsigned(keys.value(a), keys.value(b));
+    }
+    if (order == 0) {
+      return Arrays.compareUnsigned(a.key(), b.key());
+    }
+    return selection.descending() ? -order : order;
+  }
+
+  /** Visits the versions at the moment that are within the revision bounds. */
+  private boolean visit(
+      byte[] low, byte[] high, boolean descending, Predicate<KeyVersion> visitor) {
+    return index.visit(
+        low,
+        high,
+        descending,
+        moment.completed(),
+        latest -> {
+          KeyVersion version = keys.at(latest, moment);
+          return version == null
+              || !selection.modified().contain(version.modRevision())
+              || !selection.created().contain(version.createRevision())
+              || visitor.test(version);
+        });
+  }
+}
