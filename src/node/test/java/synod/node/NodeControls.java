@@ -10,6 +10,7 @@ import synod.node.cluster.RelayActor;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.RelayMessage;
+import synod.node.status.InCluster;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
@@ -19,6 +20,7 @@ import synod.node.status.NodeStatus.Progress;
 import synod.node.status.NodeStatus.RoleState;
 import synod.node.status.NodeStatus.RoleView;
 import synod.node.status.NodeStatus.View;
+import synod.node.status.Reachability;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
@@ -51,13 +53,13 @@ public final class NodeControls {
     view.roles().keySet().forEach(role -> roles.put(role, role(RoleState.UP)));
     return new View(
         view.node(),
-        new NodeStatus.InCluster(Membership.MEMBER, "c1d2"),
+        new InCluster(Membership.MEMBER, "c1d2"),
         roles,
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
         new Progress(12, 11, 10, 9),
-        new NodeStatus.Reachability(Set.of("n1", "n2"), Set.of("n3")),
+        new Reachability(Set.of("n1", "n2"), Set.of("n3")),
         false,
         false);
   }

@@ -49,10 +49,7 @@ class KvStateMachinePropertiesTest {
     Script script = new Script(parts);
     Replica replica = new Replica();
     for (int i = 0; i < script.entries.size(); i++) {
-      assertThat(
-              Replica.applyWithPrevious(
-                  replica.machine, replica.views, List.of(script.entries.get(i))))
-          .isEqualTo(script.expected.get(i));
+      assertResults(replica, List.of(script.entries.get(i)), script.expected.get(i));
     }
     assertThatStateIs(script, replica);
     collect(script.expected);
@@ -127,10 +124,8 @@ class KvStateMachinePropertiesTest {
       for (int i = from; i < to; i++) {
         oneByOne.machine.apply(i + 1, List.of(script.entries.get(i)));
       }
-      assertThat(
-              Replica.applyWithPrevious(
-                  grouped.machine, grouped.views, script.entries.subList(from, to)))
-          .isEqualTo(flat(script.expected.subList(from, to)));
+      assertResults(
+          grouped, script.entries.subList(from, to), flat(script.expected.subList(from, to)));
       assertThat(grouped.machine.digest()).isEqualTo(oneByOne.machine.digest());
       assertThat(grouped.machine.report()).isEqualTo(oneByOne.machine.report());
       from = to;
@@ -148,10 +143,8 @@ class KvStateMachinePropertiesTest {
     while (crashing.machine.applied() < last) {
       int from = (int) crashing.machine.applied();
       int to = from + 1 + random.nextInt(Math.min(4, last - from));
-      assertThat(
-              Replica.applyWithPrevious(
-                  crashing.machine, crashing.views, script.entries.subList(from, to)))
-          .isEqualTo(flat(script.expected.subList(from, to)));
+      assertResults(
+          crashing, script.entries.subList(from, to), flat(script.expected.subList(from, to)));
       if (random.nextInt(3) == 0) {
         crashing.store.flush();
       }

@@ -17,6 +17,7 @@ import synod.node.config.NodeConfig;
 import synod.node.runtime.NodeContext;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
+import synod.node.status.Reachability;
 
 /**
  * Publishes the Akka cluster's membership in the node's status. It is information for the operator:
@@ -84,7 +85,7 @@ public final class AkkaMembershipListener {
     }
     Set<String> unreachable = new TreeSet<>();
     state.getUnreachable().forEach(member -> unreachable.add(name(known, member)));
-    var now = new NodeStatus.Reachability(Set.copyOf(members), Set.copyOf(unreachable));
+    var now = new Reachability(Set.copyOf(members), Set.copyOf(unreachable));
     if (!now.equals(node.status().view().akka())) {
       node.status().update(view -> view.withReachability(now));
       node.events().publish(new NodeEvent.MembershipChanged(node.name(), members, unreachable));

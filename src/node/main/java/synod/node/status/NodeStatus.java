@@ -118,18 +118,6 @@ public final class NodeStatus {
   }
 
   /**
-   * This node's place in its cluster, as the formation actor and the learner have determined it.
-   *
-   * @param id the cluster's id; null while the cluster has not formed
-   */
-  public record InCluster(Membership membership, String id) {}
-
-  /**
-   * The Akka cluster's view of the nodes, by name. It is only a hint; safety never depends on it.
-   */
-  public record Reachability(Set<String> up, Set<String> unreachable) {}
-
-  /**
    * A consistent view of the node's status at one moment, grouped by the actors that write it.
    *
    * @param promised the local acceptor's promise
@@ -149,20 +137,20 @@ public final class NodeStatus {
       boolean stopping) {
 
     public Membership membership() {
-      return cluster.membership;
+      return cluster.membership();
     }
 
     /** See {@link InCluster#id}. */
     public String clusterId() {
-      return cluster.id;
+      return cluster.id();
     }
 
     public Set<String> members() {
-      return akka.up;
+      return akka.up();
     }
 
     public Set<String> unreachable() {
-      return akka.unreachable;
+      return akka.unreachable();
     }
 
     /** See {@link Leadership#leader}. */
