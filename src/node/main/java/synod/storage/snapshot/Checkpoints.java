@@ -25,7 +25,6 @@ import synod.bytes.CodecException;
 import synod.paxos.Snapshot;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
-import synod.storage.file.Sha256;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
@@ -244,35 +243,35 @@ public final class Checkpoints {
       }
     }
     files.sort((a, b) -> Boolean.compare(isData(b), isData(a)));
-    Map<Object, String> known = knownDigests();
+    Map<Object, String> known = knownChecksums();
     List<SnapshotContents.Part> parts = new ArrayList<>();
     for (Path file : files) {
-      String digest = known.get(key(file));
+      String checksum = known.get(key(file));
       parts.add(
           new SnapshotContents.Part(
               file.getFileName().toString(),
               Files.size(file),
-              digest == null ? Sha256.of(file) : digest));
+              checksum == null ? FileChecksum.of(file) : checksum));
     }
     return parts;
   }
 
   /** The checksums of data files in earlier checkpoints, by {@link #key}. */
-  private Map<Object, String> knownDigests() throws IOException {
+  private Map<Object, String> knownChecksums() throws IOException {
     List<Checkpoint> earlier;
     synchronized (this) {
       earlier = List.copyOf(checkpoints.values());
     }
-    Map<Object, String> digests = new HashMap<>();
+    Map<Object, String> checksums = new HashMap<>();
     for (Checkpoint checkpoint : earlier) {
       for (SnapshotContents.Part part : checkpoint.contents.files()) {
         Path file = checkpoint.path.resolve(STATE).resolve(part.name());
         if (isData(file) && Files.exists(file)) {
-          digests.put(key(file), part.digest());
+          checksums.put(key(file), part.checksum());
         }
       }
     }
-    return digests;
+    return checksums;
   }
 
   /** Identifies a file: equal for all hard links to it, and unique while one of them exists. */

@@ -256,19 +256,19 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
     deleteUnknownFiles();
     for (SnapshotContents.Part part : contents.files()) {
-      String digest = Sha256.of(file(part));
-      if (Files.size(file(part)) != part.bytes() || !digest.equals(part.digest())) {
+      String checksum = FileChecksum.of(file(part));
+      if (Files.size(file(part)) != part.bytes() || !checksum.equals(part.checksum())) {
         throw new SnapshotException(
             "its file "
                 + part.name()
                 + " is damaged: found "
                 + Files.size(file(part))
-                + " bytes with SHA-256 "
-                + digest
+                + " bytes with checksum "
+                + checksum
                 + ", expected "
                 + part.bytes()
                 + " with "
-                + part.digest());
+                + part.checksum());
       }
     }
     Path state = path().resolve(Checkpoints.STATE);

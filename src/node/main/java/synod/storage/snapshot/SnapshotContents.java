@@ -24,7 +24,7 @@ import synod.storage.file.Sha256;
  * log-version=1
  * slot=1234
  * revision=987
- * file=000012.sst 67108864 e3b0...
+ * file=000012.sst 67108864 e3069283
  * ...
  * sha256=(of all lines above)
  * </pre>
@@ -49,8 +49,7 @@ record SnapshotContents(
   static final int FORMAT = 1;
 
   /**
-   * Maximum size of the encoded contents, for readers and writers. It allows ten thousand files,
-   * which corresponds to a state of 80 GiB.
+   * Maximum size of the encoded contents, for readers and writers. It allows about 30,000 files.
    */
   static final int MAX_BYTES = 1 << 20;
 
@@ -59,8 +58,8 @@ record SnapshotContents(
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-  /** One file: its name, its length in bytes and the SHA-256 of its content. */
-  record Part(String name, long bytes, String digest) {}
+  /** One file: its name, its length in bytes and its {@link FileChecksum}. */
+  record Part(String name, long bytes, String checksum) {}
 
   /**
    * The text at the beginning of the stream.
@@ -77,7 +76,7 @@ record SnapshotContents(
             .append("slot=" + slot + "\n")
             .append("revision=" + revision + "\n");
     for (Part file : files) {
-      text.append("file=" + file.name + " " + file.bytes + " " + file.digest + "\n");
+      text.append("file=" + file.name + " " + file.bytes + " " + file.checksum + "\n");
     }
     text.append(DIGEST + Sha256.of(bytes(text.toString())) + "\n");
     byte[] encoded = bytes(text.toString());
@@ -85,7 +84,7 @@ record SnapshotContents(
       throw new SnapshotException(
           "the state is too large for a snapshot, which nobody could read: it has "
               + files.size()
-              + " files, expected about 10000 at most. Delete what isn't needed");
+              + " files, expected about 30000 at most. Delete what isn't needed");
     }
     return encoded;
   }
@@ -224,7 +223,7 @@ record SnapshotContents(
         String[] fields = take("file=").split(" ", -1);
         if (fields.length != 3
             || !NAME.matcher(fields[0]).matches()
-            || !Sha256.isHex(fields[2])
+            || !FileChecksum.isWellFormed(fields[2])
             || !names.add(fields[0])) {
           throw damaged("line " + next + " names no file that may be written");
         }

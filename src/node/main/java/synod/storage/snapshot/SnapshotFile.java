@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import synod.paxos.Snapshot;
-import synod.storage.file.Sha256;
 
 /**
  * A backup: a file that contains a snapshot's stream, optionally in a {@link SnapshotFrame}. The
@@ -77,7 +76,7 @@ public final class SnapshotFile {
   }
 
   /**
-   * Reads the whole file and compares every part of it with its digest.
+   * Reads the whole file and compares every part of it with its checksum.
    *
    * @throws SnapshotException naming the part that is wrong
    */
@@ -85,15 +84,15 @@ public final class SnapshotFile {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), PART)) {
       in.skipNBytes(contents.encode().length);
       for (SnapshotContents.Part part : contents.files()) {
-        String digest = Sha256.of(in, part.bytes());
-        if (!digest.equals(part.digest())) {
+        String checksum = FileChecksum.of(in, part.bytes());
+        if (!checksum.equals(part.checksum())) {
           throw new SnapshotException(
               "its part "
                   + part.name()
-                  + " is damaged: found SHA-256 "
-                  + digest
+                  + " is damaged: found checksum "
+                  + checksum
                   + ", expected "
-                  + part.digest());
+                  + part.checksum());
         }
       }
     } catch (IOException | SnapshotException e) {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Snapshot;
 import synod.storage.Directories;
-import synod.storage.file.Sha256;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateNode;
 import synod.store.DamageMark;
@@ -161,9 +160,9 @@ class CheckpointsTest {
     assertThat(node.checkpoints.read(fifth, 0, 10)).isPresent();
   }
 
-  /** The digests must be those of the new files, not of earlier ones with the same names. */
+  /** The checksums must be those of the new files, not of earlier ones with the same names. */
   @Test
-  void digestsAreThoseOfTheFilesAlsoIfMostAreShared() throws Exception {
+  void checksumsAreThoseOfTheFilesAlsoIfMostAreShared() throws Exception {
     for (int i = 0; i < 10; i++) {
       node.applyBytes("k" + i, MEBIBYTE, i);
       Snapshot snapshot = node.checkpoint();
@@ -172,7 +171,7 @@ class CheckpointsTest {
           SnapshotContents.decode(Files.readAllBytes(path.resolve(Checkpoints.CONTENTS)));
       for (SnapshotContents.Part part : contents.files()) {
         Path file = path.resolve(Checkpoints.STATE).resolve(part.name());
-        assertThat(Sha256.of(file)).as(part.name()).isEqualTo(part.digest());
+        assertThat(FileChecksum.of(file)).as(part.name()).isEqualTo(part.checksum());
       }
     }
   }

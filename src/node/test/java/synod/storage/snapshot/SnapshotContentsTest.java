@@ -12,14 +12,14 @@ class SnapshotContentsTest {
   /** A node trims its log after writing a snapshot, so it must be readable. */
   @Test
   void allEncodedContentsCanBeDecodedAndOthersAreRefused() {
-    SnapshotContents large = contents(10_000);
+    SnapshotContents large = contents(30_000);
     assertThat(SnapshotContents.decode(large.encode())).isEqualTo(large);
-    assertThatThrownBy(contents(12_000)::snapshot)
+    assertThatThrownBy(contents(32_000)::snapshot)
         .isInstanceOf(SnapshotException.class)
         .hasMessageContaining("too large for a snapshot")
-        .hasMessageContaining("12000 files");
+        .hasMessageContaining("32000 files");
 
-    for (int files = 11_770; files < 11_790; files++) {
+    for (int files = 31_760; files < 31_780; files++) {
       SnapshotContents contents = contents(files);
       byte[] written;
       try {
@@ -32,10 +32,10 @@ class SnapshotContentsTest {
   }
 
   private static SnapshotContents contents(int files) {
-    String digest = "0".repeat(64);
+    String checksum = "0".repeat(8);
     List<SnapshotContents.Part> parts =
         IntStream.range(0, files)
-            .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, digest))
+            .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, checksum))
             .toList();
     return new SnapshotContents("synod", "id", Identity.FORMAT, 1, 10, 9, parts);
   }
