@@ -18,6 +18,7 @@ import synod.cli.io.AddedCommand;
     name = "bench",
     subcommands = {
       FailoverCommand.class,
+      KubernetesCommand.class,
       RecoveryCommand.class,
       SoakCommand.class,
       WatchBenchCommand.class

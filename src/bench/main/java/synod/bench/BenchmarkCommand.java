@@ -21,8 +21,8 @@ import synod.bench.target.RunDirectory;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Base class of the five benchmarks. Validates the options, provides a directory for the servers,
- * and prints the results, even if the run is interrupted.
+ * Base class of the benchmarks. Validates the options, provides a directory for the servers, and
+ * prints the results, even if the run is interrupted.
  *
  * @param <R> the type of the results
  */

@@ -12,10 +12,8 @@ import synod.bench.report.Report.Setting;
 import synod.bench.report.WatchReport;
 import synod.bench.scenario.WatchRun;
 import synod.bench.target.EtcdDriver;
-import synod.bench.target.EtcdServers;
 import synod.bench.target.Machine;
 import synod.bench.target.Servers;
-import synod.bench.target.TargetName;
 
 /** {@code synod bench watch}: measures the event latency and the memory use of watches. */
 @Command(
@@ -28,21 +26,7 @@ import synod.bench.target.TargetName;
 final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
   private static final int WATCHES_MAX = 100_000;
 
-  @Option(
-      names = "--targets",
-      split = ",",
-      paramLabel = "TARGET",
-      defaultValue = "grpc,etcd",
-      description =
-          "Stores to measure: grpc (Synod), etcd, or another build of Synod as grpc:FILE.jar (${DEFAULT-VALUE}).")
-  private List<String> targets;
-
-  @Option(
-      names = "--nodes",
-      paramLabel = "N",
-      defaultValue = "3",
-      description = "Nodes of each cluster (${DEFAULT-VALUE}).")
-  private int nodes;
+  @Mixin private GrpcTargetOptions stores;
 
   @Option(
       names = "--watches",
@@ -74,7 +58,6 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
   private int rate;
 
   @Mixin private RoundOptions rounds;
-  @Mixin private EtcdOption etcd;
 
   /** The options in the JSON results. */
   private record Options(
@@ -88,18 +71,13 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
 
   @Override
   void check() {
-    for (String target : targets) {
-      require(
-          TargetName.of(target).usesGrpc(),
-          "--targets: grpc, etcd or grpc:FILE.jar, not \"" + target + "\"");
-    }
-    inRange("--nodes", nodes, 1, Checks.NODES_MAX);
+    stores.check();
     inRange("--clients", clients, 1, Checks.CLIENTS_MAX);
     requireShared("--watches", watches);
     requireShared("--idle", idle);
     inRange("--rate", rate, 1, 10_000);
     rounds.check();
-    targets.forEach(target -> etcd.requireInstalled(TargetName.of(target)));
+    stores.requireInstalled();
   }
 
   private void requireShared(String option, int count) {
@@ -113,23 +91,21 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
   WatchReport createReport(Machine machine) {
     String description =
         "%d nodes; %,d watches and %,d idle watches from %d clients, %d puts per second; %s"
-            .formatted(nodes, watches, idle, clients, rate, rounds.description());
-    Options options = new Options(targets, nodes, watches, idle, clients, rate, rounds);
+            .formatted(stores.nodes, watches, idle, clients, rate, rounds.description());
+    Options options =
+        new Options(stores.targets, stores.nodes, watches, idle, clients, rate, rounds);
     return new WatchReport(new Setting(machine, description, options), watches, idle);
   }
 
   @Override
   void play() throws InterruptedException {
-    List<WatchRun.Store> stores = targets.stream().distinct().map(this::start).toList();
-    new WatchRun(watches, idle, clients, rate, report, progress).run(stores, rounds.rounds());
-    stores.forEach(store -> store.writer().close());
+    List<WatchRun.Store> started = stores.targets.stream().distinct().map(this::start).toList();
+    new WatchRun(watches, idle, clients, rate, report, progress).run(started, rounds.rounds());
+    started.forEach(store -> store.writer().close());
   }
 
   private WatchRun.Store start(String name) {
-    Servers servers =
-        name.equals(TargetName.ETCD)
-            ? directory.hold(new EtcdServers(directory.next(), nodes, etcd.program))
-            : directory.synod(null, nodes, TargetName.of(name).build());
+    Servers servers = stores.servers(name, directory);
     servers.start(progress::begin);
     report.addVersion(servers.version());
     Servers.Member leader = servers.leader();

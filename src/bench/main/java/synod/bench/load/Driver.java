@@ -15,6 +15,16 @@ public interface Driver extends AutoCloseable {
   /** Prepares for the next load. Called while nothing is in flight. */
   default void prepare(int outstanding) {}
 
+  /** Starts any background activity that belongs to a load. */
+  default void begin(Load load) {}
+
+  /**
+   * Ends the background activity of a load. Called while nothing is in flight.
+   *
+   * @throws LostException if that activity has failed
+   */
+  default void end() throws LostException, InterruptedException {}
+
   /**
    * Sends an operation.
    *

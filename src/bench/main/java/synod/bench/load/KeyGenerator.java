@@ -1,6 +1,7 @@
 package synod.bench.load;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * The keys of a run: distinct, of equal length, in lower-case hexadecimal digits, and scrambled, so
@@ -12,6 +13,7 @@ public final class KeyGenerator {
   private static final int DIGITS_MAX = Long.SIZE / BITS_PER_DIGIT;
   private static final long FACTOR = 0x9E3779B97F4A7C15L;
 
+  private final byte[] prefix;
   private final int count;
   private final int bytes;
   private final int bits;
@@ -20,6 +22,12 @@ public final class KeyGenerator {
    * @throws IllegalArgumentException if there aren't that many keys of this length
    */
   public KeyGenerator(int count, int bytes) {
+    this("", count, bytes);
+  }
+
+  /** Creates keys that consist of a prefix and this many further bytes. */
+  KeyGenerator(String prefix, int count, int bytes) {
+    this.prefix = prefix.getBytes(StandardCharsets.US_ASCII);
     this.count = count;
     this.bytes = bytes;
     this.bits = BITS_PER_DIGIT * Math.min(bytes, DIGITS_MAX);
@@ -35,9 +43,9 @@ public final class KeyGenerator {
 
   /** The key with this zero-based index. */
   byte[] key(int number) {
-    byte[] key = new byte[bytes];
+    byte[] key = Arrays.copyOf(prefix, prefix.length + bytes);
     long left = mix(number);
-    for (int i = 0; i < bytes; i++) {
+    for (int i = prefix.length; i < key.length; i++) {
       key[i] = DIGITS[(int) left & 15];
       left >>>= BITS_PER_DIGIT;
     }

@@ -3,6 +3,7 @@ package synod.bench.load;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Generates a run's operations from its keys, values and distribution: cheaply, and reproducibly
@@ -11,11 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Workload {
   private static final int VALUES_MAX = 256;
   private static final int VALUES_BYTES_MAX = 16 << 20;
+  private static final int OBJECT_NAME_BYTES = 32;
 
   private final KeyGenerator keys;
   private final byte[][] values;
   private final Distribution distribution;
   private final SplittableRandom seeds;
+  private final LongAdder bytesPut = new LongAdder();
 
   /** A sequence of operations. */
   public interface Source {
@@ -26,8 +29,12 @@ public final class Workload {
   }
 
   public Workload(KeyGenerator keys, int valueBytes, Distribution distribution, long seed) {
+    this(keys, values(valueBytes, valueBytes, seed), distribution, seed);
+  }
+
+  private Workload(KeyGenerator keys, byte[][] values, Distribution distribution, long seed) {
     this.keys = keys;
-    this.values = values(valueBytes, seed);
+    this.values = values;
     this.distribution = distribution;
     this.seeds = new SplittableRandom(seed);
   }
@@ -38,12 +45,23 @@ public final class Workload {
         new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
   }
 
-  private static byte[][] values(int bytes, long seed) {
-    int count = Math.max(1, Math.min(VALUES_MAX, VALUES_BYTES_MAX / Math.max(1, bytes)));
-    byte[][] values = new byte[count][bytes];
+  /** Like {@link #uniform}, for keys with a common prefix and a range of value sizes. */
+  public static Workload objects(String prefix, int keys, int minBytes, int maxBytes) {
+    return new Workload(
+        new KeyGenerator(prefix, keys, OBJECT_NAME_BYTES),
+        values(minBytes, maxBytes, 1),
+        Distribution.uniform(keys),
+        1);
+  }
+
+  /** Returns incompressible values with evenly spaced sizes, the largest first. */
+  private static byte[][] values(int minBytes, int maxBytes, long seed) {
+    int count = Math.max(1, Math.min(VALUES_MAX, VALUES_BYTES_MAX / Math.max(1, maxBytes)));
+    byte[][] values = new byte[count][];
     Random random = new Random(seed);
-    for (byte[] value : values) {
-      random.nextBytes(value);
+    for (int i = 0; i < count; i++) {
+      values[i] = new byte[maxBytes - (maxBytes - minBytes) * i / count];
+      random.nextBytes(values[i]);
     }
     return values;
   }
@@ -52,8 +70,14 @@ public final class Workload {
     return keys.count();
   }
 
+  /** The size of the largest value. */
   public int valueBytes() {
     return values[0].length;
+  }
+
+  /** Total size of the keys and values of all puts that have been generated. */
+  public long bytesPut() {
+    return bytesPut.sum();
   }
 
   /** Returns an endless sequence of operations, which is not thread-safe. */
@@ -77,10 +101,13 @@ public final class Workload {
   }
 
   private KeyAccess operation(OperationKind kind, int key, int value) {
+    byte[] name = keys.key(key);
+    int puts = kind == OperationKind.TXN ? 2 : kind == OperationKind.PUT ? 1 : 0;
+    bytesPut.add((long) puts * (name.length + values[value].length));
     return new KeyAccess(
         kind,
-        keys.key(key),
-        kind == OperationKind.TXN ? keys.key((key + 1) % keys.count()) : null,
-        kind == OperationKind.PUT || kind == OperationKind.TXN ? values[value] : null);
+        name,
+        puts == 2 ? keys.key((key + 1) % keys.count()) : null,
+        puts > 0 ? values[value] : null);
   }
 }

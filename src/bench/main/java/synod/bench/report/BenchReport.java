@@ -10,7 +10,7 @@ import synod.bench.load.Load;
 /** Results of {@code bench}: each load on each target, and the ratios to a baseline target. */
 public final class BenchReport extends Report {
   private static final List<Figure> COMPARED =
-      List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.CPU, Figure.FLUSHES);
+      List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.CPU, Figure.FLUSHES, Figure.WRITTEN);
 
   private final String base;
   private final List<Measurement> measurements = new ArrayList<>();

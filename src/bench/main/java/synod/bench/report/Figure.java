@@ -19,6 +19,8 @@ public enum Figure {
   CPU("cpuMillisPer1000", "CPU ms/1000", 1),
   /** Disk flushes per operation, of all servers together. */
   FLUSHES("flushesPerOperation", "FLUSHES/OP", 3),
+  /** Bytes that the average server writes to disk per byte of keys and values put. */
+  WRITTEN("diskBytesPerBytePut", "DISK B/B", 2),
   /** Resident memory of the server that uses the most. */
   RESIDENT("residentMiB", "RSS MiB", 0),
   PEAK_RESIDENT("peakResidentMiB", "PEAK RSS MiB", 0),

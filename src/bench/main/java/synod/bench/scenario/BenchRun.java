@@ -35,6 +35,9 @@ public record BenchRun(
     ProgressBar progress) {
   private static final long DRAIN_NANOS = 200_000_000;
   private static final Duration RAMP_UP_MAX = Duration.ofSeconds(1);
+  private static final Duration QUIET_TIME = Duration.ofMillis(200);
+  private static final int QUIET_BYTES = 64 << 10;
+  private static final int QUIET_POLLS_MAX = 50;
 
   public BenchRun {
     targets = new ArrayList<>(targets);
@@ -92,6 +95,8 @@ public record BenchRun(
     Servers servers = target.servers();
     // The counters are read while the servers are idle, so they cover exactly this load.
     Servers.Counters before = servers.counters();
+    double writtenBefore = Processes.writtenBytes(servers.pids());
+    long putBefore = workload.bytesPut();
     OutcomeCounts outcomes = new OutcomeCounts();
     try (Meter meter = Meter.start(target, load, workload, outcomes)) {
       progress.sleep(rampUp(window));
@@ -103,11 +108,30 @@ public record BenchRun(
       boolean drained = meter.drain();
       meter.require(figures.get(Figure.RATE) > 0, "did nothing for " + window.toMillis() + " ms");
       meter.require(drained, "left operations without an answer");
+      target.endLoad();
+      long put = workload.bytesPut() - putBefore;
+      if (put > 0 && !Double.isNaN(writtenBefore)) {
+        figures.put(Figure.WRITTEN, (writtenWhenQuiet(servers) - writtenBefore) / put);
+      }
       Servers.Counters after = servers.counters();
       figures.put(Figure.FLUSHES, (after.flushes() - before.flushes()) / outcomes.successes());
       figures.put(Figure.ELECTIONS, after.elections() - before.elections());
       return figures;
     }
+  }
+
+  /** Waits for background writes, such as compactions of storage files, and counts them too. */
+  private double writtenWhenQuiet(Servers servers) throws InterruptedException {
+    double written = Processes.writtenBytes(servers.pids());
+    for (int i = 0; i < QUIET_POLLS_MAX; i++) {
+      double before = written;
+      progress.sleep(QUIET_TIME);
+      written = Processes.writtenBytes(servers.pids());
+      if (written - before < QUIET_BYTES) {
+        break;
+      }
+    }
+    return written;
   }
 
   /** The unmeasured time before a window: a quarter of its length, up to a maximum. */

@@ -54,6 +54,7 @@ final class Meter implements AutoCloseable {
   /** Connects the load's clients and starts the load. */
   static Meter start(Target target, Load load, Workload workload, OutcomeCounts outcomes) {
     List<Driver> clients = target.clients(load.clients(), load.outstanding());
+    clients.forEach(client -> client.begin(load));
     if (load.isOpen()) {
       Workload.Source source = workload.draw(load.mix());
       return new Meter(

@@ -14,6 +14,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 
@@ -31,9 +32,18 @@ public final class EtcdDriver implements Driver {
    * @param stale whether reads may be stale ("serializable" in etcd's terms)
    */
   public EtcdDriver(InetSocketAddress server, boolean stale) {
-    channel = NettyChannelBuilder.forAddress(server).usePlaintext().directExecutor().build();
+    channel = connect(server);
     stub = KVGrpc.newStub(channel);
     this.stale = stale;
+  }
+
+  /** Opens a connection that accepts responses of any size. */
+  public static ManagedChannel connect(InetSocketAddress server) {
+    return NettyChannelBuilder.forAddress(server)
+        .usePlaintext()
+        .directExecutor()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
   }
 
   @Override
@@ -66,15 +76,23 @@ public final class EtcdDriver implements Driver {
         .build();
   }
 
-  private static PutRequest put(byte[] key, byte[] value) {
+  public static PutRequest put(byte[] key, byte[] value) {
     return PutRequest.newBuilder().setKey(unsafeWrap(key)).setValue(unsafeWrap(value)).build();
   }
 
   private static <T> StreamObserver<T> observer(Reply reply) {
+    return observer(reply, response -> reply.succeeded());
+  }
+
+  /** Fails the reply if a unary call fails, and otherwise passes its response on. */
+  public static <T> StreamObserver<T> observer(Reply reply, Consumer<T> then) {
     return new StreamObserver<>() {
+      private T response;
+
       @Override
       public void onNext(T answer) {
         // Only the end of the call says whether it succeeded.
+        response = answer;
       }
 
       @Override
@@ -84,7 +102,7 @@ public final class EtcdDriver implements Driver {
 
       @Override
       public void onCompleted() {
-        reply.succeeded();
+        then.accept(response);
       }
     };
   }

@@ -13,7 +13,7 @@ import synod.cli.io.CommandFailedException;
 
 /**
  * Reads the resource use of processes. Results are NaN if there are no processes, if they have
- * exited, or if the system doesn't report the value; memory sizes need Linux's {@code /proc}.
+ * exited, or if the system doesn't report the value; sizes need Linux's {@code /proc}.
  */
 public final class Processes {
   /** The last line of a histogram of live objects, with their number and bytes. */
@@ -27,6 +27,15 @@ public final class Processes {
         .map(pid -> ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration()))
         .mapToDouble(time -> time.map(Duration::toNanos).map(Long::doubleValue).orElse(Double.NaN))
         .reduce(Double::sum)
+        .orElse(Double.NaN);
+  }
+
+  /** Mean number of bytes that these processes have written to storage since they started. */
+  public static double writtenBytes(List<Long> pids) {
+    return pids.stream()
+        .mapToDouble(
+            pid -> field(pid + "/io", "write_bytes").map(Double::valueOf).orElse(Double.NaN))
+        .average()
         .orElse(Double.NaN);
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import synod.bench.load.Driver;
+import synod.bench.load.LostException;
 
 /** A cluster under test, together with the clients that send it the load. Not thread-safe. */
 public final class Target implements AutoCloseable {
@@ -41,6 +42,13 @@ public final class Target implements AutoCloseable {
     List<Driver> first = List.copyOf(clients.subList(0, count));
     first.forEach(client -> client.prepare((outstanding + count - 1) / count));
     return first;
+  }
+
+  /** Calls {@link Driver#end} on all clients. */
+  public void endLoad() throws LostException, InterruptedException {
+    for (Driver client : clients) {
+      client.end();
+    }
   }
 
   /** Closes the clients, not the servers. */

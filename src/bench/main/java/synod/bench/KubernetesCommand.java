@@ -1,0 +1,112 @@
+package synod.bench;
+
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import synod.bench.kubernetes.KubernetesDriver;
+import synod.bench.kubernetes.KubernetesLoad;
+import synod.bench.load.Load;
+import synod.bench.report.BenchReport;
+import synod.bench.report.Report.Setting;
+import synod.bench.scenario.BenchRun;
+import synod.bench.target.Machine;
+import synod.bench.target.Servers;
+import synod.bench.target.Target;
+import synod.bench.target.TargetName;
+
+/** {@code synod bench kubernetes}: measures the kinds of requests that Kubernetes sends. */
+@Command(
+    name = "kubernetes",
+    description = {
+      "Measure guarded updates, lists and counts of objects of 2 to 6 KiB, as Kubernetes uses them.",
+      "Uses the same gRPC client for every store, and prints the ratios to etcd.",
+      ""
+    })
+final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
+  private static final int OBJECTS_MAX = 100_000;
+
+  @Mixin private GrpcTargetOptions stores;
+
+  @Option(
+      names = "--loads",
+      split = ",",
+      paramLabel = "LOAD",
+      defaultValue = "update,update-watched,update-paging,pages,list,count",
+      description = "Loads to measure (${DEFAULT-VALUE}).")
+  private List<String> loads;
+
+  @Option(
+      names = "--objects",
+      paramLabel = "N",
+      defaultValue = "10000",
+      description = "Number of objects (${DEFAULT-VALUE}).")
+  private int objects;
+
+  @Option(
+      names = "--outstanding",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "32",
+      description = "Updates in flight; each number is a separate load (${DEFAULT-VALUE}).")
+  private List<Integer> outstanding;
+
+  @Mixin private RoundOptions rounds;
+
+  /** The options in the JSON results. */
+  private record Options(
+      List<String> targets, int nodes, int objects, @JsonUnwrapped RoundOptions schedule) {}
+
+  @Override
+  void check() {
+    String[] known =
+        Stream.of(KubernetesLoad.values()).map(KubernetesLoad::label).toArray(String[]::new);
+    loads.forEach(load -> oneOf("--loads", load, known));
+    inRange("--objects", objects, 1, OBJECTS_MAX);
+    outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
+    rounds.check();
+    stores.check();
+    stores.requireInstalled();
+  }
+
+  @Override
+  BenchReport createReport(Machine machine) {
+    String description =
+        "%d nodes; %,d objects of 2 to 6 KiB; %s"
+            .formatted(stores.nodes, objects, rounds.description());
+    Options options = new Options(stores.targets, stores.nodes, objects, rounds);
+    String base = stores.targets.contains(TargetName.ETCD) ? TargetName.ETCD : null;
+    return new BenchReport(new Setting(machine, description, options), base);
+  }
+
+  @Override
+  void play() throws InterruptedException {
+    List<Load> all =
+        loads.stream()
+            .flatMap(label -> outstanding.stream().map(KubernetesLoad.of(label)::load))
+            .distinct()
+            .toList();
+    List<Target> targets = stores.targets.stream().distinct().map(this::target).toList();
+    try {
+      new BenchRun(targets, all, KubernetesDriver.workload(objects), report, progress)
+          .play(rounds.rounds());
+    } finally {
+      targets.forEach(target -> report.addVersion(target.servers().version()));
+      targets.forEach(Target::close);
+    }
+  }
+
+  private Target target(String name) {
+    Servers servers = stores.servers(name, directory);
+    return new Target(
+        name,
+        servers,
+        number ->
+            new KubernetesDriver(servers.members().stream().map(Servers.Member::grpc).toList()));
+  }
+}

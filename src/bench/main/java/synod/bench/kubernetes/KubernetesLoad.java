@@ -1,0 +1,41 @@
+package synod.bench.kubernetes;
+
+import java.util.Locale;
+import synod.bench.load.Load;
+import synod.bench.load.Mix;
+import synod.bench.load.OperationKind;
+
+/** A load that resembles the requests of Kubernetes' API servers for one kind of object. */
+public enum KubernetesLoad {
+  /** Updates that are guarded by the object's modification revision. */
+  UPDATE,
+  /** Updates with a watch on every node, and a compaction every second. */
+  UPDATE_WATCHED,
+  /** Updates beside a reader that repeats paged lists. */
+  UPDATE_PAGING,
+  /** Lists of all objects, in pages at one revision. */
+  PAGES,
+  /** Lists of all objects in one response. */
+  LIST,
+  /** Counts of all objects. */
+  COUNT;
+
+  /** Returns the constant with this label. */
+  public static KubernetesLoad of(String label) {
+    return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /** The name in options and output. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the load with this many updates in flight, or with one read in flight. */
+  public Load load(int updates) {
+    return switch (this) {
+      case UPDATE, UPDATE_WATCHED, UPDATE_PAGING ->
+          Load.of(label(), Mix.of(OperationKind.PUT), updates, 0);
+      case PAGES, LIST, COUNT -> Load.of(label(), Mix.of(OperationKind.GET), 1, 0);
+    };
+  }
+}

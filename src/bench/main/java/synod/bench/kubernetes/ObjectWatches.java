@@ -1,0 +1,138 @@
+package synod.bench.kubernetes;
+
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import synod.bench.load.Driver.Reply;
+import synod.bench.load.LostException;
+
+/**
+ * One watch of all objects on each node, with previous values, and periodic compaction. An update
+ * completes only when every watch has its event, so slow watches reduce the measured throughput.
+ * After a watch has ended or skipped an event, all updates fail. Thread-safe.
+ */
+final class ObjectWatches {
+  private static final long COMPACTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final List<StreamObserver<WatchRequest>> calls = new ArrayList<>();
+  private final LongFunction<Completion> compact;
+  private final TreeMap<Long, Reply> waiting = new TreeMap<>();
+
+  /** The latest revision that each watch has received. */
+  private final long[] received;
+
+  private Completion compaction = new Completion();
+  private long nextCompaction;
+  private long compactedAt = System.nanoTime();
+  private String problem;
+
+  /**
+   * @param revision the store's current revision
+   * @param compact starts a compaction up to a revision
+   */
+  ObjectWatches(List<ManagedChannel> nodes, long revision, LongFunction<Completion> compact) {
+    this.compact = compact;
+    compaction.succeeded();
+    nextCompaction = revision;
+    received = new long[nodes.size()];
+    Arrays.fill(received, revision);
+    WatchCreateRequest.Builder create =
+        WatchCreateRequest.newBuilder()
+            .setKey(KubernetesDriver.FIRST)
+            .setRangeEnd(KubernetesDriver.END)
+            .setStartRevision(revision + 1)
+            .setPrevKv(true);
+    for (ManagedChannel node : nodes) {
+      StreamObserver<WatchRequest> call = WatchGrpc.newStub(node).watch(observer(calls.size()));
+      call.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
+      calls.add(call);
+    }
+  }
+
+  private StreamObserver<WatchResponse> observer(int watch) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(WatchResponse response) {
+        receive(watch, response);
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        fail("a watch ended: " + failure.getMessage());
+      }
+
+      @Override
+      public void onCompleted() {
+        fail("a watch ended");
+      }
+    };
+  }
+
+  private synchronized void receive(int watch, WatchResponse response) {
+    if (response.getCanceled()) {
+      fail("a watch was canceled: " + response.getCancelReason());
+    }
+    for (Event event : response.getEventsList()) {
+      if (event.getKv().getModRevision() != ++received[watch] || !event.hasPrevKv()) {
+        fail("a watch lacks the event or the previous value of revision " + received[watch]);
+      }
+    }
+    release();
+  }
+
+  /** Reports the outcome of the update with this revision once all watches have its event. */
+  synchronized void whenDelivered(long revision, Reply reply) {
+    waiting.put(revision, reply);
+    release();
+  }
+
+  private synchronized void fail(String why) {
+    problem = problem == null ? why : problem;
+    release();
+  }
+
+  private void release() {
+    long delivered = Arrays.stream(received).min().orElseThrow();
+    while (problem != null && !waiting.isEmpty()) {
+      waiting.pollFirstEntry().getValue().failed(problem);
+    }
+    while (!waiting.isEmpty() && waiting.firstKey() <= delivered) {
+      waiting.pollFirstEntry().getValue().succeeded();
+    }
+    // Like Kubernetes, compact up to the revision that was current at the previous compaction.
+    boolean idle = problem == null && compaction.isDone() && !compaction.isCompletedExceptionally();
+    if (idle && System.nanoTime() - compactedAt >= COMPACTION_NANOS) {
+      compaction = compact.apply(nextCompaction);
+      nextCompaction = delivered;
+      compactedAt = System.nanoTime();
+    }
+  }
+
+  /**
+   * Cancels the watches, and waits for the last compaction.
+   *
+   * @throws LostException if a watch or a compaction has failed
+   */
+  void end() throws LostException, InterruptedException {
+    Completion last;
+    synchronized (this) {
+      if (problem != null) {
+        throw new LostException(problem);
+      }
+      problem = "the load has ended";
+      last = compaction;
+    }
+    calls.forEach(call -> call.onError(new LostException("the load has ended")));
+    last.await("a compaction");
+  }
+}
