@@ -16,6 +16,7 @@ import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
 import synod.http.live.ClusterView;
 import synod.http.live.RecentSlots;
+import synod.node.config.HeapBudget;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
 import synod.node.service.ClientGateway;
@@ -40,17 +41,6 @@ import synod.server.TlsGuard;
  */
 public final class HttpServer {
 
-  /** The bodies of open requests may use the heap size divided by this number. */
-  private static final int BODIES_SHARE = 10;
-
-  /** Large responses may use the heap size divided by this number. */
-  private static final int ANSWERS_SHARE = 10;
-
-  /**
-   * Maximum heap size of all watches. One address can have 10,000 etcd watches with typical keys.
-   */
-  private static final long WATCHES_BYTES = 14 << 20;
-
   private final NodeServices services;
   private final Metrics metrics;
   private final EventLoop loop = new EventLoop();
@@ -60,7 +50,8 @@ public final class HttpServer {
   private final ClusterView view;
   private final Connections connections;
 
-  private HttpServer(NodeServices services, Metrics metrics, long heap) {
+  private HttpServer(NodeServices services, Metrics metrics) {
+    NodeConfig config = services.config();
     this.services = services;
     this.metrics = metrics;
     metrics.show(services);
@@ -71,15 +62,15 @@ public final class HttpServer {
             loop,
             new ClientGateway(gateway, services.status()),
             new Authenticator(services, loop::next, metrics.audit(loop)),
-            new RequestMemory(heap / BODIES_SHARE),
-            new MemoryBudget(loop, heap / ANSWERS_SHARE),
-            new RequestMemory(WATCHES_BYTES),
+            new RequestMemory(config.budget(HeapBudget.REQUESTS)),
+            new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES)),
+            new RequestMemory(config.budget(HeapBudget.WATCHES)),
             wire -> requestElsewhere(wire, false),
             wire -> requestElsewhere(wire, true));
     recent = new RecentSlots(services.events());
     view = new ClusterView(services, new LocalChaos(services)::receive);
     Authorization authorization = new Authorization(services, shared.authenticator());
-    Routes routes = new Routes(shared, authorization, metrics, view, recent, heap);
+    Routes routes = new Routes(shared, authorization, metrics, view, recent);
     Router router = new Router(services, routes, authorization, metrics, view);
     connections = new Connections(loop, router, authorization);
   }
@@ -92,13 +83,6 @@ public final class HttpServer {
    *     be bound
    */
   public static CompletionStage<ServerBinding> start(NodeServices services, Metrics metrics) {
-    return start(services, metrics, Runtime.getRuntime().maxMemory());
-  }
-
-  /**
-   * @param heap the heap size in bytes, from which the memory limits are derived
-   */
-  static CompletionStage<ServerBinding> start(NodeServices services, Metrics metrics, long heap) {
     NodeConfig.Node self = services.config().listening();
     InetSocketAddress address = new InetSocketAddress(self.host(), self.httpPort());
     try {
@@ -109,7 +93,7 @@ public final class HttpServer {
     } catch (IOException e) {
       return CompletableFuture.failedFuture(unbound(self, e));
     }
-    return new HttpServer(services, metrics, heap).listen(self, address);
+    return new HttpServer(services, metrics).listen(self, address);
   }
 
   private CompletionStage<ServerBinding> listen(NodeConfig.Node self, InetSocketAddress address) {

@@ -51,6 +51,7 @@ import synod.http.live.EventsHandler;
 import synod.http.live.PageHandler;
 import synod.http.live.RecentSlots;
 import synod.http.live.StatusHandler;
+import synod.node.config.HeapBudget;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
@@ -63,12 +64,6 @@ final class Routes {
 
   private static final Set<String> TIMEOUT = Set.of("timeout");
   private static final Set<String> NO_PARAMETERS = Set.of();
-
-  /** The previous values that writes return may use the heap size divided by this number. */
-  private static final int PREVIOUS_SHARE = 40;
-
-  /** Responses with metrics may use the heap size divided by this number. */
-  private static final int METRICS_SHARE = 80;
 
   /** Timeout for receiving a request body. */
   private static final Duration BODY_WITHIN = Duration.ofSeconds(30);
@@ -127,30 +122,29 @@ final class Routes {
 
   private final Map<String, Resource> resources = new HashMap<>();
 
-  /**
-   * @param heap the heap size in bytes, from which the memory limits are derived
-   */
   Routes(
       SharedResources shared,
       Authorization authorization,
       Metrics metrics,
       ClusterView view,
-      RecentSlots recent,
-      long heap) {
+      RecentSlots recent) {
     this.shared = shared;
     this.authorization = authorization;
     services = shared.services();
     options = new RequestOptions(services.config().timing());
     bodies = new Bodies(shared.loop(), shared.requests(), BODY_WITHIN);
     Reads reads = new Reads(shared, options);
-    Writes writes =
-        new Writes(shared.gateway(), new MemoryBudget(shared.loop(), heap / PREVIOUS_SHARE));
+    Writes writes = new Writes(shared.gateway(), memory(HeapBudget.PREVIOUS_VALUES));
     keys = new KeyHandler(reads, writes, bodies, options);
     addStore(reads, writes);
     addSessionsAndLeases(reads, writes);
     addAdministration(view);
     addLiveView(view, recent);
-    addMonitoring(metrics, new MemoryBudget(shared.loop(), heap / METRICS_SHARE));
+    addMonitoring(metrics, memory(HeapBudget.METRICS));
+  }
+
+  private MemoryBudget memory(HeapBudget budget) {
+    return new MemoryBudget(shared.loop(), services.config().budget(budget));
   }
 
   private void addStore(Reads reads, Writes writes) {

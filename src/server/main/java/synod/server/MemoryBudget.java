@@ -16,7 +16,6 @@ import java.util.function.Supplier;
  * release; everything else is confined to the event loop.
  *
  * <p>Each kind of response has its own budget, so that it can't block the other kinds.
- * docs/operations.md states the sum of a node's memory limits; keep it up to date.
  */
 public final class MemoryBudget {
   /** Time without progress after which a reservation can be evicted for waiting requests. */

@@ -20,6 +20,7 @@ import synod.node.Node;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
+import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
@@ -30,11 +31,11 @@ public final class OneNode {
   private final ServerBinding binding;
 
   public OneNode(Path directory) throws Exception {
-    this(directory, Runtime.getRuntime().maxMemory());
+    this(directory, HeapBudget.heapOfJvm());
   }
 
   /**
-   * @param heap size of the heap from which the HTTP server derives its limits
+   * @param heap size of the heap from which the node derives its budgets
    */
   OneNode(Path directory, long heap) throws Exception {
     List<Integer> ports = FreePorts.find(2);
@@ -43,6 +44,7 @@ public final class OneNode {
                 """
                 synod.data-directory = "%s"
                 synod.limits.low-space-bytes = 0
+                synod.limits.heap = %d
                 synod.chaos.http = on
                 synod.cluster {
                   nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
@@ -51,7 +53,7 @@ public final class OneNode {
                   seed-nodes = [ n1 ]
                 }
                 """
-                    .formatted(directory, ports.get(0), ports.get(1)))
+                    .formatted(directory, heap, ports.get(0), ports.get(1)))
             .withFallback(ConfigFiles.DEFAULT.load());
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();
@@ -59,9 +61,7 @@ public final class OneNode {
     // Wait until the node is ready, so that tests do not race with its startup.
     ServerFixture.await(() -> node.services().status().view().ready());
     binding =
-        HttpServer.start(node.services(), metrics, heap)
-            .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS);
+        HttpServer.start(node.services(), metrics).toCompletableFuture().get(10, TimeUnit.SECONDS);
     ServerFixture.await(() -> send("GET", "/health/ready", "").statusCode() == 200);
   }
 

@@ -158,6 +158,7 @@ public final class ServerFixture implements AutoCloseable {
             Duration.ofSeconds(60),
             Duration.ofMillis(1)),
         new NodeConfig.Limits(2, 512 << 10, 1000, 128 << 10, 0, 300L << 20, 64 << 20, 64 << 20),
+        NodeConfig.Admission.DEFAULT,
         new NodeConfig.Chaos(
             EnumSet.of(Role.ACCEPTOR),
             Duration.ofSeconds(10),

@@ -33,7 +33,7 @@ class SlowReadersHttpTest {
   private static final int VALUES = 8;
 
   /** Enough memory for eight values or two pages. */
-  private static final long HEAP = 10 * 8_500_000;
+  private static final long HEAP = 125 << 20;
 
   @TempDir static Path directory;
   private static OneNode node;

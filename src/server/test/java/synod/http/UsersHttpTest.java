@@ -87,8 +87,7 @@ class UsersHttpTest {
                   new Authorization(server.services, shared.authenticator()),
                   metrics,
                   null,
-                  null,
-                  1 << 30)
+                  null)
               .requirements();
       routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
       routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);

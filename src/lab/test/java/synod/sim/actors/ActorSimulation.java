@@ -255,6 +255,7 @@ final class ActorSimulation extends Schedule {
             0,
             1 << 20,
             1 << 20),
+        NodeConfig.Admission.DEFAULT,
         isHealed() ? calm() : chaos,
         NodeConfig.Security.NONE,
         new NodeConfig.Housekeeping(20, 4 << 10, Duration.ofSeconds(2)));

@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.config.ClusterId;
+import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
@@ -47,9 +48,6 @@ import synod.store.log.EntryCodec;
  */
 public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
-
-  /** Limit on the stored results that one run of entries loads for this node's retries. */
-  private static final long RESULT_BYTES = Runtime.getRuntime().maxMemory() / 20;
 
   /**
    * Bytes read per scrub step, during which the learner neither applies entries nor answers reads.
@@ -313,7 +311,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private List<AppliedCommand> applyToMachine(
       long slot, List<byte[]> values, Predicate<String> isWanted) {
     try {
-      return machine.apply(slot, values, isWanted, RESULT_BYTES);
+      return machine.apply(
+          slot, values, isWanted, 2 * node.config().budget(HeapBudget.PREVIOUS_VALUES));
     } catch (CodecException e) {
       // If this replica skipped the entry, it would diverge from the replicas that can read it.
       throw new InvariantViolation(

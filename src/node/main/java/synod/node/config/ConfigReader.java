@@ -31,6 +31,7 @@ public final class ConfigReader {
   private static final String DRAIN = "synod.timing.drain-time";
   private static final String REQUEST = "synod.timing.request-timeout";
   private static final String REQUEST_MAX = "synod.timing.request-timeout-max";
+  private static final String HEAP = "synod.limits.heap";
   private static final String PART = "synod.limits.part-bytes";
   private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
   private static final String BIND = "akka.remote.artery.bind";
@@ -134,6 +135,7 @@ public final class ConfigReader {
         settings.text("synod.storage.after-disk-loss", AFTER_DISK_LOSS, "refuse or learn");
     NodeConfig.Timing timing = timing();
     NodeConfig.Limits limits = limits();
+    NodeConfig.Admission admission = admission();
     NodeConfig.Chaos chaos = chaos();
     NodeConfig.Node self = self(cluster, nodeName);
     NodeConfig.Node listening = listening(self);
@@ -163,6 +165,7 @@ public final class ConfigReader {
         afterDiskLoss.equals("learn"),
         timing,
         limits,
+        admission,
         chaos,
         security,
         housekeeping);
@@ -263,6 +266,13 @@ public final class ConfigReader {
           PART, limits.partBytes() + " must be at least 16 KiB below " + FRAME + ", " + frame);
     }
     return limits;
+  }
+
+  private NodeConfig.Admission admission() {
+    boolean isAuto = settings.text(HEAP, ANYTHING, "a size, or auto").equals("auto");
+    long heap =
+        isAuto ? HeapBudget.heapOfJvm() : settings.bytes(HEAP, 64 << 20, HeapBudget.heapOfJvm());
+    return new NodeConfig.Admission(heap);
   }
 
   private NodeConfig.Chaos chaos() {

@@ -49,6 +49,7 @@ public record NodeConfig(
     boolean learnsAfterDiskLoss,
     Timing timing,
     Limits limits,
+    Admission admission,
     Chaos chaos,
     Security security,
     Housekeeping housekeeping) {
@@ -154,6 +155,16 @@ public record NodeConfig(
       long snapshotFetchRate) {}
 
   /**
+   * The limits by which this node admits requests. They never affect how an entry is applied.
+   *
+   * @param heap the bytes of heap that the node divides into its {@link HeapBudget}s
+   */
+  public record Admission(long heap) {
+    /** The default configuration. */
+    public static final Admission DEFAULT = new Admission(HeapBudget.heapOfJvm());
+  }
+
+  /**
    * The chaos scheduler's initial settings.
    *
    * @param roles the roles that may be stopped; empty disables chaos
@@ -256,6 +267,11 @@ public record NodeConfig(
         .filter(node -> node.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no node is named " + name));
+  }
+
+  /** The size of one of this node's memory budgets, in bytes. */
+  public long budget(HeapBudget budget) {
+    return budget.of(admission.heap());
   }
 
   public boolean has(Role role) {

@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
@@ -18,12 +20,6 @@ import synod.server.SharedResources;
  * Tracks all calls in progress and limits the memory that they hold. Confined to the event loop.
  */
 public final class OpenCalls {
-  /** Maximum total size of the small responses that clients have not read. */
-  private static final long MAX_UNSENT_BYTES = 8 << 20;
-
-  /** Maximum total size of unauthenticated requests. */
-  private static final long UNAUTHENTICATED_BYTES = 3 << 20;
-
   /** Time after which an incomplete request can be evicted to free memory for other requests. */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
@@ -38,7 +34,8 @@ public final class OpenCalls {
   private final SharedResources resources;
   private final CallAuthorization access;
   private final Set<RpcCall<?, ?>> open = new LinkedHashSet<>();
-  private final RequestMemory unauthenticated = new RequestMemory(UNAUTHENTICATED_BYTES);
+  private final RequestMemory unauthenticated;
+  private final long maxUnsent;
   private long unsent;
   private int leaderlessTicks;
   private boolean isStopping;
@@ -46,6 +43,9 @@ public final class OpenCalls {
   public OpenCalls(SharedResources resources, CallAuthorization access) {
     this.resources = resources;
     this.access = access;
+    NodeConfig config = resources.services().config();
+    unauthenticated = new RequestMemory(config.budget(HeapBudget.UNAUTHENTICATED));
+    maxUnsent = config.budget(HeapBudget.UNSENT);
     resources.loop().after(TICK, this::tick);
   }
 
@@ -116,7 +116,7 @@ public final class OpenCalls {
 
   /** Aborts the calls that have stalled longest, until the unsent bytes are within the limit. */
   void limitUnsent() {
-    while (unsent > MAX_UNSENT_BYTES) {
+    while (unsent > maxUnsent) {
       open.stream()
           .filter(call -> call.unsent() > 0)
           .min(Comparator.comparingLong(RpcCall::progressAt))

@@ -1,0 +1,83 @@
+package synod.node.config;
+
+/**
+ * The shares into which a node divides its heap. Everything that grows with the load or with the
+ * stored data is limited by one of them. They add up to at most the heap, whatever its size.
+ *
+ * <p>Each budget has a fixed part, which it gets with the minimum heap, and a percentage of any
+ * further heap. What remains is left to the garbage collector. HeapBudgetTest compares the table in
+ * docs/operations.md with this one.
+ */
+public enum HeapBudget {
+  /** The idle node. */
+  NODE(17, 0),
+
+  /** Log entries and messages on their way between the roles, on this node and to others. */
+  REPLICATION(51, 4),
+
+  /** The index of the keys, and the leases. */
+  KEY_INDEX(15, 20),
+
+  /** The older copy of the index that a large delete or a pinned read view retains. */
+  KEY_INDEX_COPY(15, 20),
+
+  /** Idle client connections, on all ports. */
+  CONNECTIONS(8, 4),
+
+  /** Unfinished headers, pipelined requests and queued writes of client connections. */
+  SOCKETS(10, 0),
+
+  /** Open gRPC streams and HTTP requests, without their messages. */
+  STREAMS(16, 3),
+
+  /** Open watches. */
+  WATCHES(12, 12),
+
+  /** Requests of authenticated clients, until they are answered. */
+  REQUESTS(16, 6),
+
+  /** Requests without credentials at etcd's port. */
+  UNAUTHENTICATED(3, 0),
+
+  /** Large responses, until the client has read them. */
+  RESPONSES(12, 4),
+
+  /** Small responses that etcd's clients have not read. */
+  UNSENT(4, 1),
+
+  /** The previous values that writes return. */
+  PREVIOUS_VALUES(3, 1),
+
+  /** Metrics that are being sent. */
+  METRICS(2, 0);
+
+  /** The smallest supported value of {@code -Xmx}. */
+  public static final long MINIMUM_HEAP = 192L << 20;
+
+  /** The part of {@link #MINIMUM_HEAP} that every collector makes available for objects. */
+  static final long MINIMUM_USABLE = 184L << 20;
+
+  private final long fixed;
+  private final int percent;
+
+  HeapBudget(int fixedMebibytes, int percent) {
+    this.fixed = (long) fixedMebibytes << 20;
+    this.percent = percent;
+  }
+
+  /** The usable heap of this JVM in bytes. */
+  public static long heapOfJvm() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
+  /**
+   * The size of this budget in bytes. Below the minimum heap, all budgets shrink in proportion.
+   *
+   * @param heap the usable heap in bytes
+   */
+  public long of(long heap) {
+    return heap < MINIMUM_USABLE
+        ? fixed * heap / MINIMUM_USABLE
+        : fixed + (heap - MINIMUM_USABLE) / 100 * percent;
+  }
+}

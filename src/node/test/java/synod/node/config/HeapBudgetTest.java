@@ -1,0 +1,46 @@
+package synod.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HeapBudgetTest {
+  @Test
+  void theBudgetsFitEveryHeap() {
+    for (long heap = 16L << 20; heap < 1L << 40; heap += heap / 50) {
+      long size = heap;
+      assertThat(Stream.of(HeapBudget.values()).mapToLong(budget -> budget.of(size)).sum())
+          .isLessThanOrEqualTo(heap);
+    }
+  }
+
+  @Test
+  void theDocumentedTableListsEveryBudgetWithItsSizes() throws IOException {
+    String table =
+        Files.readString(Path.of("docs/operations.md"))
+            .split("\n\\| Budget \\|")[1]
+            .split("\n\n")[0];
+    List<String> documented =
+        table.lines().skip(2).map(row -> row.replaceFirst("^(\\|[^|]*\\|)[^|]*\\|", "$1")).toList();
+
+    assertThat(documented)
+        .containsExactlyElementsOf(
+            Stream.of(HeapBudget.values()).map(HeapBudgetTest::row).toList());
+  }
+
+  /** The row of a budget, without its description. */
+  private static String row(HeapBudget budget) {
+    StringBuilder row = new StringBuilder("| ");
+    row.append(budget.name().toLowerCase(Locale.ROOT).replace('_', ' ')).append(" |");
+    LongStream.of(HeapBudget.MINIMUM_USABLE, 1L << 30, 4L << 30)
+        .forEach(heap -> row.append(' ').append(budget.of(heap) >> 20).append(" |"));
+    return row.toString();
+  }
+}
