@@ -24,7 +24,7 @@ import synod.bench.load.Size;
 import synod.bench.load.Workload;
 import synod.bench.load.Zipf;
 import synod.bench.scenario.Rounds;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /** Options that define the load. The fields appear in the JSON results. */
 @JsonAutoDetect(fieldVisibility = Visibility.ANY)
@@ -143,8 +143,8 @@ final class LoadOptions {
     clients.forEach(count -> inRange("--clients", count, 1, Checks.CLIENTS_MAX));
     rates.forEach(rate -> atLeast("--rate", rate, 1));
     keys.forEach(count -> atLeast("--keys", count, 1));
-    inRange("--key-bytes", keyBytes, 1, KvLimits.MAX_KEY_BYTES);
-    valueBytes.forEach(bytes -> inRange("--value-bytes", bytes, 0, KvLimits.MAX_VALUE_BYTES));
+    inRange("--key-bytes", keyBytes, 1, RequestLimits.KEY_ALLOWANCE);
+    valueBytes.forEach(bytes -> inRange("--value-bytes", bytes, 0, RequestLimits.DEFAULT_BYTES));
     oneOf("--distribution", distribution, "uniform", ZIPF);
     require(zipfExponent > 0 && zipfExponent <= 10, "--zipf-exponent: above 0 and up to 10");
     oneOf("--consistency", consistency, "linearizable", "stale");

@@ -23,7 +23,7 @@ import synod.bench.target.LocalSynodServers;
 import synod.bench.target.Machine;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /** {@code synod bench recovery}: measures the cost of a large state. */
 @Command(
@@ -122,7 +122,7 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
 
   @Override
   void check() {
-    inRange("--value-bytes", valueBytes, 1, KvLimits.MAX_VALUE_BYTES);
+    inRange("--value-bytes", valueBytes, 1, RequestLimits.DEFAULT_BYTES);
     require(
         keys() >= 1 && keys() <= Integer.MAX_VALUE,
         "--state-bytes: enough for 1 to 2^31 values, not " + stateBytes + " bytes");

@@ -24,7 +24,7 @@ import synod.bench.target.SynodServers;
 import synod.bench.target.Target;
 import synod.bench.target.TargetName;
 import synod.cli.io.Durations;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 import synod.node.config.NodeConfig;
 
 /** {@code synod bench soak}: checks that a store's resource use doesn't grow over a long time. */
@@ -104,7 +104,7 @@ final class SoakCommand extends BenchmarkCommand<SoakReport> {
         duration.dividedBy(every) >= SAMPLES_MIN,
         "--duration: at least " + SAMPLES_MIN + " times --every");
     atLeast("--keys", keys, 1);
-    inRange("--value-bytes", valueBytes, 0, KvLimits.MAX_VALUE_BYTES);
+    inRange("--value-bytes", valueBytes, 0, RequestLimits.DEFAULT_BYTES);
     inRange("--outstanding", outstanding, 1, Checks.OUTSTANDING_MAX);
     require(rate == null || rate >= 1, "--rate: at least 1, not " + rate);
   }

@@ -19,7 +19,7 @@ import synod.client.TxnResult;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /**
  * Batches consecutive {@code put} lines from a pipe into one transaction. This saves a round trip
@@ -30,9 +30,9 @@ final class PipedPuts {
   static final int MIN = 16;
 
   /** Maximum batch size. Each put needs two steps: writing the key and reading its version. */
-  static final int MAX = KvLimits.MAX_TRANSACTION_STEPS / 2;
+  static final int MAX = RequestLimits.DEFAULT_OPERATIONS / 2;
 
-  private static final int MAX_CHARACTERS = KvLimits.MAX_TRANSACTION_BYTES / 8;
+  private static final int MAX_CHARACTERS = RequestLimits.DEFAULT_BYTES / 8;
 
   private final SynodClient client;
   private final Streams streams;

@@ -25,9 +25,9 @@ import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query.KeyAnswer;
 import synod.model.Query.PageAnswer;
+import synod.model.RequestLimits;
 import synod.model.request.Outcome.Reason;
 
 /** The client with simulated nodes over real connections. */
@@ -114,7 +114,7 @@ class SynodClientTest {
   @Test
   void maximumSizeValuesAreWrittenAndRead() throws Exception {
     SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     new Random(1).nextBytes(value);
     List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
     for (int i = 0; i < 8; i++) {

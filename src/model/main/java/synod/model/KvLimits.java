@@ -4,16 +4,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The limits on keys, values, lists, leases and sessions. A gateway checks every request against
- * them first. Each check returns a one-sentence description of the violation, or empty if there is
- * none. Thread-safe.
+ * The rules for a valid request that are the same on every node; {@link RequestLimits} has the
+ * configurable ones. A gateway checks every request against them first. Each check returns a
+ * one-sentence description of the violation, or empty if there is none. Thread-safe.
  */
 public final class KvLimits {
-  /** Maximum size of a key in bytes. A key must not be empty. */
-  public static final int MAX_KEY_BYTES = 4 * 1024;
-
-  /** Maximum size of a value in bytes. A value may be empty. */
-  public static final int MAX_VALUE_BYTES = 3 * 512 * 1024;
+  /** Maximum depth of nested transactions, which are decoded and applied recursively. */
+  public static final int MAX_NESTING = 128;
 
   /** Maximum number of entries in one page of a list. The minimum is 1. */
   public static final int MAX_LIST_LIMIT = 1_000;
@@ -23,20 +20,6 @@ public final class KvLimits {
    * included.
    */
   public static final int MAX_PAGE_BYTES = 1024 * 1024;
-
-  /**
-   * Maximum number of comparisons, and of steps in either branch, counting those of enclosing
-   * transactions.
-   */
-  public static final int MAX_TRANSACTION_STEPS = 128;
-
-  /**
-   * Maximum total number of comparisons and steps in a transaction, including nested transactions.
-   */
-  public static final int MAX_NESTED_STEPS = 1_000;
-
-  /** Maximum total size of a transaction's keys and values in bytes. */
-  public static final int MAX_TRANSACTION_BYTES = MAX_VALUE_BYTES;
 
   /** Minimum TTL of a session or lease. A session's TTL is how long it stays open while unused. */
   public static final long MIN_TTL_MILLIS = 1_000;
@@ -71,7 +54,6 @@ public final class KvLimits {
         @Override
         public Optional<String> put(Command.Put put) {
           return checkKey(put.key())
-              .or(() -> tooLong("the value", put.value(), MAX_VALUE_BYTES))
               .or(() -> checkCondition(put.condition()))
               .or(() -> outside("the lease", put.lease(), 0, Long.MAX_VALUE));
         }
@@ -83,15 +65,7 @@ public final class KvLimits {
 
         @Override
         public Optional<String> transact(Command.Transact transact) {
-          int bytes = transact.payloadBytes();
-          return bytes > MAX_TRANSACTION_BYTES
-              ? Optional.of(
-                  "the transaction has "
-                      + bytes
-                      + " bytes; at most "
-                      + MAX_TRANSACTION_BYTES
-                      + " are allowed")
-              : TransactionCheck.check(transact.transaction());
+          return TransactionCheck.check(transact.transaction());
         }
 
         @Override
@@ -185,15 +159,12 @@ public final class KvLimits {
       return checkKey(get.key());
     }
     if (query instanceof Query.ListKeys list) {
-      return tooLong("the prefix", list.prefix(), MAX_KEY_BYTES)
-          .or(() -> tooLong("'after'", list.after(), MAX_KEY_BYTES))
-          .or(() -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT))
+      return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT)
           .or(() -> outside("the revision", list.revision(), Query.Range.PRESENT, Long.MAX_VALUE))
-          .or(() -> checkRange(list.within()));
+          .or(() -> checkKey(list.within().key()));
     }
     if (query instanceof Query.ListChanges list) {
-      return tooLong("the prefix", list.prefix(), MAX_KEY_BYTES)
-          .or(() -> outside("the revision", list.from(), 1, Long.MAX_VALUE))
+      return outside("the revision", list.from(), 1, Long.MAX_VALUE)
           .or(() -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT));
     }
     if (query instanceof Query.Range range) {
@@ -201,15 +172,11 @@ public final class KvLimits {
           .or(() -> outside("the revision", range.revision(), Query.Range.PRESENT, Long.MAX_VALUE))
           .or(() -> outside("the number of changes", range.changes(), 0, Query.Range.ALL_CHANGES));
     }
-    if (query instanceof Query.Revisions revisions) {
-      return tooLong("the prefix", revisions.prefix(), MAX_KEY_BYTES);
-    }
     if (query instanceof Query.ListSessions list) {
       return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
     }
     if (query instanceof Query.GetLease get) {
-      return tooLong("'after'", get.after(), MAX_KEY_BYTES)
-          .or(() -> outside("the limit", get.limit(), 0, MAX_LIST_LIMIT));
+      return outside("the limit", get.limit(), 0, MAX_LIST_LIMIT);
     }
     if (query instanceof Query.ListLeases list) {
       return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT);
@@ -239,16 +206,12 @@ public final class KvLimits {
     if (key.length == 0) {
       return Optional.of("the key is empty; it has at least 1 byte");
     }
-    return tooLong("the key", key, MAX_KEY_BYTES);
+    return Optional.empty();
   }
 
   static Optional<String> checkSelection(Selection selection) {
-    return checkRange(selection.range())
+    return checkKey(selection.range().key())
         .or(() -> outside("the limit", selection.limit(), 0, Integer.MAX_VALUE));
-  }
-
-  static Optional<String> checkRange(KeyRange range) {
-    return checkKey(range.key()).or(() -> tooLong("the range's end", range.end(), MAX_KEY_BYTES));
   }
 
   private static Optional<String> checkCondition(Command.Condition condition) {
@@ -258,7 +221,7 @@ public final class KvLimits {
     return Optional.empty();
   }
 
-  static Optional<String> tooLong(String what, byte[] bytes, int max) {
+  private static Optional<String> tooLong(String what, byte[] bytes, int max) {
     return bytes.length <= max
         ? Optional.empty()
         : Optional.of(what + " has " + bytes.length + " bytes; at most " + max + " are allowed");

@@ -1,30 +1,27 @@
 package synod.model;
 
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import synod.model.Transaction.Step;
 
 /**
  * Validates a transaction independently of the store's contents. The state machine relies on one of
  * the rules: no path through a transaction puts a key twice, or both puts and deletes it, so a key
- * changes at most once per revision. Deletes may overlap.
+ * changes at most once per revision. Deletes may overlap. The check takes O(n log n) comparisons
+ * for n steps, at each level of nesting.
  */
 final class TransactionCheck {
   private TransactionCheck() {}
 
   /** Describes why a transaction is invalid; empty if it is valid. */
   static Optional<String> check(Transaction transaction) {
-    if (transaction.size() > KvLimits.MAX_NESTED_STEPS) {
-      return Optional.of(
-          "the transaction has too many steps and comparisons, with those that are nested in it; at"
-              + " most "
-              + KvLimits.MAX_NESTED_STEPS
-              + " are allowed");
-    }
-    return checkSteps(transaction, KvLimits.MAX_TRANSACTION_STEPS)
+    return checkSteps(transaction, 0)
         .or(
             () ->
                 changesKeyTwice(transaction)
@@ -33,92 +30,131 @@ final class TransactionCheck {
   }
 
   static boolean changesKeyTwice(Transaction transaction) {
-    return !Stream.of(transaction.success(), transaction.failure())
-        .allMatch(steps -> new Touched().add(steps));
+    return !new Touched().addChecked(transaction.success())
+        || !new Touched().addChecked(transaction.failure());
   }
 
-  private static Optional<String> checkSteps(Transaction transaction, int max) {
-    int most =
-        Math.max(
-            transaction.comparisons().size(),
-            Math.max(transaction.success().size(), transaction.failure().size()));
-    if (most > max) {
-      return Optional.of(
-          "the transaction has too many steps or comparisons; at most "
-              + KvLimits.MAX_TRANSACTION_STEPS
-              + " are allowed, with those that they are nested in");
+  private static Optional<String> checkSteps(Transaction transaction, int depth) {
+    if (depth > KvLimits.MAX_NESTING) {
+      return Optional.of("transactions are nested more than " + KvLimits.MAX_NESTING + " deep");
     }
-    Stream<Optional<String>> comparisons =
-        transaction.comparisons().stream()
-            .map(comparison -> KvLimits.checkRange(comparison.range()));
-    Stream<Optional<String>> steps =
-        Stream.concat(transaction.success().stream(), transaction.failure().stream())
-            .map(step -> check(step, max - most));
-    return Stream.concat(comparisons, steps).flatMap(Optional::stream).findFirst();
+    for (Transaction.Comparison comparison : transaction.comparisons()) {
+      Optional<String> problem = KvLimits.checkKey(comparison.range().key());
+      if (problem.isPresent()) {
+        return problem;
+      }
+    }
+    for (List<Step> branch : List.of(transaction.success(), transaction.failure())) {
+      for (Step step : branch) {
+        Optional<String> problem = check(step, depth);
+        if (problem.isPresent()) {
+          return problem;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
-  private static Optional<String> check(Step step, int maxNested) {
+  private static Optional<String> check(Step step, int depth) {
     if (step instanceof Transaction.Put put) {
       return KvLimits.checkKey(put.key())
-          .or(
-              () ->
-                  put.value() == null
-                      ? Optional.empty()
-                      : KvLimits.tooLong("the value", put.value(), KvLimits.MAX_VALUE_BYTES))
           .or(
               () ->
                   KvLimits.outside(
                       "the lease", put.lease(), Transaction.Put.PRESENT_LEASE, Long.MAX_VALUE));
     }
     if (step instanceof Transaction.Delete delete) {
-      return KvLimits.checkRange(delete.range());
+      return KvLimits.checkKey(delete.range().key());
     }
     if (step instanceof Transaction.Read read) {
       return KvLimits.checkSelection(read.selection())
           .or(() -> KvLimits.outside("the revision", read.revision(), 0, Long.MAX_VALUE));
     }
-    return checkSteps(((Transaction.Nested) step).transaction(), maxNested);
+    return checkSteps(((Transaction.Nested) step).transaction(), depth + 1);
   }
 
   /** The keys that the steps of one branch may change. */
   private static final class Touched {
-    private final Set<KeyRange> puts = new HashSet<>();
-    private final Set<KeyRange> deletes = new HashSet<>();
+    private final NavigableSet<byte[]> puts = new TreeSet<>(Arrays::compareUnsigned);
+
+    /**
+     * The deleted ranges by their first key. Invariant: none is empty or lies within another, so
+     * their ends are in the same order as their first keys.
+     */
+    private final NavigableMap<byte[], KeyRange> deletes = new TreeMap<>(Arrays::compareUnsigned);
 
     /** Adds steps; returns false if they change a key twice, counting the steps added earlier. */
-    boolean add(List<Step> steps) {
+    boolean addChecked(List<Step> steps) {
       for (Step step : steps) {
-        Touched touched = new Touched();
         if (step instanceof Transaction.Put put) {
-          touched.puts.add(KeyRange.of(put.key()));
-        } else if (step instanceof Transaction.Delete delete) {
-          touched.deletes.add(delete.range());
-        } else if (step instanceof Transaction.Nested nested) {
-          // Only one of the two branches is taken, so they may share keys.
-          Touched other = new Touched();
-          if (!touched.add(nested.transaction().success())
-              || !other.add(nested.transaction().failure())) {
+          if (isDeleted(put.key()) || !puts.add(put.key())) {
             return false;
           }
-          touched.puts.addAll(other.puts);
-          touched.deletes.addAll(other.deletes);
-        }
-        if (touches(touched) || touched.touches(this)) {
+        } else if (step instanceof Transaction.Delete delete) {
+          if (hasPutIn(delete.range())) {
+            return false;
+          }
+          addDelete(delete.range());
+        } else if (step instanceof Transaction.Nested nested && !addChecked(nested.transaction())) {
           return false;
         }
-        puts.addAll(touched.puts);
-        deletes.addAll(touched.deletes);
       }
       return true;
     }
 
-    /** Whether any of these changes affects a key that {@code others} puts. */
-    private boolean touches(Touched others) {
-      return others.puts.stream()
-          .anyMatch(
-              key ->
-                  puts.contains(key)
-                      || deletes.stream().anyMatch(range -> range.contains(key.key())));
+    /** Only one of the two branches is taken, so they may share keys. */
+    private boolean addChecked(Transaction nested) {
+      Touched success = new Touched();
+      Touched failure = new Touched();
+      if (!success.addChecked(nested.success())
+          || !failure.addChecked(nested.failure())
+          || conflictsWith(success)
+          || conflictsWith(failure)) {
+        return false;
+      }
+      for (Touched branch : List.of(success, failure)) {
+        puts.addAll(branch.puts);
+        branch.deletes.values().forEach(this::addDelete);
+      }
+      return true;
+    }
+
+    private boolean conflictsWith(Touched other) {
+      return other.puts.stream().anyMatch(key -> puts.contains(key) || isDeleted(key))
+          || other.deletes.values().stream().anyMatch(this::hasPutIn);
+    }
+
+    private boolean isDeleted(byte[] key) {
+      Map.Entry<byte[], KeyRange> before = deletes.floorEntry(key);
+      return before != null && before.getValue().contains(key);
+    }
+
+    private boolean hasPutIn(KeyRange range) {
+      byte[] first = puts.ceiling(range.key());
+      return first != null && range.contains(first);
+    }
+
+    private void addDelete(KeyRange range) {
+      Map.Entry<byte[], KeyRange> before = deletes.floorEntry(range.key());
+      if (range.isEmpty() || (before != null && endsWithin(range, before.getValue()))) {
+        return;
+      }
+      Map.Entry<byte[], KeyRange> next = deletes.ceilingEntry(range.key());
+      while (next != null && endsWithin(next.getValue(), range)) {
+        deletes.remove(next.getKey());
+        next = deletes.ceilingEntry(range.key());
+      }
+      deletes.put(range.key(), range);
+    }
+
+    /** Whether {@code outer}, which begins no later than {@code inner}, contains all its keys. */
+    private static boolean endsWithin(KeyRange inner, KeyRange outer) {
+      return outer.isOpen()
+          || (!inner.isOpen() && Arrays.compareUnsigned(end(inner), end(outer)) <= 0);
+    }
+
+    private static byte[] end(KeyRange range) {
+      return range.isOneKey() ? Arrays.copyOf(range.key(), range.key().length + 1) : range.end();
     }
   }
 }

@@ -12,24 +12,14 @@ class KvLimitsTest {
   private static final byte[] NOTHING = {};
 
   @Test
-  void keysHaveOneByteToFourKibibytes() {
+  void keysAreNotEmpty() {
     assertThat(KvLimits.check(put(new byte[1], NOTHING))).isEmpty();
     assertThat(KvLimits.check(put(new byte[4096], NOTHING))).isEmpty();
     assertThat(KvLimits.check(put(NOTHING, NOTHING)))
         .contains("the key is empty; it has at least 1 byte");
-    assertThat(KvLimits.check(put(new byte[4097], NOTHING)))
-        .contains("the key has 4097 bytes; at most 4096 are allowed");
     assertThat(KvLimits.check(new Command.Delete(NOTHING, Condition.NONE, false))).isPresent();
     assertThat(KvLimits.check(new Query.Get(NOTHING))).isPresent();
-    assertThat(KvLimits.check(new Query.Get(new byte[4097]))).isPresent();
     assertThat(KvLimits.check(new Query.Get(new byte[4096]))).isEmpty();
-  }
-
-  @Test
-  void valuesHaveUpToOneAndAHalfMebibytes() {
-    assertThat(KvLimits.check(put(KEY, new byte[1_572_864]))).isEmpty();
-    assertThat(KvLimits.check(put(KEY, new byte[1_572_865])))
-        .contains("the value has 1572865 bytes; at most 1572864 are allowed");
   }
 
   @Test
@@ -50,8 +40,6 @@ class KvLimitsTest {
       assertThat(KvLimits.check(list(NOTHING, NOTHING, limit)))
           .contains("the limit is " + limit + "; it must be from 1 to 1000");
     }
-    assertThat(KvLimits.check(list(new byte[4097], NOTHING, 1))).isPresent();
-    assertThat(KvLimits.check(list(NOTHING, new byte[4097], 1))).isPresent();
   }
 
   @Test
@@ -59,8 +47,6 @@ class KvLimitsTest {
     assertThat(KvLimits.check(range(new byte[4096], new byte[4096], 0, 0))).isEmpty();
     assertThat(KvLimits.check(range(KEY, NOTHING, Integer.MAX_VALUE, Long.MAX_VALUE))).isEmpty();
     assertThat(KvLimits.check(range(NOTHING, KEY, 0, 0))).isPresent();
-    assertThat(KvLimits.check(range(KEY, new byte[4097], 0, 0)))
-        .contains("the range's end has 4097 bytes; at most 4096 are allowed");
     assertThat(KvLimits.check(range(KEY, NOTHING, -1, 0))).isPresent();
     assertThat(KvLimits.check(range(KEY, NOTHING, 0, -2))).isPresent();
   }
@@ -76,7 +62,6 @@ class KvLimitsTest {
   @Test
   void changesBeginAtRevisionOne() {
     assertThat(KvLimits.check(new Query.ListChanges(NOTHING, 1, 1_000))).isEmpty();
-    assertThat(KvLimits.check(new Query.ListChanges(new byte[4097], 1, 1))).isPresent();
     assertThat(KvLimits.check(new Query.ListChanges(NOTHING, 1, 1_001))).isPresent();
     assertThat(KvLimits.check(new Query.ListChanges(NOTHING, 0, 1))).isPresent();
     assertThat(KvLimits.check(new Command.Compact(1))).isEmpty();

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import synod.bytes.ByteWriter;
+import synod.model.RequestLimits;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -32,11 +33,11 @@ import synod.paxos.Role;
  * other peer. Thread-safe.
  */
 public final class PeerChannels {
-  /** Maximum frame size after the hello has been accepted. */
-  static final int MAX_FRAME_BYTES = 4 << 20;
+  /** Maximum size of a message: a full batch, and then the largest command that any node admits. */
+  private static final int MAX_MESSAGE_BYTES = 2 * RequestLimits.HIGHEST.maxBytes();
 
-  /** Maximum size of a message that is sent as a frame. The largest log entry is about 2 MiB. */
-  private static final int MAX_MESSAGE_BYTES = 3 << 20;
+  /** Maximum size of a frame from a node that has identified itself. */
+  static final int MAX_FRAME_BYTES = MAX_MESSAGE_BYTES + (1 << 20);
 
   /** Queued bytes above which messages to a peer are dropped, until the queue has halved. */
   private static final int MAX_WAITING_BYTES = 4 << 20;

@@ -79,8 +79,8 @@ public final class EtcdServer {
   /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
   private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
 
-  private static final Format GRPC = new GrpcFormat();
-  private static final Format JSON = new JsonFormat();
+  private final Format grpcFormat;
+  private final Format jsonFormat;
 
   private final SharedResources resources;
   private final EtcdOptions options;
@@ -101,6 +101,8 @@ public final class EtcdServer {
     this.resources = resources;
     this.options = options;
     services = resources.services();
+    grpcFormat = new GrpcFormat(resources.limits());
+    jsonFormat = new JsonFormat(resources.limits());
     methods = Methods.create(resources, options);
     calls =
         new OpenCalls(
@@ -266,10 +268,10 @@ public final class EtcdServer {
     String name = path.startsWith("/") ? path.substring(1) : path;
     Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
     if (method.isPresent()) {
-      calls.open(request, stream, GRPC, method.get(), timeout(request));
+      calls.open(request, stream, grpcFormat, method.get(), timeout(request));
     } else {
       String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
-      GRPC.fail(request.response(), false, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
+      grpcFormat.fail(request.response(), false, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
     }
   }
 
@@ -283,7 +285,7 @@ public final class EtcdServer {
     } else if (!request.method().name().equals("POST")) {
       JsonFormat.fail(request.response(), 405, EtcdError.Code.UNIMPLEMENTED, "Method Not Allowed");
     } else {
-      calls.open(request, stream, JSON, method.get(), timeout(request));
+      calls.open(request, stream, jsonFormat, method.get(), timeout(request));
     }
   }
 

@@ -132,7 +132,7 @@ final class Routes {
     this.authorization = authorization;
     services = shared.services();
     options = new RequestOptions(services.config().timing());
-    bodies = new Bodies(shared.loop(), shared.requests(), BODY_WITHIN);
+    bodies = new Bodies(shared.loop(), shared.requests(), BODY_WITHIN, shared.limits());
     Reads reads = new Reads(shared, options);
     Writes writes = new Writes(shared.gateway(), memory(HeapBudget.PREVIOUS_VALUES));
     keys = new KeyHandler(reads, writes, bodies, options);

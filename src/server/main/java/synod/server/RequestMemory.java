@@ -1,14 +1,27 @@
 package synod.server;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Limits the total size of the unanswered requests of all APIs. A client address gets at most three
  * quarters of the memory that other addresses leave free, so that one client cannot lock out all
  * other clients. Confined to the event loop.
+ *
+ * <p>A small request is refused if there is no room. A large request waits instead: it {@linkplain
+ * Account#reserve reserves} its whole length before its body is received. Reservations take only a
+ * part of a client's share, which leaves room for its small requests and for the first bytes of its
+ * waiting requests.
  */
 public final class RequestMemory {
+  /** The length above which a request reserves memory. It is HTTP/2's initial window. */
+  public static final int LARGE_BYTES = 64 << 10;
+
   /** A client may hold at most this multiple of the bytes that remain free. */
   private static final int HELD_PER_FREE = 3;
 
@@ -16,13 +29,21 @@ public final class RequestMemory {
   private final Map<String, Long> heldBy = new HashMap<>();
   private long held;
 
+  /** The part of the held bytes that is in reservations. */
+  private final Map<String, Long> reservedBy = new HashMap<>();
+
+  private long reserved;
+
+  /** The accounts that wait for a reservation, by client, oldest first. */
+  private final Map<String, Set<Account>> waiting = new LinkedHashMap<>();
+
   /** Creates a limit of this many bytes. */
   public RequestMemory(long size) {
     this.size = size;
   }
 
   /**
-   * Reserves bytes until they are released. Returns false if there is no room.
+   * Takes bytes until they are released. Returns false if there is no room.
    *
    * @param client the client's IP address
    */
@@ -38,7 +59,7 @@ public final class RequestMemory {
     return held;
   }
 
-  /** Releases bytes that this client has reserved. */
+  /** Releases bytes that this client holds. */
   public void release(String client, long bytes) {
     count(client, -bytes);
   }
@@ -46,8 +67,128 @@ public final class RequestMemory {
   /** Changes the bytes that a client holds, in either direction, regardless of the limit. */
   public void count(String client, long bytes) {
     held += bytes;
-    if (heldBy.merge(client, bytes, Long::sum) == 0) {
-      heldBy.remove(client);
+    add(heldBy, client, bytes);
+  }
+
+  private static void add(Map<String, Long> sums, String client, long bytes) {
+    if (sums.merge(client, bytes, Long::sum) == 0) {
+      sums.remove(client);
+    }
+  }
+
+  /** Opens the account of one request. */
+  public Account account(String client) {
+    return new Account(client);
+  }
+
+  /**
+   * Grants the reservations that fit. Invariant afterwards: an account waits only while another has
+   * a reservation, whose end calls this method again.
+   */
+  private void grant() {
+    for (String client : List.copyOf(waiting.keySet())) {
+      for (Set<Account> queue = waiting.get(client); queue != null; queue = waiting.get(client)) {
+        Account first = queue.iterator().next();
+        boolean isGranted = first.tryReserve();
+        if (!isGranted && reserved > 0) {
+          break;
+        }
+        Consumer<Boolean> done = first.whenDone;
+        first.stopWaiting();
+        done.accept(isGranted);
+      }
+    }
+  }
+
+  /** The memory of one request. It holds the larger of what it uses and what it has reserved. */
+  public final class Account {
+    private final String client;
+    private long used;
+    private long reservation;
+    private long wanted;
+
+    /** Null unless the account waits. */
+    private Consumer<Boolean> whenDone;
+
+    private Account(String client) {
+      this.client = client;
+    }
+
+    /** Uses more bytes. Returns false if there is no room. */
+    public boolean hold(long bytes) {
+      long more = growth(bytes);
+      boolean hasRoom = more == 0 || RequestMemory.this.hold(client, more);
+      used += hasRoom ? bytes : 0;
+      return hasRoom;
+    }
+
+    /** Changes the bytes in use, in either direction, regardless of the limit. */
+    public void count(long bytes) {
+      RequestMemory.this.count(client, growth(bytes));
+      used += bytes;
+    }
+
+    private long growth(long bytes) {
+      return Math.max(used + bytes, reservation) - Math.max(used, reservation);
+    }
+
+    /**
+     * Reserves memory for the whole request, after the client's earlier requests. May be called
+     * once.
+     *
+     * @param done called with true when the memory is reserved, which may be at once, or with false
+     *     if there is no room and no other reservation to wait for
+     */
+    public void reserve(long bytes, Consumer<Boolean> done) {
+      wanted = bytes;
+      whenDone = done;
+      waiting.computeIfAbsent(client, unused -> new LinkedHashSet<>()).add(this);
+      grant();
+    }
+
+    private boolean tryReserve() {
+      long own = reservedBy.getOrDefault(client, 0L);
+      if ((own > 0 && 2 * (own + wanted) > size - reserved - wanted)
+          || !RequestMemory.this.hold(client, Math.max(0, wanted - used))) {
+        return false;
+      }
+      reservation = wanted;
+      reserved += wanted;
+      add(reservedBy, client, wanted);
+      return true;
+    }
+
+    public boolean isWaiting() {
+      return whenDone != null;
+    }
+
+    private void stopWaiting() {
+      if (isWaiting()) {
+        whenDone = null;
+        Set<Account> queue = waiting.get(client);
+        queue.remove(this);
+        if (queue.isEmpty()) {
+          waiting.remove(client);
+        }
+      }
+    }
+
+    /** Ends the reservation, or the wait for it. The bytes in use stay held. */
+    public void endReservation() {
+      stopWaiting();
+      if (reservation > 0) {
+        release(client, Math.max(0, reservation - used));
+        reserved -= reservation;
+        add(reservedBy, client, -reservation);
+        reservation = 0;
+        grant();
+      }
+    }
+
+    /** Releases everything. */
+    public void close() {
+      count(-used);
+      endReservation();
     }
   }
 }

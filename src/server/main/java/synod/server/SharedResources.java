@@ -2,6 +2,7 @@ package synod.server;
 
 import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Consumer;
+import synod.model.RequestLimits;
 import synod.node.service.ClientGateway;
 import synod.node.service.NodeServices;
 
@@ -28,4 +29,9 @@ public record SharedResources(
     MemoryBudget answers,
     RequestMemory watches,
     Consumer<HttpServerRequest> http,
-    Consumer<HttpServerRequest> monitoring) {}
+    Consumer<HttpServerRequest> monitoring) {
+  /** The limits on the size of a request. */
+  public RequestLimits limits() {
+    return services.config().admission().requests();
+  }
+}

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import synod.etcd.rpc.GrpcFormat;
+import synod.model.RequestLimits;
 
 /** An HTTP/2 client that can misbehave: it never grants a flow control window for responses. */
 final class RawHttp2 implements AutoCloseable {
@@ -77,7 +78,7 @@ final class RawHttp2 implements AutoCloseable {
 
   /** Sends a message that fits into one frame. */
   void send(int stream, Message request, boolean isLast) throws IOException {
-    send(stream, new GrpcFormat().write(request, false), isLast);
+    send(stream, new GrpcFormat(RequestLimits.DEFAULT).write(request, false), isLast);
   }
 
   void send(int stream, byte[] data, boolean isLast) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import synod.http.ServerFixture.Answer;
 import synod.http.io.Bodies;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /**
  * Invalid input gets one clear error response. Nothing is proposed or logged, and the next request
@@ -125,17 +125,8 @@ class BadInputHttpTest {
   }
 
   @Test
-  void aKeyThatIsTooLongIsRefused() {
-    Answer answer = server.put("/v1/kv/" + "k".repeat(KvLimits.MAX_KEY_BYTES + 1), "x");
-
-    assertThat(answer.status()).isEqualTo(414);
-    assertThat(answer.problem()).isEqualTo("key-too-long");
-    assertThat(answer.detail()).isEqualTo("the key has 4097 bytes; at most 4096");
-  }
-
-  @Test
   void aValueOneByteTooLargeIsRefusedWithAndWithoutALength() {
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES + 1];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES + 1];
     Answer whole = server.send("PUT", "/v1/kv/big", BodyPublishers.ofByteArray(value));
     Answer inChunks =
         server.send(

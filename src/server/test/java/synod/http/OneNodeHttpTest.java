@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 import synod.paxos.Role;
 
 /** Tests the HTTP API of a real single-node cluster, with disk, actors and sockets. */
@@ -60,7 +60,7 @@ class OneNodeHttpTest {
 
   @Test
   void theLargestValueComesBackByteForByte() throws Exception {
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     new Random(3).nextBytes(value);
     HttpRequest put =
         HttpRequest.newBuilder(node.uri("/v1/kv/large"))

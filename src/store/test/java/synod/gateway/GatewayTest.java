@@ -221,12 +221,9 @@ class GatewayTest {
   }
 
   static Stream<Request> badRequests() {
-    byte[] tooLong = new byte[KvLimits.MAX_KEY_BYTES + 1];
     return Stream.of(
         new Request(0, write(putOf("v")), null, 0),
         new Request(0, write(put(new byte[0], bytes("v"))), null, 100),
-        new Request(0, write(put(tooLong, bytes("v"))), null, 100),
-        new Request(0, write(put(bytes("k"), new byte[KvLimits.MAX_VALUE_BYTES + 1])), null, 100),
         new Request(0, write(putOf("v")), new Request.Stamp(CLIENTS, 0, 0), 100),
         new Request(0, write(putOf("v")), new Request.Stamp(CLIENTS, 5, 5), 100),
         new Request(
@@ -236,8 +233,7 @@ class GatewayTest {
         new Request(0, write(new Command.OpenSession(0)), null, 100),
         new Request(0, write(new Command.CloseSession()), null, 100),
         new Request(0, write(new Command.KeepAlive()), null, 100),
-        new Request(0, new Operation.LinearizableRead(new Query.Get(new byte[0])), null, 100),
-        new Request(0, new Operation.StaleRead(new Query.Get(tooLong), 0), null, 100));
+        new Request(0, new Operation.LinearizableRead(new Query.Get(new byte[0])), null, 100));
   }
 
   @ParameterizedTest

@@ -35,6 +35,7 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
@@ -172,8 +173,8 @@ class CodecTest {
 
   @Example
   void theLargestKeysAndValuesComeBack() {
-    byte[] key = new byte[KvLimits.MAX_KEY_BYTES];
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    byte[] key = new byte[RequestLimits.KEY_ALLOWANCE];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     Arrays.fill(key, (byte) 0xff);
     Arrays.fill(value, (byte) 0x80);
     Command largest = new Command.Put(key, value, Condition.PRESENT, true);

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.bytes.CodecException;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.store.backend.MemoryStore;
@@ -79,7 +79,7 @@ class KvStateMachineTest {
     SessionId id = new SessionId(1, 0);
     machine.apply(1, List.of(entry(0, opening(1_000))));
     int before = store.unflushedCommits();
-    String large = "x".repeat(KvLimits.MAX_VALUE_BYTES);
+    String large = "x".repeat(RequestLimits.DEFAULT_BYTES);
     List<byte[]> run = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
       run.add(entry(1, new SessionCommand(i, id, i, i - 1, put("k" + i, large))));

@@ -13,8 +13,8 @@ import synod.model.Command;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.Transaction;
@@ -138,6 +138,7 @@ class TransactionTest {
     client.putMany(12_000);
     assertThat(apply(new Transaction.Delete(ALL, false)))
         .isEqualTo(new Result.Transacted(12_002, 12_000, List.of(true), List.of(12_000)));
+
     client.put("left", "1");
     assertThat(((Result.Transacted) apply(new Transaction.Delete(ALL, false))).deleted())
         .containsExactly(1);
@@ -203,8 +204,8 @@ class TransactionTest {
     assertThat(problem(Collections.nCopies(126, two), List.of())).isEmpty();
     assertThat(problem(Collections.nCopies(127, two), List.of())).isPresent();
     Step ten = nested(Collections.nCopies(10, read(0)), List.of());
-    assertThat(problem(Collections.nCopies(90, ten), List.of())).isEmpty();
-    assertThat(problem(Collections.nCopies(91, ten), List.of())).isPresent();
+    assertThat(problem(Collections.nCopies(93, ten), List.of())).isEmpty();
+    assertThat(problem(Collections.nCopies(94, ten), List.of())).isPresent();
     Step large = put("a", "x".repeat(MIB));
     Step half = put("b", "x".repeat(MIB / 2));
     assertThat(problem(List.of(large), List.of())).isEmpty();
@@ -213,7 +214,8 @@ class TransactionTest {
   }
 
   private static Optional<String> problem(List<Step> success, List<Step> failure) {
-    return KvLimits.check(new Command.Transact(new Transaction(List.of(), success, failure)));
+    return RequestLimits.DEFAULT.check(
+        new Command.Transact(new Transaction(List.of(), success, failure)));
   }
 
   private Result apply(Step... steps) {

@@ -22,6 +22,7 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query.PageAnswer;
+import synod.model.RequestLimits;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
@@ -225,7 +226,7 @@ final class EtcdImport {
    */
   private void add(byte[] key, long seen, int valueBytes, Step step) {
     int bytes = 2 * key.length + valueBytes;
-    if (steps.size() == KvLimits.MAX_TRANSACTION_STEPS || batchBytes + bytes > BATCH_BYTES) {
+    if (steps.size() == RequestLimits.DEFAULT_OPERATIONS || batchBytes + bytes > BATCH_BYTES) {
       write();
     }
     batchBytes += bytes;

@@ -206,7 +206,7 @@ public final class ImportEtcdCommand extends StoreCommand {
       exitCode =
           fail(
               ExitCode.SOFTWARE,
-              "not copied, because keys are limited to 4 KiB and values to 1.5 MiB:  "
+              "not copied, because a key and its value are limited to 32 MiB:  "
                   + report.tooLarge());
     }
     return exitCode;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.model.Command;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /**
  * A line in the files of {@code export} and {@code import}: a JSON object with {@code key} and
@@ -36,7 +36,7 @@ record KeyLine(byte[] key, byte[] value) {
 
   /** Describes the store's limit that the key or value exceeds; empty if both fit. */
   Optional<String> exceededLimit() {
-    return KvLimits.check(new Command.Put(key, value, Command.Condition.NONE, false));
+    return RequestLimits.HIGHEST.check(new Command.Put(key, value, Command.Condition.NONE, false));
   }
 
   private static byte[] get(JsonNode json, String field) {

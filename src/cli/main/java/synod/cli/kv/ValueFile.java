@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /** Reads a value from a file or the standard input. */
 final class ValueFile {
@@ -28,10 +28,10 @@ final class ValueFile {
     }
     try (InputStream in =
         file.equals(STANDARD_INPUT) ? standardInput : Files.newInputStream(Path.of(file))) {
-      byte[] value = in.readNBytes(KvLimits.MAX_VALUE_BYTES + 1);
-      if (value.length > KvLimits.MAX_VALUE_BYTES) {
+      byte[] value = in.readNBytes(RequestLimits.HIGHEST.maxBytes() + 1);
+      if (value.length > RequestLimits.HIGHEST.maxBytes()) {
         throw new CommandFailedException(
-            file + ": a value has at most " + KvLimits.MAX_VALUE_BYTES + " bytes");
+            file + ": a value has at most " + RequestLimits.HIGHEST.maxBytes() + " bytes");
       }
       return value;
     } catch (NoSuchFileException e) {

@@ -22,6 +22,7 @@ import synod.cli.io.Durations;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
+import synod.model.RequestLimits;
 import synod.node.config.Hosts;
 import synod.node.security.SecretFile;
 
@@ -144,8 +145,8 @@ final class EtcdSettings {
   }
 
   /**
-   * Warns about each URL that has no TLS although certificates are given, and about each
-   * world-readable key file.
+   * Warns about each URL that has no TLS although certificates are given, about each world-readable
+   * key file, and about a limit that is too high.
    */
   List<String> warnings() {
     boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
@@ -160,7 +161,13 @@ final class EtcdSettings {
             .flatMap(flag -> flags.text(flag).stream())
             .distinct()
             .flatMap(file -> exposure(file).stream());
-    return Stream.concat(plainUrls, openKeys).toList();
+    Stream<String> lowered =
+        flags
+            .number("max-request-bytes")
+            .filter(bytes -> bytes > RequestLimits.HIGHEST.maxBytes())
+            .map(bytes -> "--max-request-bytes is lowered to its maximum, 32 MiB")
+            .stream();
+    return Stream.of(plainUrls, openKeys, lowered).flatMap(each -> each).toList();
   }
 
   private static Optional<String> exposure(String file) {
@@ -209,6 +216,16 @@ final class EtcdSettings {
     if (quota > 0) {
       settings.put("synod.storage.quota", Long.toString(Math.max(MIN_QUOTA_BYTES, quota)));
     }
+    flags
+        .number("max-txn-ops")
+        .filter(count -> count > 0)
+        .map(count -> Math.min(count, Integer.MAX_VALUE))
+        .ifPresent(count -> settings.put("synod.limits.max-txn-ops", count.toString()));
+    flags
+        .number("max-request-bytes")
+        .filter(bytes -> bytes > 0)
+        .map(bytes -> Math.min(bytes, RequestLimits.HIGHEST.maxBytes()))
+        .ifPresent(bytes -> settings.put("synod.limits.max-request-bytes", bytes.toString()));
     long tokenTtl = flags.number("auth-token-ttl").orElse(0L);
     if (tokenTtl > 0) {
       settings.put("synod.security.user-token-ttl", Math.min(tokenTtl, MAX_TOKEN_SECONDS) + " s");

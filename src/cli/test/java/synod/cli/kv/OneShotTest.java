@@ -37,8 +37,8 @@ import synod.cli.kv.FakeNode.Reply;
 import synod.model.Command;
 import synod.model.Command.Condition;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -666,13 +666,13 @@ class OneShotTest {
   void anOversizedRequestIsNotSent() throws IOException {
     FakeNode node = node(APPLIED);
     assertThat(run("put", "", "v")).isEqualTo(1);
-    assertThat(run("put", "k".repeat(5000), "v")).isEqualTo(1);
     assertThat(run("list", "--limit", "0")).isEqualTo(1);
-    Path large = Files.write(directory.resolve("large"), new byte[KvLimits.MAX_VALUE_BYTES + 1]);
+    Path large =
+        Files.write(directory.resolve("large"), new byte[RequestLimits.HIGHEST.maxBytes() + 1]);
     assertThat(run("put", "k", "--file", large.toString())).isEqualTo(1);
     assertThat(run("put", "k", "--file", directory.resolve("missing").toString())).isEqualTo(1);
     assertThat(node.received).isEmpty();
-    assertThat(complaint().lines()).hasSize(5).allMatch(line -> line.startsWith("synod: "));
+    assertThat(complaint().lines()).hasSize(4).allMatch(line -> line.startsWith("synod: "));
   }
 
   @Test

@@ -65,7 +65,6 @@ final class Examples {
     differs("first-revisions", call(COMPACT, "revision: 0"), "/code", "", "OUT_OF_RANGE");
     List.of("a", "b", "c", "c").forEach(key -> servers.call(PUT, "key: '%s'", key));
     String invalid = "INVALID_ARGUMENT";
-    differs("key-size", call(RANGE, "key: '%s'", "k".repeat(4_097)), "/code", "", invalid);
     differs("unknown-enums", call(TXN, "compare { key: 'a' result: 9 }"), "/code", "", invalid);
     String both =
         "failure { request_put { key: 'b' } } failure { request_delete_range { key: 'a' %s } }";

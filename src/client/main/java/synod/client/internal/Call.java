@@ -8,6 +8,7 @@ import synod.client.config.ClientSettings.Node;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -65,7 +66,7 @@ final class Call {
               || command instanceof Command.CloseSession;
       return isOfSession
           ? Optional.of("the client manages its session itself")
-          : KvLimits.check(command);
+          : RequestLimits.HIGHEST.check(command);
     }
     Query query = ((Operation.Read) operation).query();
     return KvLimits.check(query);

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,7 +54,12 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
+  private static final int TOO_LARGE = 413;
   private static final int SERVER_ERROR = 500;
+
+  /** The statuses with which a node refuses a batch that a retry would not help. */
+  private static final Set<Integer> REJECTIONS =
+      Set.of(BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE);
 
   /** Maximum number of characters kept from a token or error response. */
   private static final int TEXT_CHARACTERS = 4_000;
@@ -284,7 +290,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (isLoggingIn && status < SERVER_ERROR) {
       String user = login.get().user().name();
       asked.rejected(answered, "node " + node.name() + " refuses user " + user + ": " + problem());
-    } else if (status == UNAUTHORIZED || status == FORBIDDEN || status == BAD_REQUEST) {
+    } else if (REJECTIONS.contains(status)) {
       asked.rejected(answered, "node " + node.name() + " answered " + status + ": " + problem());
     } else {
       asked.finished(answered, true, "it answered " + status + ": " + problem());

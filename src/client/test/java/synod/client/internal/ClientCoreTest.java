@@ -23,6 +23,7 @@ import synod.client.config.ClientSettings.Failover;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.model.request.Operation;
@@ -420,7 +421,7 @@ class ClientCoreTest {
   @Test
   void anOversizedOperationIsRefusedLocally() {
     cluster.client("n1");
-    execute(put("a", KvLimits.MAX_VALUE_BYTES + 1));
+    execute(put("a", RequestLimits.HIGHEST.maxBytes() + 1));
     assertThat(outcome())
         .isInstanceOfSatisfying(
             Outcome.Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.model.Command;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.SessionId;
 import synod.model.Transaction;
 import synod.model.request.ClientCodec;
@@ -23,7 +23,8 @@ class OutboxTest {
     List<Transaction.Step> steps = Collections.nCopies(128, new Transaction.Nested(empty));
     return Stream.of(
         new Operation.LinearizableRead(new Query.ListLeases(0, 1)),
-        new Operation.StaleRead(new Query.ListChanges(new byte[KvLimits.MAX_KEY_BYTES], 1, 1), 0),
+        new Operation.StaleRead(
+            new Query.ListChanges(new byte[RequestLimits.KEY_ALLOWANCE], 1, 1), 0),
         new Operation.Write(new Command.RenewLeases(Collections.nCopies(1_000, 1L))),
         new Operation.Write(new Command.Transact(new Transaction(List.of(), steps, steps))));
   }

@@ -8,6 +8,7 @@ import synod.bytes.CodecException;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Query;
+import synod.model.RequestLimits;
 
 /**
  * Encodes the messages between a client and a gateway: lists of requests and lists of replies.
@@ -57,8 +58,14 @@ public final class ClientCodec {
    *     {@link #MAX_REQUESTS} or {@link #MAX_PARTS}
    */
   public static List<Request> decodeRequests(byte[] bytes) {
+    return decodeRequests(bytes, RequestLimits.DEFAULT);
+  }
+
+  /** Like {@link #decodeRequests(byte[])}, but also accepts any one request within the limits. */
+  public static List<Request> decodeRequests(byte[] bytes, RequestLimits limits) {
+    int parts = Math.max(MAX_PARTS, limits.maxSteps() + 1);
     List<Request> requests =
-        decode(new ByteReader(bytes, MAX_PARTS), "a list of requests", ClientCodec::readRequest);
+        decode(new ByteReader(bytes, parts), "a list of requests", ClientCodec::readRequest);
     if (requests.size() > MAX_REQUESTS) {
       throw new CodecException(
           "it has " + requests.size() + " requests; at most " + MAX_REQUESTS + " are allowed");

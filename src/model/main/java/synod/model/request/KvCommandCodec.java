@@ -192,7 +192,7 @@ public final class KvCommandCodec {
    * @param depth 1 for a transaction that isn't nested in another one
    */
   private static Transaction readTransaction(ByteReader from, int depth) {
-    if (depth > KvLimits.MAX_TRANSACTION_STEPS + 1) {
+    if (depth > KvLimits.MAX_NESTING + 1) {
       throw from.malformed("too many nested transactions");
     }
     return new Transaction(

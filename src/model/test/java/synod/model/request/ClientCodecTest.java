@@ -22,8 +22,8 @@ import synod.model.Command;
 import synod.model.Command.Condition;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
@@ -142,8 +142,8 @@ class ClientCodecTest {
 
   @Example
   void theLargestPutAndItsPreviousValueComeOutAsTheyWentIn() {
-    byte[] key = new byte[KvLimits.MAX_KEY_BYTES];
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    byte[] key = new byte[RequestLimits.KEY_ALLOWANCE];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     Arrays.fill(value, (byte) -1);
     Command put = new Command.Put(key, value, Condition.NONE, true);
     Request request = new Request(1, new Operation.Write(put), null, 5000);

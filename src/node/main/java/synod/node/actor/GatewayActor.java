@@ -49,6 +49,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   private final long incarnation;
 
   private final Gateway gateway;
+  private final Admission admission;
   private long lastHandle;
 
   /** The senders of open requests, by the core's handle. */
@@ -93,6 +94,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   GatewayActor(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
     this.learner = learner;
+    this.admission = new Admission(node);
     this.incarnation = node.randomPositive();
     this.gateway =
         new Gateway(
@@ -142,6 +144,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     long maxTimeout = node.config().timing().requestTimeoutMax().toMillis();
     for (Request asked : requests) {
       Request request = asked.within(Math.min(asked.timeoutMillis(), maxTimeout));
+      Optional<Outcome> refusal = admission.refusal(request.operation());
       if (stopped.isPresent()) {
         reply(
             caller,
@@ -149,6 +152,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
                 request.id(), new Outcome.Refused(Outcome.Reason.UNAVAILABLE, stopped.get())));
       } else if (!awaitingDrain.isEmpty()) {
         reply(caller, new Reply(request.id(), STOPPING));
+      } else if (refusal.isPresent()) {
+        reply(caller, new Reply(request.id(), refusal.get()));
       } else {
         callers.put(++lastHandle, new Caller(caller, request.id()));
         gateway.request(lastHandle, request, now);

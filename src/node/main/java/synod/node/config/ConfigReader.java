@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.model.RequestLimits;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
 
@@ -32,6 +33,7 @@ public final class ConfigReader {
   private static final String REQUEST = "synod.timing.request-timeout";
   private static final String REQUEST_MAX = "synod.timing.request-timeout-max";
   private static final String HEAP = "synod.limits.heap";
+  private static final String REQUEST_BYTES = "synod.limits.max-request-bytes";
   private static final String PART = "synod.limits.part-bytes";
   private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
   private static final String BIND = "akka.remote.artery.bind";
@@ -272,7 +274,19 @@ public final class ConfigReader {
     boolean isAuto = settings.text(HEAP, ANYTHING, "a size, or auto").equals("auto");
     long heap =
         isAuto ? HeapBudget.heapOfJvm() : settings.bytes(HEAP, 64 << 20, HeapBudget.heapOfJvm());
-    return new NodeConfig.Admission(heap);
+    int maxBytes = (int) settings.bytes(REQUEST_BYTES, 1, RequestLimits.HIGHEST.maxBytes());
+    int maxOperations = settings.integer("synod.limits.max-txn-ops", 1, Integer.MAX_VALUE);
+    long largest = HeapBudget.largestRequest(heap);
+    if (settings.valid(HEAP, REQUEST_BYTES) && maxBytes > largest) {
+      settings.problem(
+          REQUEST_BYTES,
+          "requests of "
+              + maxBytes
+              + " bytes don't fit: "
+              + HeapBudget.advice(heap, size -> HeapBudget.largestRequest(size) >= maxBytes));
+    }
+    return new NodeConfig.Admission(
+        heap, RequestLimits.of(maxBytes, maxOperations).within(largest));
   }
 
   private NodeConfig.Chaos chaos() {

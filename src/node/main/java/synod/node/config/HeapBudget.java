@@ -1,5 +1,7 @@
 package synod.node.config;
 
+import java.util.function.LongPredicate;
+
 /**
  * The shares into which a node divides its heap. Everything that grows with the load or with the
  * stored data is limited by one of them. They add up to at most the heap, whatever its size.
@@ -79,5 +81,29 @@ public enum HeapBudget {
     return heap < MINIMUM_USABLE
         ? fixed * heap / MINIMUM_USABLE
         : fixed + (heap - MINIMUM_USABLE) / 100 * percent;
+  }
+
+  /** The size in bytes of the largest request that a node with this heap can admit or replicate. */
+  public static long largestRequest(long heap) {
+    // A request is held as it arrived and as a command, and a client gets only a part of the
+    // budget.
+    // Its log entry can be in a gateway's, a proposer's, an acceptor's and a learner's buffers.
+    return Math.min(REQUESTS.of(heap) / 3, REPLICATION.of(heap) / 6);
+  }
+
+  /** Describes, for an operator, the smallest heap that is sufficient and how to set it. */
+  public static String advice(long heap, LongPredicate isSufficient) {
+    long needed = MINIMUM_HEAP;
+    // The serial collector makes a little less than the whole heap available.
+    while (!isSufficient.test(needed - needed / 24)) {
+      needed += 64L << 20;
+    }
+    return "the heap has "
+        + (heap >> 20)
+        + " MiB and needs "
+        + (needed >> 20)
+        + " MiB; give the node more memory, or set SYNOD_JAVA_OPTS=-Xmx"
+        + (needed >> 20)
+        + "m";
   }
 }

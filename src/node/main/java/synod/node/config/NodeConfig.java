@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import synod.model.RequestLimits;
 import synod.node.security.AccessTokens;
 import synod.node.security.ClientTls;
 import synod.node.security.OwnCertificate;
@@ -158,10 +159,12 @@ public record NodeConfig(
    * The limits by which this node admits requests. They never affect how an entry is applied.
    *
    * @param heap the bytes of heap that the node divides into its {@link HeapBudget}s
+   * @param requests the configured limits, lowered to what the heap can hold
    */
-  public record Admission(long heap) {
+  public record Admission(long heap, RequestLimits requests) {
     /** The default configuration. */
-    public static final Admission DEFAULT = new Admission(HeapBudget.heapOfJvm());
+    public static final Admission DEFAULT =
+        new Admission(HeapBudget.heapOfJvm(), RequestLimits.DEFAULT);
   }
 
   /**

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.model.AccessControl;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -30,7 +30,7 @@ public final class ClientGateway {
   private static final int KEYS_CHECKED = 16;
 
   /** The bytes that checking a list of leases may take in addition to the list. */
-  public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * KvLimits.MAX_KEY_BYTES;
+  public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * RequestLimits.KEY_ALLOWANCE;
 
   private final LocalGateway gateway;
   private final NodeStatus status;

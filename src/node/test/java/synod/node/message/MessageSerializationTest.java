@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 import synod.node.cluster.FormationActor;
 import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
@@ -54,7 +54,7 @@ class MessageSerializationTest {
 
   /** A batch that was almost full when the largest value came. */
   private static final byte[] LARGEST =
-      filled(BATCH_BYTES + KvLimits.MAX_VALUE_BYTES + KvLimits.MAX_KEY_BYTES + 1024);
+      filled(BATCH_BYTES + RequestLimits.DEFAULT_BYTES + RequestLimits.KEY_ALLOWANCE + 1024);
 
   @AfterAll
   static void end() {

@@ -30,8 +30,8 @@ import synod.paxos.ValueInspector;
  */
 final class Phase2 {
   /**
-   * Limit on the bytes of queued submissions. Further submissions are dropped, and their gateways
-   * retry.
+   * Size at which the queue is full. Further submissions are dropped, and their gateways retry. A
+   * submission of any size fits into a queue that is not full.
    */
   static final long MAX_QUEUED_BYTES = 16L << 20;
 
@@ -183,7 +183,7 @@ final class Phase2 {
 
   void submit(String gateway, Message.Submit submit) {
     Key key = new Key(gateway, submit.incarnation(), submit.id());
-    if (queuedBytes + submit.commands().length <= MAX_QUEUED_BYTES && present.add(key)) {
+    if (queuedBytes < MAX_QUEUED_BYTES && present.add(key)) {
       queue.add(new Submission(key, submit.commands()));
       queuedBytes += submit.commands().length;
     }

@@ -24,9 +24,9 @@ import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
 import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.Transaction;
@@ -238,8 +238,8 @@ public final class KvService {
   }
 
   /** As in etcd, the limit applies to the whole request, so a maximum-size value exceeds it. */
-  private static void checkSize(Message request) {
-    if (request.getSerializedSize() > KvLimits.MAX_VALUE_BYTES) {
+  private void checkSize(Message request) {
+    if (request.getSerializedSize() > resources.limits().maxBytes()) {
       throw EtcdError.TOO_LARGE;
     }
   }
@@ -266,7 +266,7 @@ public final class KvService {
 
   public CompletionStage<Answer<TxnResponse>> transact(TxnRequest request, Answers<?> call) {
     checkSize(request);
-    TransactionRequest transaction = new TransactionRequest(request);
+    TransactionRequest transaction = new TransactionRequest(request, resources.limits());
     return write(new Command.Transact(transaction.transaction()), call.principal(), call.timeout())
         .thenCompose(
             result -> {
@@ -314,7 +314,7 @@ public final class KvService {
    */
   public void transactAlone(TxnRequest request) {
     write(
-        new Command.Transact(new TransactionRequest(request).transaction()),
+        new Command.Transact(new TransactionRequest(request, RequestLimits.DEFAULT).transaction()),
         Principal.NODE,
         resources.services().config().timing().requestTimeoutMax());
   }

@@ -9,9 +9,9 @@ import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Selection;
 import synod.model.request.Operation;
 import synod.server.MemoryBudget;
@@ -26,7 +26,7 @@ public final class RangeReader {
   static final int SMALL = 8 << 10;
 
   /** For a part with the answer that is made of it. */
-  private static final long PART_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
+  private static final long PART_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
 
   /** The least that an entry takes in memory. */
   private static final int ENTRY_BYTES = 100;

@@ -16,7 +16,7 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Transaction;
 
@@ -33,10 +33,10 @@ final class TransactionRequest {
   /**
    * @throws EtcdError if the request is invalid regardless of the store's contents
    */
-  TransactionRequest(TxnRequest request) {
+  TransactionRequest(TxnRequest request, RequestLimits limits) {
     this.request = request;
-    transaction = transaction(request, KvLimits.MAX_TRANSACTION_STEPS);
-    if (transaction.size() > KvLimits.MAX_NESTED_STEPS) {
+    transaction = transaction(request, limits.maxOperations());
+    if (transaction.size() > limits.maxSteps()) {
       throw EtcdError.TOO_MANY_OPERATIONS;
     }
     if (transaction.changesKeyTwice()) {

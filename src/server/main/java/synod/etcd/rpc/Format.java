@@ -2,6 +2,7 @@ package synod.etcd.rpc;
 
 import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 
 /** The wire format of a call's messages over HTTP. */
@@ -19,6 +20,12 @@ public interface Format {
    * @throws EtcdError if the request is malformed or too large
    */
   int nextRequest(Buffer arrived, boolean isAll, boolean isFirst);
+
+  /**
+   * Returns the length that the client has announced for an incomplete first request, which {@link
+   * #nextRequest} has not refused; {@link #NONE} if it is not known.
+   */
+  int announced(Buffer arrived, HttpServerRequest wire);
 
   /**
    * Parses the next request.

@@ -8,6 +8,7 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import synod.model.RequestLimits;
 
 /**
  * gRPC over HTTP/2. Each message is prefixed with a compression flag and its length, and the status
@@ -25,10 +27,21 @@ import java.util.List;
 public final class GrpcFormat implements Format {
   public static final String CONTENT_TYPE = "application/grpc";
 
-  /** Maximum length of a request, the same as in etcd. */
-  private static final long MAX_REQUEST_BYTES = 2 << 20;
-
   private static final int PREFIX_BYTES = 5;
+
+  /** As in etcd, gRPC itself refuses only a request that is this much above the limit. */
+  private static final int OVERHEAD_BYTES = 512 << 10;
+
+  private final RequestLimits limits;
+
+  public GrpcFormat(RequestLimits limits) {
+    this.limits = limits;
+  }
+
+  @Override
+  public int announced(Buffer arrived, HttpServerRequest wire) {
+    return arrived.length() < PREFIX_BYTES ? NONE : PREFIX_BYTES + arrived.getInt(1);
+  }
 
   @Override
   public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
@@ -40,10 +53,11 @@ public final class GrpcFormat implements Format {
           EtcdError.Code.UNIMPLEMENTED, "grpc: compressed requests are not supported");
     }
     long length = arrived.getUnsignedInt(1);
-    if (length > MAX_REQUEST_BYTES) {
+    int max = limits.maxBytes() + OVERHEAD_BYTES;
+    if (length > max) {
       throw new EtcdError(
           EtcdError.Code.RESOURCE_EXHAUSTED,
-          "grpc: received message larger than max (" + length + " vs. " + MAX_REQUEST_BYTES + ")");
+          "grpc: received message larger than max (" + length + " vs. " + max + ")");
     }
     int whole = PREFIX_BYTES + (int) length;
     return arrived.length() < whole ? NONE : whole;
@@ -57,7 +71,7 @@ public final class GrpcFormat implements Format {
       measure(
           CodedInputStream.newInstance(bytes),
           example.getDescriptorForType(),
-          new ParseBudget(example),
+          new ParseBudget(example, limits),
           0);
       return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
     } catch (IOException e) {

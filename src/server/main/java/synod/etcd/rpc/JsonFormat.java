@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import synod.model.RequestLimits;
 
 /**
  * The format of etcd's JSON gateway. The whole body is the request, and each response of a stream
@@ -13,12 +15,27 @@ import io.vertx.core.http.HttpServerResponse;
 public final class JsonFormat implements Format {
   private static final String CONTENT_TYPE = "application/json";
 
+  private final RequestLimits limits;
+
+  public JsonFormat(RequestLimits limits) {
+    this.limits = limits;
+  }
+
+  @Override
+  public int announced(Buffer arrived, HttpServerRequest wire) {
+    // Netty has checked that the header is a number.
+    String length = wire.getHeader("Content-Length");
+    return length == null ? NONE : (int) Math.min(Long.parseLong(length), maxLength());
+  }
+
   /** Maximum length of a request. It is higher than for gRPC to allow for base64 encoding. */
-  private static final int MAX_REQUEST_BYTES = 3 << 20;
+  private int maxLength() {
+    return limits.maxBytes() / 3 * 4 + (1 << 20);
+  }
 
   @Override
   public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
-    if (arrived.length() > MAX_REQUEST_BYTES) {
+    if (arrived.length() > maxLength()) {
       throw EtcdError.TOO_LARGE;
     }
     return isAll && isFirst ? arrived.length() : NONE;
@@ -26,7 +43,7 @@ public final class JsonFormat implements Format {
 
   @Override
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
-    return JsonMessages.read(arrived.getBytes(0, length), example);
+    return JsonMessages.read(arrived.getBytes(0, length), example, limits);
   }
 
   @Override

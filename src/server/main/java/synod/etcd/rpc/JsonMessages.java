@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import synod.model.RequestLimits;
 
 /**
  * The subset of protobuf's JSON mapping that etcd's messages need. Responses use the field names of
@@ -36,6 +37,7 @@ public final class JsonMessages {
               // Every second level of a nested transaction also adds an array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
+                  .maxStringLength(Integer.MAX_VALUE)
                   .build())
           .build();
 
@@ -100,11 +102,11 @@ public final class JsonMessages {
    * @throws EtcdError if the JSON is invalid
    */
   @SuppressWarnings("unchecked") // a builder creates messages of the same class
-  static <Q extends Message> Q read(byte[] json, Q example) {
+  static <Q extends Message> Q read(byte[] json, Q example, RequestLimits limits) {
     Message.Builder message = example.newBuilderForType();
     try (JsonParser from = JSON.createParser(json)) {
       if (from.nextToken() != null) {
-        read(from, message, new ParseBudget(example));
+        read(from, message, new ParseBudget(example, limits));
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new EtcdError(

@@ -93,20 +93,15 @@ public final class OpenCalls {
     return stream.isKnown() ? resources.requests() : unauthenticated;
   }
 
-  /** Reserves memory for a call's request, evicting stalled requests if necessary. */
-  boolean hold(RpcCall<?, ?> call, long bytes) {
-    while (!call.memory().hold(call.client(), bytes)) {
-      Optional<RpcCall<?, ?>> stalled =
-          open.stream()
-              .filter(other -> other != call && other.memory() == call.memory())
-              .filter(other -> other.hasStaleInput(EVICTABLE_AFTER))
-              .findFirst();
-      if (stalled.isEmpty()) {
-        return false;
-      }
-      stalled.get().giveUp();
-    }
-    return true;
+  /** Aborts a stalled request in this call's memory pool. Returns false if there is none. */
+  boolean evictStalled(RpcCall<?, ?> call) {
+    Optional<RpcCall<?, ?>> stalled =
+        open.stream()
+            .filter(other -> other != call && other.pool() == call.pool())
+            .filter(other -> other.hasStaleInput(EVICTABLE_AFTER))
+            .findFirst();
+    stalled.ifPresent(RpcCall::giveUp);
+    return stalled.isPresent();
   }
 
   /** Adjusts the total size of the small responses that have not been written yet. */

@@ -3,7 +3,7 @@ package synod.etcd.rpc;
 import com.google.protobuf.Message;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /**
  * Limits the number of objects allocated when a request is parsed. A nested message or a list
@@ -14,16 +14,16 @@ final class ParseBudget {
   /** Maximum nesting of messages, which is also the protobuf library's limit. */
   static final int MAX_DEPTH = 100;
 
-  /** Twice the count for the largest valid transaction, which has two messages per operation. */
-  private static final int MAX_ELEMENTS = 4 * KvLimits.MAX_NESTED_STEPS;
-
   /** Heap size of a transaction's step without keys and values: its messages and its command. */
   private static final int STEP_BYTES = 400;
 
   private final EtcdError exceeded;
-  private int left = MAX_ELEMENTS;
+  private int left;
 
-  ParseBudget(Message example) {
+  ParseBudget(Message example, RequestLimits limits) {
+    // An operation has two messages. Twice as many are allowed, so that the exact limit is checked
+    // later.
+    left = 4 * (example instanceof TxnRequest ? limits : RequestLimits.DEFAULT).maxSteps();
     exceeded = example instanceof TxnRequest ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.TOO_LARGE;
   }
 
@@ -37,6 +37,11 @@ final class ParseBudget {
     if (left < 0) {
       throw exceeded;
     }
+  }
+
+  /** The bytes to reserve for receiving and parsing a request of this length. */
+  static long expected(Message example, int length) {
+    return example instanceof TxnRequest ? 2L * length : length;
   }
 
   /** The bytes that a parsed request retains until it is answered. */

@@ -40,7 +40,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   private final Duration timeout;
   private final Requests<Q> requests;
 
-  private final RequestBuffer arrived = new RequestBuffer(this::hold);
+  private final CallMemory.Input arrived;
+  private final CallMemory memory;
   private boolean hasAllArrived;
   private boolean hasEndedRequests;
   private boolean isFirst = true;
@@ -77,6 +78,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     HttpServerResponse response = wire.response();
     answers = new ResponseQueue(calls, this, response, format, method.isStream());
     client = wire.remoteAddress().hostAddress();
+    memory = new CallMemory(calls, this, wire, calls.memory(stream));
+    arrived = memory.new Input();
     requests = method.service().apply(this);
     response.exceptionHandler(failure -> over());
     response.closeHandler(closed -> over());
@@ -102,7 +105,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   // Requests
 
-  /** The stream is never paused, because Vert.x would then buffer its frames without accounting. */
+  /** The stream is never paused in Vert.x, which would buffer its frames without accounting. */
   private void receive(Buffer bytes) {
     if (isOver || !(isFirst || method.isStream())) {
       discarded += bytes.length();
@@ -118,23 +121,27 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       try {
         arrived.append(bytes);
         read();
+        if (stream.isKnown() && isFirst && !isOver && !method.isStream()) {
+          reserve(format.announced(arrived.view(), wire));
+        }
       } catch (EtcdError noRoom) {
         fail(noRoom);
       }
     }
   }
 
-  RequestMemory memory() {
-    return calls.memory(stream);
+  private void reserve(int length) {
+    memory.reserveIfLarge(
+        length,
+        ParseBudget.expected(method.example(), length),
+        () -> {
+          answers.markProgress();
+          arrived.growTo(length);
+        });
   }
 
-  /** Reserves request memory, or releases it if negative. Throws if no memory is available. */
-  private void hold(long bytes) {
-    if (bytes <= 0) {
-      memory().count(client, bytes);
-    } else if (!calls.hold(this, bytes)) {
-      throw EtcdError.TOO_MANY_REQUESTS;
-    }
+  RequestMemory pool() {
+    return memory.pool();
   }
 
   private void read() {
@@ -159,6 +166,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
         Q request = format.read(bytes, length, method.example());
         arrived.skip(method.isStream() ? length : arrived.length());
         isFirst = false;
+        memory.stopWaiting();
         take(request);
       }
     } catch (RuntimeException e) {
@@ -184,7 +192,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     stream.setRepeatable(method.isStream() || needed.isReadOnly());
     // Even an empty request must be refused while cancelled calls have used up the memory.
     long retained = Math.max(1, ParseBudget.retainedBy(request));
-    hold(retained);
+    memory.hold(retained);
     working = retained;
     isBusy = true;
     CompletionStage<?> done;
@@ -198,7 +206,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   private void taken(Throwable failure) {
     isBusy = false;
-    hold(-working);
+    memory.hold(-working);
+    memory.endReservation();
     if (failure != null && !isOver) {
       fail(failure);
     } else if (method.isStream()) {
@@ -313,7 +322,9 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   /** Whether the call has held unparsed bytes for this long without progress. */
   boolean hasStaleInput(Duration time) {
-    return arrived.length() > 0 && System.nanoTime() - progressAt() > time.toNanos();
+    return arrived.length() > 0
+        && !memory.isWaiting()
+        && System.nanoTime() - progressAt() > time.toNanos();
   }
 
   /**
@@ -359,19 +370,23 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       return;
     }
     isOver = true;
+    memory.stopWaiting();
     arrived.skip(arrived.length());
+    if (!isBusy) {
+      memory.endReservation();
+    }
     if (isBusy && !answers.isComplete()) {
       // The service still references this call. Count its memory, or cancelled calls could pile up
       // without limit.
       working += stream.bytes();
-      memory().count(client, stream.bytes());
+      memory.count(stream.bytes());
     }
 
     requests.close();
     CompletableFuture<?> background = requests.background().toCompletableFuture();
     if (!background.isDone()) {
-      memory().count(client, stream.bytes());
-      background.whenComplete((done, failure) -> calls.execute(() -> hold(-stream.bytes())));
+      memory.count(stream.bytes());
+      background.whenComplete((done, failure) -> calls.execute(() -> memory.hold(-stream.bytes())));
     }
     answers.dropAll();
     forget();

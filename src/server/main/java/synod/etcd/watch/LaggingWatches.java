@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.server.MemoryBudget;
 
 /**
@@ -17,7 +18,7 @@ import synod.server.MemoryBudget;
  */
 final class LaggingWatches {
   /** Memory for a page of changes with their previous versions, and for the resulting response. */
-  private static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
+  private static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
 
   /** Maximum number of concurrent catch-up reads. Other large responses need memory too. */
   private static final int MAX_CATCHING_UP = 2;

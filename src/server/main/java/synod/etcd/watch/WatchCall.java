@@ -18,7 +18,6 @@ import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
 import synod.model.AccessControl;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.server.MemoryBudget;
 
 /** A watch stream, which carries any number of one client's watches. Confined to the event loop. */
@@ -148,9 +147,6 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   private String problem(WatchCreateRequest request) {
-    if (Math.max(request.getKey().size(), request.getRangeEnd().size()) > KvLimits.MAX_KEY_BYTES) {
-      return "etcdserver: a key or range end has at most " + KvLimits.MAX_KEY_BYTES + " bytes";
-    }
     if (request.getStartRevision() < 0) {
       return EtcdError.COMPACTED.getMessage();
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import synod.model.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 
@@ -38,6 +39,7 @@ public final class Bodies {
   private final EventLoop loop;
   private final RequestMemory memory;
   private final Duration readWithin;
+  private final RequestLimits limits;
 
   /** Incomplete bodies, in the order of their deadlines. */
   private final Set<Incoming> incoming = new LinkedHashSet<>();
@@ -48,10 +50,16 @@ public final class Bodies {
    * @param memory the memory for the bodies of unanswered requests
    * @param readWithin the timeout for receiving a body
    */
-  public Bodies(EventLoop loop, RequestMemory memory, Duration readWithin) {
+  public Bodies(EventLoop loop, RequestMemory memory, Duration readWithin, RequestLimits limits) {
+    this.limits = limits;
     this.loop = loop;
     this.memory = memory;
     this.readWithin = readWithin;
+  }
+
+  /** The limits on the size of a request. */
+  public RequestLimits limits() {
+    return limits;
   }
 
   /** Reads the body and passes it on. Its memory stays reserved until the response is complete. */
@@ -86,13 +94,14 @@ public final class Bodies {
     if (request.body().lacksLength()) {
       throw Problem.invalid("a request over HTTP/1.0 needs a Content-Length header for its body");
     }
-    if (request.body().announced() > MAX_DISCARDED_BYTES) {
+    if (request.body().announced() > Math.max(limit, MAX_DISCARDED_BYTES)) {
       throw farTooLarge(limit);
     }
-    Incoming body = new Incoming(request.client(), limit, what);
+    Incoming body = new Incoming(request, limit, what);
     request.body().read(body);
     if (!body.whole.isDone()) {
       await(body);
+      body.reserveIfLarge();
     }
     return body.whole
         .thenCompose(
@@ -146,20 +155,43 @@ public final class Bodies {
 
   /** A body that is being received. */
   private final class Incoming implements HttpRequest.Reader {
-    private final String client;
+    private final HttpRequest.Body source;
+    private final RequestMemory.Account account;
     private final int limit;
     private final String what;
     private final long deadline = System.nanoTime() + readWithin.toNanos();
     private final CompletableFuture<Void> whole = new CompletableFuture<>();
     private List<byte[]> parts = new ArrayList<>(1);
     private long size;
-    private long holds;
+
     private boolean dropped;
 
-    Incoming(String client, int limit, String what) {
-      this.client = client;
+    Incoming(HttpRequest request, int limit, String what) {
+      source = request.body();
+      account = memory.account(request.client());
       this.limit = limit;
       this.what = what;
+    }
+
+    /** Makes the client of a large body wait until there is memory for all of it. */
+    private void reserveIfLarge() {
+      long length = source.announced();
+      if (length > RequestMemory.LARGE_BYTES && length <= limit) {
+        source.pause();
+        account.reserve(
+            length,
+            isGranted -> {
+              source.resume();
+              if (!isGranted) {
+                drop();
+              }
+            });
+      }
+    }
+
+    private void drop() {
+      dropped = true;
+      release();
     }
 
     @Override
@@ -168,20 +200,22 @@ public final class Bodies {
         return;
       }
       size += bytes.length;
-      if (size > MAX_DISCARDED_BYTES) {
+      if (size > Math.max(limit, MAX_DISCARDED_BYTES)) {
         fail(farTooLarge(limit));
       } else if (!dropped && size <= limit && hold(bytes.length)) {
         int last = parts.size() - 1;
         boolean joins = last >= 0 && parts.get(last).length < SMALL_CHUNK_BYTES;
         parts.add(joins ? join(List.of(parts.remove(last), bytes)) : bytes);
       } else {
-        dropped = true;
-        release();
+        drop();
       }
     }
 
     @Override
     public void end() {
+      if (account.isWaiting()) {
+        account.endReservation();
+      }
       if (size > limit) {
         fail(
             new Problem(
@@ -196,9 +230,7 @@ public final class Bodies {
     }
 
     private boolean hold(long bytes) {
-      boolean hasRoom = bytes == 0 || memory.hold(client, bytes);
-      holds += hasRoom ? bytes : 0;
-      return hasRoom;
+      return account.hold(bytes);
     }
 
     /** Returns the body and drops the reference to it, so that only its parsed form is retained. */
@@ -217,10 +249,12 @@ public final class Bodies {
 
     private void late() {
       fail(
-          new Problem(
-                  Problem.Type.REQUEST_TIMEOUT,
-                  "the body did not arrive within " + readWithin.toMillis() + " ms")
-              .withHeader("Connection", "close"));
+          account.isWaiting()
+              ? noRoom()
+              : new Problem(
+                      Problem.Type.REQUEST_TIMEOUT,
+                      "the body did not arrive within " + readWithin.toMillis() + " ms")
+                  .withHeader("Connection", "close"));
     }
 
     private void fail(Problem problem) {
@@ -228,8 +262,10 @@ public final class Bodies {
     }
 
     private void release() {
-      memory.release(client, holds);
-      holds = 0;
+      if (account.isWaiting()) {
+        source.resume();
+      }
+      account.close();
       parts = List.of();
     }
 

@@ -19,6 +19,12 @@ public final class HttpRequest {
     }
 
     void read(Reader reader);
+
+    /** Makes the client wait with the rest of the body. Bytes in flight still arrive. */
+    default void pause() {}
+
+    /** Lets the client continue after {@link #pause}. */
+    default void resume() {}
   }
 
   /** Receives a body as it arrives. */

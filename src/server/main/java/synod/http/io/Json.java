@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import synod.model.RequestLimits;
 
 /**
  * Reads and writes the JSON of requests and responses. Reading is strict: an unknown or repeated
@@ -27,11 +28,8 @@ public final class Json {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .build();
 
-  /**
-   * Limits tokens, since two bytes can become an object. The largest transaction has about 8,000.
-   */
-  private static final StreamReadConstraints LIMITS =
-      StreamReadConstraints.builder().maxTokenCount(16_384).maxNestingDepth(16).build();
+  /** Tokens are limited, since two bytes can become an object. A typical step has about eight. */
+  private static final int TOKENS_PER_STEP = 16;
 
   private Json() {}
 
@@ -48,6 +46,11 @@ public final class Json {
    * @throws Problem if the content type isn't JSON, or the body isn't an object of this type
    */
   public static <T> T read(HttpRequest request, byte[] json, Class<T> as) {
+    return read(request, json, as, RequestLimits.DEFAULT);
+  }
+
+  /** Reads a document that may be as large as a transaction within these limits. */
+  public static <T> T read(HttpRequest request, byte[] json, Class<T> as, RequestLimits limits) {
     String type = request.getHeader("Content-Type").orElse("");
     if (!type.split(";", 2)[0].strip().equalsIgnoreCase(HttpResponse.JSON)) {
       throw new Problem(
@@ -59,7 +62,12 @@ public final class Json {
         JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(LIMITS)
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    .maxTokenCount((long) TOKENS_PER_STEP * limits.maxSteps())
+                    .maxNestingDepth(16)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
             .build();
     try (JsonParser parser = factory.createParser(json)) {
       T value = MAPPER.readValue(parser, as);

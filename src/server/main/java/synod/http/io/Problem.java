@@ -29,7 +29,6 @@ public final class Problem extends RuntimeException {
     COMPACTED(410, "The requested changes were compacted"),
     CONDITION_FAILED(412, "The condition does not hold"),
     TOO_LARGE(413, "The request is too large"),
-    KEY_TOO_LONG(414, "The key is too long"),
     UNSUPPORTED_MEDIA_TYPE(415, "The body must be JSON"),
     INTERNAL(500, "Internal error"),
     OVERLOADED(503, "Too many requests: certainly not applied"),

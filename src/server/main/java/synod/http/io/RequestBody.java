@@ -4,6 +4,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import synod.server.Backpressure;
 
 /**
  * Passes the body of a request from the connection to its reader. It keeps no reference to the
@@ -18,6 +19,10 @@ final class RequestBody implements HttpRequest.Body {
   /** Null if the body isn't needed, in which case it is read and discarded, up to a limit. */
   private HttpRequest.Reader reader;
 
+  /** Null once the body has ended. */
+  private Backpressure backpressure;
+
+  private boolean isPaused;
   private long received;
   private boolean hasArrived;
   private boolean awaitsContinue;
@@ -37,6 +42,7 @@ final class RequestBody implements HttpRequest.Body {
     announced = announced(headers, isHttp2 ? -1 : 0);
     hasArrived = announced == 0 && !isHttp2;
     if (!hasArrived) {
+      backpressure = new Backpressure(wire);
       awaitsContinue = "100-continue".equalsIgnoreCase(headers.get("Expect"));
       wire.handler(this::receive).endHandler(end -> ended()).exceptionHandler(failure -> broken());
     }
@@ -84,6 +90,22 @@ final class RequestBody implements HttpRequest.Body {
     }
   }
 
+  @Override
+  public void pause() {
+    if (backpressure != null) {
+      isPaused = true;
+      backpressure.pause();
+    }
+  }
+
+  @Override
+  public void resume() {
+    if (backpressure != null) {
+      isPaused = false;
+      backpressure.resume((int) announced);
+    }
+  }
+
   private void receive(Buffer bytes) {
     received += bytes.length();
     if (reader != null) {
@@ -94,6 +116,7 @@ final class RequestBody implements HttpRequest.Body {
   }
 
   private void ended() {
+    dropBackpressure();
     hasArrived = true;
     if (announced >= 0 && received != announced) {
       broken();
@@ -102,7 +125,16 @@ final class RequestBody implements HttpRequest.Body {
     }
   }
 
+  /** The body may end while it is paused, and the connection must then be read again. */
+  private void dropBackpressure() {
+    if (isPaused) {
+      resume();
+    }
+    backpressure = null;
+  }
+
   private void broken() {
+    dropBackpressure();
     if (reader != null) {
       reader.broken();
     }

@@ -21,8 +21,8 @@ import synod.http.io.RequestTarget;
 import synod.http.io.ResponseStream;
 import synod.model.AccessControl;
 import synod.model.Command;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -43,10 +43,6 @@ import synod.store.expiry.Sessions;
  * client has read the previous response and memory is available.
  */
 public final class BatchHandler {
-  /** The client sends more than 256 KiB only if a single value is larger. */
-  private static final int MAX_BYTES =
-      KvLimits.MAX_TRANSACTION_BYTES + KvLimits.MAX_NESTED_STEPS * ClientCodec.STEP_BYTES + 1024;
-
   /** Approximate memory for a request in progress and its small reply. */
   private static final int REQUEST_MEMORY = 1024;
 
@@ -83,11 +79,16 @@ public final class BatchHandler {
   /** The route has checked the permission to read; writes are checked here. */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
 
+    // The client sends more than 256 KiB only if a single request is larger.
+    RequestLimits limits = shared.limits();
+    int largest =
+        Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES)
+            + limits.maxSteps() * ClientCodec.STEP_BYTES;
     return bodies.read(
         request,
-        MAX_BYTES,
+        largest,
         "the batch",
-        BatchHandler::decode,
+        this::decode,
         BatchHandler::memory,
         requests -> answer(request, requests));
   }
@@ -99,9 +100,9 @@ public final class BatchHandler {
         .sum();
   }
 
-  private static List<Request> decode(byte[] body) {
+  private List<Request> decode(byte[] body) {
     try {
-      return ClientCodec.decodeRequests(body);
+      return ClientCodec.decodeRequests(body, shared.limits());
     } catch (CodecException e) {
       throw Problem.invalid("the body is not a batch of requests: " + e.getMessage());
     }
@@ -320,7 +321,7 @@ public final class BatchHandler {
       if (operation instanceof Operation.Write) {
         return writes.reserving(
             request,
-            KvLimits.MAX_VALUE_BYTES,
+            RequestLimits.DEFAULT_BYTES,
             timeout,
             () ->
                 shared
@@ -332,7 +333,7 @@ public final class BatchHandler {
           request,
           operation,
           query(operation) instanceof Query.Get
-              ? KvLimits.MAX_VALUE_BYTES
+              ? RequestLimits.DEFAULT_BYTES
               : ListHandler.PAGE_MEMORY,
           timeout,
           outcome -> response(each, outcome).now());

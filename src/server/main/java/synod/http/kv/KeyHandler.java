@@ -18,8 +18,8 @@ import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.request.Operation;
@@ -53,12 +53,6 @@ public final class KeyHandler {
     if (key.length == 0) {
       throw Problem.invalid("the key is empty; keys are listed at /v1/kv");
     }
-    if (key.length > KvLimits.MAX_KEY_BYTES) {
-      throw new Problem(
-              Problem.Type.KEY_TOO_LONG,
-              "the key has " + key.length + " bytes; at most " + KvLimits.MAX_KEY_BYTES)
-          .with("limit", KvLimits.MAX_KEY_BYTES);
-    }
     return switch (request.method()) {
       case "GET", "HEAD" -> get(request, target.only(GET_PARAMETERS), key);
       case "PUT" -> put(request, target.only(Set.of("lease", "prev", "timeout")), key);
@@ -87,7 +81,7 @@ public final class KeyHandler {
                         request,
                         new Query.Get(key),
                         large.revision(),
-                        KvLimits.MAX_VALUE_BYTES,
+                        RequestLimits.DEFAULT_BYTES,
                         timeout,
                         whole -> answer(request, whole))
                     : answer(request, outcome));
@@ -101,7 +95,7 @@ public final class KeyHandler {
         request,
         target,
         past,
-        KvLimits.MAX_VALUE_BYTES,
+        RequestLimits.DEFAULT_BYTES,
         outcome -> {
           Query.RangeAnswer range = Problems.answer(outcome, Query.RangeAnswer.class, revision);
           KeyValue found = range.entries().isEmpty() ? null : range.entries().get(0);
@@ -123,7 +117,7 @@ public final class KeyHandler {
     long lease = named == null ? 0 : LeaseId.parse("query parameter lease", named);
     return bodies.read(
         request,
-        KvLimits.MAX_VALUE_BYTES,
+        bodies.limits().maxBytes(),
         "the value",
         value ->
             write(
@@ -150,7 +144,9 @@ public final class KeyHandler {
                 .thenApply(done -> written(done, prev));
     // The previous value may be large, and arrives with the result whether or not memory is
     // available. So the memory is reserved before the write.
-    return prev ? writes.reserving(request, KvLimits.MAX_VALUE_BYTES, timeout, write) : write.get();
+    return prev
+        ? writes.reserving(request, RequestLimits.DEFAULT_BYTES, timeout, write)
+        : write.get();
   }
 
   private static HttpResponse found(HttpRequest request, Query.KeyAnswer answer, Outcome outcome) {

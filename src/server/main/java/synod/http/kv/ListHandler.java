@@ -17,9 +17,9 @@ import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.Transaction;
@@ -39,7 +39,7 @@ public final class ListHandler {
   private static final byte[] NO_BOUND = {0};
 
   /** Memory for a page of entries and its response in base64. */
-  static final long PAGE_MEMORY = 4 * KvLimits.MAX_VALUE_BYTES;
+  static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
 
   private final SharedResources shared;
   private final Reads reads;

@@ -25,6 +25,7 @@ import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Transaction;
 import synod.model.request.Operation;
@@ -34,9 +35,6 @@ import synod.node.service.ClientGateway;
 
 /** Transactions over several keys: {@code POST /v1/txn}. */
 public final class TransactionHandler {
-  /** Allows for base64, which is a third larger than the bytes that it encodes. */
-  private static final int MAX_BYTES = 2 * KvLimits.MAX_TRANSACTION_BYTES;
-
   /** Approximate size of an entry in the response, in addition to its key and value. */
   private static final int ENTRY_BYTES = 100;
 
@@ -59,11 +57,14 @@ public final class TransactionHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Request.Stamp session = options.session(request);
     Duration timeout = options.timeout(request, target);
+    RequestLimits limits = bodies.limits();
+    // Base64 is a third larger than the bytes that it encodes.
+    int maxBytes = limits.maxBytes() / 3 * 4 + (1 << 20);
     return bodies.read(
         request,
-        MAX_BYTES,
+        maxBytes,
         "the transaction",
-        body -> Json.read(request, body, TransactionJson.class).read(),
+        body -> Json.read(request, body, TransactionJson.class, limits).read(),
         transaction -> (long) transaction.size() * Bodies.STEP_MEMORY,
         transaction ->
             writes

@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
+import synod.model.RequestLimits;
 
 /** Calls share encoded responses only if the responses are identical. */
 class CommonFieldsTest {
@@ -37,7 +38,7 @@ class CommonFieldsTest {
   }
 
   private static List<WatchResponse> decode(byte[] bytes) {
-    Format format = new GrpcFormat();
+    Format format = new GrpcFormat(RequestLimits.DEFAULT);
     List<WatchResponse> answers = new ArrayList<>();
     for (Buffer rest = Buffer.buffer(bytes); rest.length() > 0; ) {
       int length = format.nextRequest(rest, true, false);

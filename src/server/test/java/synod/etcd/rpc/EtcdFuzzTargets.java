@@ -9,6 +9,7 @@ import synod.etcd.messages.ElectionsFile;
 import synod.etcd.messages.HealthFile;
 import synod.etcd.messages.LocksFile;
 import synod.etcd.messages.StoreFile;
+import synod.model.RequestLimits;
 import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the etcd API. The first byte of an input selects the method. */
@@ -44,15 +45,18 @@ public final class EtcdFuzzTargets {
   /** Tries the input as a stream of frames, and as the content of one frame. */
   private static void grpc(byte[] input) {
     try {
-      read(new GrpcFormat(), Buffer.buffer(), input);
+      read(new GrpcFormat(RequestLimits.DEFAULT), Buffer.buffer(), input);
     } catch (EtcdError e) {
       // Few inputs begin with their own length.
     }
-    read(new GrpcFormat(), Buffer.buffer(GrpcFormat.prefix(input.length - 1)), input);
+    read(
+        new GrpcFormat(RequestLimits.DEFAULT),
+        Buffer.buffer(GrpcFormat.prefix(input.length - 1)),
+        input);
   }
 
   private static void json(byte[] input) {
-    read(new JsonFormat(), Buffer.buffer(), input);
+    read(new JsonFormat(RequestLimits.DEFAULT), Buffer.buffer(), input);
   }
 
   private static void read(Format format, Buffer body, byte[] input) {

@@ -19,12 +19,12 @@ import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /** A request of legal length cannot become a large graph of objects, in either format. */
 class RequestParsingTest {
-  private static final Format GRPC = new GrpcFormat();
-  private static final Format JSON = new JsonFormat();
+  private static final Format GRPC = new GrpcFormat(RequestLimits.DEFAULT);
+  private static final Format JSON = new JsonFormat(RequestLimits.DEFAULT);
 
   private static <Q extends Message> Q parse(Format format, byte[] bytes, Q example) {
     return format.read(Buffer.buffer(bytes), bytes.length, example);
@@ -71,7 +71,7 @@ class RequestParsingTest {
     RequestOp put = RequestOp.newBuilder().setRequestPut(PutRequest.getDefaultInstance()).build();
     TxnRequest most =
         TxnRequest.newBuilder()
-            .addAllSuccess(Collections.nCopies(KvLimits.MAX_NESTED_STEPS, put))
+            .addAllSuccess(Collections.nCopies(RequestLimits.DEFAULT.maxSteps(), put))
             .build();
     assertThat(sent(isJson, most)).isEqualTo(most);
   }

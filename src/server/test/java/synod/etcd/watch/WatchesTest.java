@@ -31,8 +31,8 @@ import synod.etcd.rpc.Answers;
 import synod.model.AccessControl;
 import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Principal;
+import synod.model.RequestLimits;
 import synod.model.Transaction;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
@@ -267,26 +267,10 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchOfAKeyThatCannotExistIsRefused() {
-    onLoop(
-        () -> {
-          Client client = new Client();
-          client.watch(of("a".repeat(KvLimits.MAX_KEY_BYTES + 1), ""));
-          client.watch(of("a", "b".repeat(KvLimits.MAX_KEY_BYTES + 1)));
-          changes.answerAll();
-
-          assertThat(client.received)
-              .map(WatchResponse::getCancelReason)
-              .hasSize(2)
-              .containsOnly("etcdserver: a key or range end has at most 4096 bytes");
-        });
-  }
-
-  @Test
   void watchesCountByTheirSizeAndLeaveRoomForOtherAddresses() {
     onLoop(
         () -> {
-          String key = "a".repeat(KvLimits.MAX_KEY_BYTES);
+          String key = "a".repeat(RequestLimits.KEY_ALLOWANCE);
           Client greedy = new Client();
           for (int i = 0; i < 2_000; i++) {
             greedy.watch(of(key, ""));

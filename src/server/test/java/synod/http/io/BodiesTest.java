@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture;
+import synod.model.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 
@@ -20,7 +21,8 @@ class BodiesTest {
   private static final String CLIENT = "::1";
 
   /** Has room for 1,000 bytes of one client. */
-  private final Bodies bodies = new Bodies(LOOP, new RequestMemory(1334), Duration.ofMillis(200));
+  private final Bodies bodies =
+      new Bodies(LOOP, new RequestMemory(1334), Duration.ofMillis(200), RequestLimits.DEFAULT);
 
   @AfterAll
   static void stop() {
@@ -80,7 +82,9 @@ class BodiesTest {
 
   @Test
   void aBodyThatIsTooLargeIsNotHeld() throws Exception {
-    Bodies small = new Bodies(LOOP, new RequestMemory(10_000_000), Duration.ofSeconds(10));
+    Bodies small =
+        new Bodies(
+            LOOP, new RequestMemory(10_000_000), Duration.ofSeconds(10), RequestLimits.DEFAULT);
 
     assertThat(problem(read(small, CLIENT, inChunks(1000, 5000), body -> done())))
         .isEqualTo(Problem.Type.TOO_LARGE);
@@ -88,7 +92,8 @@ class BodiesTest {
 
   @Test
   void neitherTinyChunksNorAnsweredBodiesStayInMemory() throws Exception {
-    Bodies patient = new Bodies(LOOP, new RequestMemory(10_000), Duration.ofHours(1));
+    Bodies patient =
+        new Bodies(LOOP, new RequestMemory(10_000), Duration.ofHours(1), RequestLimits.DEFAULT);
     CompletableFuture<HttpRequest.Reader> unfinished = new CompletableFuture<>();
     CompletableFuture<HttpRequest.Reader> later = new CompletableFuture<>();
     read(patient, CLIENT, body(unfinished::complete), bytes -> done());

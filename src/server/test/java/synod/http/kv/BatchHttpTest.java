@@ -30,10 +30,10 @@ import synod.client.config.ClientSettings;
 import synod.http.ServerFixture;
 import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Query.KeyAnswer;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
@@ -71,7 +71,7 @@ class BatchHttpTest {
   }
 
   private static byte[] large(int seed) {
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     new Random(seed).nextBytes(value);
     return value;
   }
@@ -220,12 +220,12 @@ class BatchHttpTest {
     Transaction.Step read = new Transaction.Read(Selection.all(KeyRange.of(new byte[1])), 0);
     List<Transaction.Step> reads = Collections.nCopies(100, read);
     Transaction.Step nested = new Transaction.Nested(new Transaction(List.of(), reads, reads));
-    byte[] value = new byte[KvLimits.MAX_TRANSACTION_BYTES - 801];
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES - 801];
     Transaction.Step put = new Transaction.Put(new byte[] {1}, value, 0, false);
     Command largest =
         new Command.Transact(
             new Transaction(List.of(), List.of(put), Collections.nCopies(4, nested)));
-    assertThat(KvLimits.check(largest)).isEmpty();
+    assertThat(RequestLimits.DEFAULT.check(largest)).isEmpty();
 
     assertThat(outcomes(List.of(write(largest, null))).get(0)).isInstanceOf(Outcome.Written.class);
   }

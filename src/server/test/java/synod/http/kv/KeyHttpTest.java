@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.http.io.PercentEncoding;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -127,8 +127,8 @@ class KeyHttpTest {
 
   @Test
   void theLongestKeyAndTheLargestValueAreStored() {
-    String key = "k".repeat(KvLimits.MAX_KEY_BYTES - 1) + "%FF";
-    byte[] value = new byte[KvLimits.MAX_VALUE_BYTES];
+    String key = "k".repeat(RequestLimits.KEY_ALLOWANCE - 1) + "%FF";
+    byte[] value = new byte[RequestLimits.DEFAULT_BYTES];
     new Random(7).nextBytes(value);
 
     Answer put = server.send("PUT", "/v1/kv/" + key, BodyPublishers.ofByteArray(value));

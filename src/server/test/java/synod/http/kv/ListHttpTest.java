@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
-import synod.model.KvLimits;
+import synod.model.RequestLimits;
 
 /** Listing over HTTP: all keys with a prefix, in byte order, page by page. */
 class ListHttpTest {
@@ -117,7 +117,7 @@ class ListHttpTest {
   }
 
   private static String puts(int group) {
-    return IntStream.range(0, KvLimits.MAX_TRANSACTION_STEPS)
+    return IntStream.range(0, RequestLimits.DEFAULT_OPERATIONS)
         .mapToObj(
             i ->
                 "{\"op\":\"put\",\"key\":\"many/"
@@ -144,7 +144,7 @@ class ListHttpTest {
       server.json("POST", "/v1/txn", "{\"then\":[" + puts(i) + "]}");
     }
     assertThat(server.get("/v1/kv?prefix=many/&count=true").json().path("count").asInt())
-        .isEqualTo(32 * KvLimits.MAX_TRANSACTION_STEPS);
+        .isEqualTo(32 * RequestLimits.DEFAULT_OPERATIONS);
     server.send("DELETE", "/v1/kv?from=many/&to=many0", "");
     assertThat(server.get("/v1/kv?prefix=many/&count=true").json().path("count").asInt()).isZero();
     assertThat(server.get("/v1/kv?count=true&revision=99999").status()).isEqualTo(409);

@@ -17,6 +17,7 @@ import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.model.Transaction;
@@ -495,7 +496,7 @@ class SessionsTest {
     SessionId id = replica.open(TTL);
     long before = sessionRecords();
     Transaction.Step delete = new Transaction.Delete(KeyRange.of(new byte[] {1}), false);
-    List<Transaction.Step> steps = Collections.nCopies(KvLimits.MAX_TRANSACTION_STEPS, delete);
+    List<Transaction.Step> steps = Collections.nCopies(RequestLimits.DEFAULT_OPERATIONS, delete);
     Command transact = new Command.Transact(new Transaction(List.of(), steps, List.of()));
     SessionCommand[] commands = new SessionCommand[100];
     Arrays.setAll(commands, i -> sent(id, i + 1, 0, transact));

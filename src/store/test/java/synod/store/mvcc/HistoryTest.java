@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
 import synod.model.KeyChange;
-import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.store.Replica;
 import synod.store.backend.OrderedStore;
@@ -73,7 +73,7 @@ class HistoryTest {
 
   @Test
   void aPageEndsBeforeItGetsTooLarge() {
-    byte[] large = new byte[KvLimits.MAX_VALUE_BYTES / 2];
+    byte[] large = new byte[RequestLimits.DEFAULT_BYTES / 2];
     for (int i = 0; i < 3; i++) {
       client.apply(new Command.Put(bytes("k" + i), large, Command.Condition.NONE, false));
     }

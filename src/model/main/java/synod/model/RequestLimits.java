@@ -1,0 +1,108 @@
+package synod.model;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The largest request that a node admits. Nodes may have different limits, so nothing after
+ * admission depends on them: every node decodes, replicates and applies any command within {@link
+ * #HIGHEST}. Each check returns a description of the violation, or empty if there is none.
+ *
+ * @param maxBytes maximum size of a key, of a value, and of all keys and values of a transaction
+ * @param maxOperations maximum number of comparisons, and of steps in either branch, counting those
+ *     of enclosing transactions as etcd does
+ * @param maxSteps maximum total number of comparisons and steps, including nested ones
+ */
+public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
+  /** The default of {@link #maxBytes}, as in etcd. */
+  public static final int DEFAULT_BYTES = 3 * 512 * 1024;
+
+  /** The default of {@link #maxOperations}, as in etcd. */
+  public static final int DEFAULT_OPERATIONS = 128;
+
+  /** The bytes by which a key may take a put of the largest value above {@link #maxBytes}. */
+  public static final int KEY_ALLOWANCE = 4 * 1024;
+
+  /** A decoded step takes about as much memory as this many bytes of a value. */
+  private static final int STEP_BYTES = 256;
+
+  public static final RequestLimits DEFAULT = of(DEFAULT_BYTES, DEFAULT_OPERATIONS);
+
+  /** The highest limits that a node can have. Clients need not send anything larger. */
+  public static final RequestLimits HIGHEST = of(32 << 20, Integer.MAX_VALUE).within(32 << 20);
+
+  /** Returns the limits for these settings, with room for nested transactions. */
+  public static RequestLimits of(int maxBytes, int maxOperations) {
+    long steps = 8L * Math.max(DEFAULT_OPERATIONS, maxOperations);
+    return new RequestLimits(maxBytes, maxOperations, (int) Math.min(steps, Integer.MAX_VALUE));
+  }
+
+  /** Returns these limits, lowered to what a node with room for a request of this size can hold. */
+  public RequestLimits within(long bytes) {
+    return new RequestLimits(
+        (int) Math.min(maxBytes, bytes),
+        maxOperations,
+        (int) Math.min(maxSteps, bytes / STEP_BYTES));
+  }
+
+  /** Describes why a command is invalid or too large. */
+  public Optional<String> check(Command command) {
+    return KvLimits.check(command).or(() -> checkSize(command));
+  }
+
+  /** Describes why a command that passes {@link KvLimits#check(Command)} is too large. */
+  public Optional<String> checkSize(Command command) {
+    Command bare = command.bare();
+    if (bare instanceof Command.Put put) {
+      return tooLarge("the value", put.value().length, maxBytes)
+          .or(() -> tooLarge("the key", put.key().length, keyBytesBeside(put.value())));
+    }
+    if (bare instanceof Command.Delete delete) {
+      return tooLarge("the key", delete.key().length, maxBytes);
+    }
+    if (bare instanceof Command.Transact transact) {
+      return checkSteps(transact.transaction())
+          .or(() -> tooLarge("the transaction", transact.payloadBytes(), maxBytes));
+    }
+    return Optional.empty();
+  }
+
+  private int keyBytesBeside(byte[] value) {
+    return Math.min(maxBytes, maxBytes - value.length + KEY_ALLOWANCE);
+  }
+
+  /** Describes why a transaction has too many comparisons or steps. */
+  public Optional<String> checkSteps(Transaction transaction) {
+    if (!fits(transaction, maxOperations)) {
+      return Optional.of(
+          "the transaction has too many steps or comparisons; at most "
+              + maxOperations
+              + " are allowed, counting those of enclosing transactions");
+    }
+    return transaction.size() <= maxSteps
+        ? Optional.empty()
+        : Optional.of(
+            "the transaction has too many steps and comparisons; at most "
+                + maxSteps
+                + " are allowed in total");
+  }
+
+  private static boolean fits(Transaction transaction, int max) {
+    int most =
+        Math.max(
+            transaction.comparisons().size(),
+            Math.max(transaction.success().size(), transaction.failure().size()));
+    return most <= max
+        && Stream.concat(transaction.success().stream(), transaction.failure().stream())
+            .allMatch(
+                step ->
+                    !(step instanceof Transaction.Nested nested)
+                        || fits(nested.transaction(), max - most));
+  }
+
+  private static Optional<String> tooLarge(String what, int bytes, int max) {
+    return bytes <= max
+        ? Optional.empty()
+        : Optional.of(what + " has " + bytes + " bytes; at most " + max + " are allowed");
+  }
+}
