@@ -15,7 +15,7 @@ import synod.bytes.ByteWriter;
  */
 record Hello(String fingerprint, String clusterId, String from, String to, int port) {
   /** Incremented for incompatible changes to the wire format. */
-  static final int VERSION = 2;
+  static final int VERSION = 3;
 
   byte[] toBytes() {
     return new ByteWriter()

@@ -157,8 +157,9 @@ public final class MessageCodec {
     kind(
         17,
         Message.ChosenValues.class,
-        (to, m) -> to.varint(m.from()).list(m.values(), ByteWriter::bytes),
-        from -> new Message.ChosenValues(from.varint(), from.list(ByteReader::bytes)));
+        (to, m) -> to.varint(m.from()).list(m.values(), ByteWriter::bytes).varint(m.upTo()),
+        from ->
+            new Message.ChosenValues(from.varint(), from.list(ByteReader::bytes), from.varint()));
     kind(23, Message.ProgressQuery.class, (to, m) -> {}, from -> new Message.ProgressQuery());
     kind(
         24,

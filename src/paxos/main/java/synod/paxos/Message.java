@@ -117,8 +117,18 @@ public sealed interface Message {
   /** Asks a peer's learner for the chosen values at or after a slot. */
   record FetchChosen(long from) implements Message {}
 
-  /** The chosen values of consecutive slots; empty if the peer does not know the first of them. */
-  record ChosenValues(long from, List<byte[]> values) implements Message {}
+  /**
+   * One part of the answer to {@link FetchChosen}.
+   *
+   * @param values the chosen values of consecutive slots; empty if the peer does not know the first
+   * @param upTo the last slot of the whole answer, whose other parts follow without a request
+   */
+  record ChosenValues(long from, List<byte[]> values, long upTo) implements Message {
+    /** An answer that has only one part. */
+    public ChosenValues(long from, List<byte[]> values) {
+      this(from, values, from + values.size() - 1);
+    }
+  }
 
   /**
    * The reply to {@link FetchChosen} when the requested values are no longer in the peer's log but

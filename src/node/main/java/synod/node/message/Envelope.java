@@ -22,5 +22,5 @@ public record Envelope(
     int channelPort,
     Fragment fragment)
     implements RoleMessage, CborSerializable {
-  public static final int VERSION = 3;
+  public static final int VERSION = 4;
 }

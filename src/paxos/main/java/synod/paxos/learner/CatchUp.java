@@ -19,12 +19,20 @@ import synod.paxos.Snapshot;
  * Fetches the chosen values that a learner lacks. It asks one source at a time: the local acceptor,
  * then the other learners, then the other acceptors. If a peer offers a snapshot instead of values,
  * a {@link SnapshotTransfer} fetches it.
+ *
+ * <p>A learner answers with several {@link ValueParts parts}. The first part that can be applied
+ * triggers the request for the slots after the answer, so the source does not wait while the rest
+ * is applied. Invariant: unless a request has timed out, at most two answers are in flight.
  */
 final class CatchUp {
+  /** Consecutive answers from a peer's acceptor, after which the learners are tried again. */
+  static final int ACCEPTOR_ANSWERS = 8;
+
   private final String node;
   private final boolean hasAcceptor;
   private final PaxosSettings settings;
   private final Snapshots snapshots;
+  private final FetchTimeouts timeouts;
 
   /** The roles to fetch from. They are tried in turn, starting at index {@code source}. */
   private final List<Source> sources = new ArrayList<>();
@@ -39,6 +47,16 @@ final class CatchUp {
 
   /** When the fetch in flight times out; 0 if there is none. */
   private long fetchDeadline;
+
+  /** The last slot of the latest answer. Parts are expected while it is above {@code applied}. */
+  private long expectedUpTo;
+
+  private long applied;
+
+  /** When the next of those parts is considered lost. */
+  private long partDeadline;
+
+  private int acceptorAnswers;
 
   /** The number of consecutive answers that brought nothing new. */
   private int uselessAnswers;
@@ -61,6 +79,7 @@ final class CatchUp {
     this.hasAcceptor = hasAcceptor;
     this.settings = settings;
     this.snapshots = snapshots;
+    this.timeouts = new FetchTimeouts(settings);
     findSources(configuration);
   }
 
@@ -117,21 +136,23 @@ final class CatchUp {
 
   // Values
 
-  /**
-   * Asks the current source for the values from a missing slot on, unless they are already
-   * expected.
-   */
-  void fetch(long from, long now, List<Effect> effects) {
+  /** Asks the current source for the missing slots that are not already expected. */
+  void fetch(long missing, long chosenUpTo, long now, List<Effect> effects) {
     if (missingSince == 0) {
       missingSince = now;
     }
     boolean awaitsPush = acceptorPushes && now - missingSince < pushTimeout();
-    if (transfer != null || fetchDeadline != 0 || awaitsPush || sources.isEmpty()) {
+    long from = Math.max(missing, expectedUpTo + 1);
+    boolean isWaiting = transfer != null || fetchDeadline != 0 || awaitsPush;
+    if (isWaiting || from > chosenUpTo || sources.isEmpty()) {
       return;
     }
     acceptorPushes = false;
-    fetchDeadline = now + settings.retransmitInterval().toNanos();
     Source next = currentSource();
+    fetchDeadline = now + timeouts.of(next.node());
+    if (next.role() == Role.LEARNER) {
+      timeouts.asked(next.node(), now);
+    }
     Message request =
         next.role() == Role.LEARNER
             ? new Message.FetchChosen(from)
@@ -141,6 +162,7 @@ final class CatchUp {
   }
 
   void nothingMissing() {
+    timeouts.caughtUp();
     missingSince = 0;
   }
 
@@ -149,14 +171,53 @@ final class CatchUp {
   }
 
   /**
-   * Handles a possible answer to the fetch in flight. If it did not help, the next source is
-   * selected.
+   * Handles an acceptor's entries, which it has pushed or sent as an answer.
+   *
+   * @param helped whether the learner could apply more slots
    */
-  void answered(boolean helped) {
-    if (helped) {
-      uselessAnswers = 0;
+  void entriesArrived(String peer, boolean helped) {
+    if (!helped) {
+      refused(new Source(peer, Role.ACCEPTOR));
+      return;
+    }
+    uselessAnswers = 0;
+    fetchDeadline = 0;
+    // An acceptor sends only one part per round trip, so it must not remain the source.
+    if (!peer.equals(node) && ++acceptorAnswers % ACCEPTOR_ANSWERS == 0) {
+      sources.stream().filter(s -> s.role() == Role.LEARNER).findFirst().ifPresent(this::select);
+    }
+  }
+
+  /**
+   * Handles a part of a learner's answer. Duplicates and parts that arrive early change nothing.
+   *
+   * @param helped whether the learner could apply more slots
+   */
+  void valuesArrived(String peer, Message.ChosenValues part, boolean helped, long now) {
+    if (part.values().isEmpty()) {
+      timeouts.answered(peer, now);
+      refused(new Source(peer, Role.LEARNER));
+    }
+    if (!helped) {
+      return;
+    }
+    uselessAnswers = 0;
+    acceptorPushes = false;
+    if (part.upTo() > expectedUpTo) {
+      select(new Source(peer, Role.LEARNER));
+      expectedUpTo = part.upTo();
+      timeouts.answered(peer, now);
       fetchDeadline = 0;
-    } else if (fetchDeadline != 0 && ++uselessAnswers < sources.size()) {
+    }
+    partDeadline = now + timeouts.of(peer);
+    if (fetchDeadline != 0) {
+      fetchDeadline = partDeadline; // the next answer is queued after this one
+    }
+  }
+
+  /** Selects the next source if the current source has nothing to offer. */
+  private void refused(Source sender) {
+    if (fetchDeadline != 0 && sender.equals(currentSource()) && ++uselessAnswers < sources.size()) {
       source++;
       fetchDeadline = 0;
     } // Otherwise no source could help, and the next round starts when this fetch times out.
@@ -168,12 +229,16 @@ final class CatchUp {
       drop("the log caught up first", effects);
     }
     missingSince = 0;
+    applied = slot;
   }
 
   /** When {@link #tick} or {@link #fetch} is next due; {@link Long#MAX_VALUE} if neither is. */
   long wakeUpAt() {
     if (transfer != null) {
       return transfer.repeatAt();
+    }
+    if (expectedUpTo > applied) {
+      return partDeadline;
     }
     if (fetchDeadline != 0) {
       return fetchDeadline;
@@ -183,7 +248,8 @@ final class CatchUp {
 
   /** Moves on to the next source if the current source has timed out. */
   void tick(long now, List<Effect> effects) {
-    if (fetchDeadline != 0 && now >= fetchDeadline) {
+    if (expectedUpTo > applied ? now >= partDeadline : fetchDeadline != 0 && now >= fetchDeadline) {
+      expectedUpTo = 0;
       fetchDeadline = 0;
       uselessAnswers = 0;
       source++;
@@ -210,8 +276,10 @@ final class CatchUp {
       return;
     }
     long kept = snapshots.kept(snapshot);
-    transfer = new SnapshotTransfer(peer, snapshot, kept, settings);
+    timeouts.answered(peer, now);
+    transfer = new SnapshotTransfer(peer, snapshot, kept, settings, timeouts);
     fetchDeadline = 0;
+    expectedUpTo = 0;
     uselessAnswers = 0;
     effects.add(
         new Effect.Publish(

@@ -154,7 +154,8 @@ public final class Learner {
     List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.AcceptedEntries entries) {
       entries.entries().forEach(entry -> holdAccepted(entry, from));
-      advanceWithAnswer(now, effects);
+      catchUp.entriesArrived(from, applyKnown(now, effects));
+      fetchMissing(now, effects);
     } else if (message instanceof Message.ChosenHere here) {
       holdChosen(new Entry(here.slot(), here.ballot(), here.value()));
       advance(now, effects);
@@ -166,9 +167,10 @@ public final class Learner {
       for (byte[] value : values.values()) {
         holdChosen(new Entry(slot++, Ballot.NONE, value));
       }
-      advanceWithAnswer(now, effects);
+      catchUp.valuesArrived(from, values, applyKnown(now, effects), now);
+      fetchMissing(now, effects);
     } else if (message instanceof Message.FetchChosen fetch) {
-      effects.add(toLearner(from, chosen(fetch.from())));
+      chosen(fetch.from()).forEach(part -> effects.add(toLearner(from, part)));
     } else if (message instanceof Message.SnapshotOffer offer) {
       if (offer.snapshot().slot() > applied) {
         catchUp.offered(from, offer.snapshot(), now, effects);
@@ -290,7 +292,9 @@ public final class Learner {
     fetchMissing(now, effects);
   }
 
-  private void applyKnown(long now, List<Effect> effects) {
+  /** Applies the next values that are known to be chosen, and returns whether there were any. */
+  private boolean applyKnown(long now, List<Effect> effects) {
+    long before = applied;
     boolean pauses = chosenUpTo() > applied && log.isBacklogged();
     resumeAt = pauses ? now + BACKLOG_PAUSE_NANOS : Long.MAX_VALUE;
     List<Entry> run = new ArrayList<>();
@@ -304,6 +308,7 @@ public final class Learner {
         run = new ArrayList<>();
       }
     }
+    return applied > before;
   }
 
   private void apply(List<Entry> run, List<Effect> effects) {
@@ -347,14 +352,14 @@ public final class Learner {
     return catchUp.snapshotFailed(snapshot, reason, now);
   }
 
-  private Message chosen(long from) {
-    List<byte[]> values = log.values(from, settings.partBytes());
+  private List<Message> chosen(long from) {
+    List<byte[]> values = log.values(from, ValueParts.answerBytes(settings));
     Optional<Snapshot> newest =
         values.isEmpty() && from <= applied ? snapshots.newest() : Optional.empty();
     return newest
         .filter(snapshot -> snapshot.slot() >= from)
-        .<Message>map(Message.SnapshotOffer::new)
-        .orElseGet(() -> new Message.ChosenValues(from, values));
+        .map(snapshot -> List.<Message>of(new Message.SnapshotOffer(snapshot)))
+        .orElseGet(() -> ValueParts.split(from, values, settings));
   }
 
   private Message part(Message.FetchSnapshot fetch) {
@@ -366,22 +371,11 @@ public final class Learner {
 
   // Catching up
 
-  /**
-   * Advances after a message that may answer the fetch in flight: if it brought nothing new, the
-   * next source is asked.
-   */
-  private void advanceWithAnswer(long now, List<Effect> effects) {
-    long before = applied;
-    applyKnown(now, effects);
-    catchUp.answered(applied > before);
-    fetchMissing(now, effects);
-  }
-
   private void fetchMissing(long now, List<Effect> effects) {
     if (chosenUpTo() <= applied || isEpochOver || resumeAt != Long.MAX_VALUE) {
       catchUp.nothingMissing();
     } else {
-      catchUp.fetch(applied + 1, now, effects);
+      catchUp.fetch(applied + 1, chosenUpTo(), now, effects);
     }
   }
 

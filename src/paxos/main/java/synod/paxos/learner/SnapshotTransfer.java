@@ -25,6 +25,7 @@ final class SnapshotTransfer {
   private final String peer;
   private final Snapshot snapshot;
   private final PaxosSettings settings;
+  private final FetchTimeouts timeouts;
 
   /** Invariant: {@code kept <= received <= asked <= snapshot.bytes()}. */
   private long kept;
@@ -35,6 +36,9 @@ final class SnapshotTransfer {
   /** Parts that arrived out of order. Invariant: they lie within the window. */
   private final TreeMap<Long, byte[]> early = new TreeMap<>();
 
+  /** The offset of the part whose round trip is being measured; -1 if there is none. */
+  private long probe = -1;
+
   private long repeatAt;
   private int unanswered;
   private boolean installing;
@@ -42,11 +46,13 @@ final class SnapshotTransfer {
   /**
    * @param kept the bytes that are durable from an earlier transfer
    */
-  SnapshotTransfer(String peer, Snapshot snapshot, long kept, PaxosSettings settings) {
+  SnapshotTransfer(
+      String peer, Snapshot snapshot, long kept, PaxosSettings settings, FetchTimeouts timeouts) {
     Invariant.check(0 <= kept && kept <= snapshot.bytes(), "%d bytes kept of %s", kept, snapshot);
     this.peer = peer;
     this.snapshot = snapshot;
     this.settings = settings;
+    this.timeouts = timeouts;
     this.kept = kept;
     this.received = kept;
     this.asked = kept;
@@ -92,10 +98,14 @@ final class SnapshotTransfer {
         effects.add(
             new Effect.Send(
                 peer, Role.LEARNER, new Message.FetchSnapshot(snapshot, asked, length)));
+        if (probe < received) {
+          probe = asked;
+          timeouts.asked(peer, now);
+        }
       }
       asked += length;
     }
-    repeatAt = now + settings.retransmitInterval().toNanos();
+    repeatAt = now + timeouts.of(peer);
     return effects;
   }
 
@@ -104,8 +114,12 @@ final class SnapshotTransfer {
     if (part.offset() < received || end > asked || part.bytes().length == 0) {
       return List.of();
     }
+    if (part.offset() == probe) {
+      timeouts.answered(peer, now);
+      probe = -1;
+    }
     unanswered = 0;
-    repeatAt = now + settings.retransmitInterval().toNanos();
+    repeatAt = now + timeouts.of(peer);
     early.put(part.offset(), part.bytes());
     List<Effect> effects = new ArrayList<>();
     while (!early.isEmpty() && early.firstKey() == received) {

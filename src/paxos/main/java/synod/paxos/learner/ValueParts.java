@@ -1,0 +1,37 @@
+package synod.paxos.learner;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
+
+/**
+ * Splits the answer to a {@link Message.FetchChosen} into parts. The sender decides how many slots
+ * an answer covers, because only it knows the sizes of their values.
+ */
+final class ValueParts {
+  /** The number of full parts in an answer, which is what a learner can fetch per round trip. */
+  static final int PER_ANSWER = 12;
+
+  private ValueParts() {}
+
+  /** The size at which an answer is closed. Its last value may exceed it. */
+  static int answerBytes(PaxosSettings settings) {
+    return (int) Math.min((long) PER_ANSWER * settings.partBytes(), Integer.MAX_VALUE);
+  }
+
+  /** Returns at least one part, which is empty if there are no values. */
+  static List<Message> split(long from, List<byte[]> values, PaxosSettings settings) {
+    List<Message> parts = new ArrayList<>();
+    int next = 0;
+    do {
+      int first = next;
+      for (long bytes = 0; next < values.size() && bytes < settings.partBytes(); next++) {
+        bytes += values.get(next).length + ChosenLog.VALUE_OVERHEAD;
+      }
+      List<byte[]> part = List.copyOf(values.subList(first, next));
+      parts.add(new Message.ChosenValues(from + first, part, from + values.size() - 1));
+    } while (next < values.size());
+    return parts;
+  }
+}
