@@ -1,6 +1,5 @@
 package synod.store;
 
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +53,6 @@ public final class KvStateMachine {
    * Once uncommitted changes exceed this size, they are committed before the next entry is applied.
    */
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
-
-  /** Added to an entry's size where {@link #log} counts bytes, so that no-ops count too. */
-  public static final int LOG_OVERHEAD_BYTES = 16;
 
   private final OrderedStore store;
   private final ReadViews views;
@@ -152,7 +148,6 @@ public final class KvStateMachine {
       if (!EntryCodec.isNoOp(entry)) {
         applier.apply(applied, entry, results);
       }
-      changes.put(StoreKeys.log(applied), entry);
       byte[] state = state();
       agreement.remember(applied, fingerprint(state));
       boolean hasCompacted = history.compacted() > compacted;
@@ -331,49 +326,6 @@ public final class KvStateMachine {
     return session == null
         ? Optional.of(new Result.SessionExpired())
         : sessions.answer(session, sequence);
-  }
-
-  /**
-   * Returns the applied entries of consecutive slots.
-   *
-   * @param from the first slot
-   * @param maxBytes the maximum total size, counting {@link #LOG_OVERHEAD_BYTES} extra per entry;
-   *     the first entry is always returned
-   * @return empty if the entry for {@code from} is not stored
-   */
-  public List<byte[]> log(long from, int maxBytes) {
-    requireUsable();
-    List<byte[]> entries = new ArrayList<>();
-    if (from < 1 || from > applied) {
-      return entries;
-    }
-    long bytes = 0;
-    try (OrderedStore.Cursor cursor =
-        store.scan(StoreKeys.log(from), StoreKeys.end(StoreKeys.LOG))) {
-      while (cursor.next() && StoreKeys.slot(cursor.key()) == from + entries.size()) {
-        byte[] entry = cursor.value();
-        bytes += entry.length + LOG_OVERHEAD_BYTES;
-        if (bytes > maxBytes && !entries.isEmpty()) {
-          break;
-        }
-        entries.add(entry);
-      }
-    }
-    return entries;
-  }
-
-  /**
-   * Deletes the chosen entries below a slot.
-   *
-   * @param below at most one more than the last slot that a {@linkplain OrderedStore#flush() flush}
-   *     has made durable
-   */
-  public void trimLog(long below) {
-    requireUsable();
-    if (below > applied + 1) {
-      throw new IllegalArgumentException("slot " + (below - 1) + " is not applied yet");
-    }
-    store.deleteRange(StoreKeys.log(0), StoreKeys.log(below));
   }
 
   /** Returns the {@link StateDigest} of the current state. Reads the whole store. */

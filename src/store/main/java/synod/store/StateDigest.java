@@ -12,9 +12,8 @@ import synod.store.backend.StoreKeys;
 
 /**
  * The SHA-256 of the replicated state at a slot: keys with their metadata and history, leases,
- * sessions with their results, users, members, restores and the {@link StateRecord}. The chosen log
- * is excluded, because replicas may have trimmed it differently. Replicas at the same slot have the
- * same digest unless one is corrupt.
+ * sessions with their results, users, members, restores and the {@link StateRecord}. Replicas at
+ * the same slot have the same digest unless one is corrupt.
  *
  * <p>The digest is computed in steps. The state may change between steps, but all steps read it as
  * it was at the start.

@@ -254,21 +254,6 @@ class KvStateMachinePropertiesTest {
     }
   }
 
-  @Property
-  void theLogIsReadBackWhateverThePartSizesAre(
-      @ForAll("logs") List<Part> parts, @ForAll Random random) {
-    Script script = new Script(parts);
-    Replica replica = new Replica();
-    replica.machine.apply(1, script.entries);
-    List<byte[]> log = new ArrayList<>();
-    while (log.size() < script.entries.size()) {
-      List<byte[]> part = replica.machine.log(log.size() + 1, random.nextInt(500));
-      assertThat(part).isNotEmpty();
-      log.addAll(part);
-    }
-    assertThat(log).usingElementComparator(Arrays::compare).isEqualTo(script.entries);
-  }
-
   /**
    * The scrub continues between the entries, so that records change before, after and at its
    * position.

@@ -34,7 +34,6 @@ class KvStateMachineTest {
   void aNewStoreIsAtSlotZeroAndRevisionOne() {
     assertThat(machine.applied()).isZero();
     assertThat(machine.revision()).isEqualTo(1);
-    assertThat(machine.log(1, 1_000)).isEmpty();
     assertThat(machine.read(new Query.Get(bytes("a")))).isEqualTo(new Query.KeyAnswer(null, 1));
   }
 
@@ -145,42 +144,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void theLogGivesBackTheEntriesAsTheyCame() {
-    byte[] first = entry(0, opening(1_000));
-    byte[] third = entry(1, sent(new SessionId(1, 0), 1, 0, put("a", "1")));
-    machine.apply(1, List.of(first, NO_OP, third));
-
-    assertThat(machine.log(1, 10_000)).containsExactly(first, NO_OP, third);
-    assertThat(machine.log(3, 10_000)).containsExactly(third);
-    assertThat(machine.log(4, 10_000)).isEmpty();
-    assertThat(machine.log(0, 10_000)).isEmpty();
-    assertThat(machine.log(-1, 10_000)).isEmpty();
-    assertThat(machine.log(Long.MAX_VALUE, 10_000)).isEmpty();
-  }
-
-  @Test
-  void theLogComesInBoundedPartsOfAtLeastOneEntry() {
-    byte[] entry = entry(0, opening(1_000));
-    machine.apply(1, List.of(entry, entry, entry, NO_OP));
-    int size = entry.length + KvStateMachine.LOG_OVERHEAD_BYTES;
-
-    assertThat(machine.log(1, 0)).hasSize(1);
-    assertThat(machine.log(1, 2 * size - 1)).hasSize(1);
-    assertThat(machine.log(1, 2 * size)).hasSize(2);
-    assertThat(machine.log(1, 3 * size)).hasSize(3);
-    assertThat(machine.log(1, Integer.MAX_VALUE)).hasSize(4);
-  }
-
-  @Test
-  void theLogHasNothingBelowWhatTheStoreStillHolds() {
-    machine.apply(1, List.of(NO_OP, NO_OP, NO_OP));
-    store.commit(List.of(new OrderedStore.Change(StoreKeys.log(1), null)));
-    assertThat(machine.log(1, 1_000)).isEmpty();
-    assertThat(machine.log(2, 1_000)).hasSize(2);
-  }
-
-  @Test
-  void theDigestCoversAllThatIsReplicatedButTheLog() {
+  void theDigestCoversAllThatIsReplicated() {
     byte[] open = entry(0, opening(5_000));
     SessionId id = new SessionId(1, 0);
     byte[] put = entry(0, sent(id, 1, 0, put("a", "1")));

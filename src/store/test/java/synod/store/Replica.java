@@ -30,6 +30,9 @@ public final class Replica {
   public KvStateMachine machine;
   public long time = 1_000_000;
 
+  /** The entry that was applied last. */
+  public byte[] lastEntry;
+
   public Replica() {
     this(new MemoryStore());
   }
@@ -45,6 +48,7 @@ public final class Replica {
   }
 
   public List<Result> apply(byte[] entry) {
+    lastEntry = entry;
     return applyWithPrevious(machine, views, List.of(entry)).stream()
         .map(AppliedCommand::result)
         .toList();

@@ -70,7 +70,7 @@ class ReplicaComparisonTest {
     Replica other = new Replica();
     byte[] entries = Replica.entry(replica.time, Replica.opening(KvLimits.MAX_TTL_MILLIS));
     other.apply(entries);
-    other.apply(replica.machine.log(2, 1).get(0));
+    other.apply(replica.lastEntry);
 
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());
 
@@ -80,10 +80,10 @@ class ReplicaComparisonTest {
     other.store.commit(List.of(new OrderedStore.Change(key, damaged)));
     other.restart(); // Until then, apply uses the intact version in the index.
     client.put("b", "1");
-    other.apply(replica.machine.log(3, 1).get(0));
+    other.apply(replica.lastEntry);
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());
     client.put("a", "2");
-    other.apply(replica.machine.log(4, 1).get(0));
+    other.apply(replica.lastEntry);
     assertThat(other.machine.report()).isNotEqualTo(replica.machine.report());
   }
 

@@ -1,5 +1,6 @@
 package synod.sim.mutant;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -9,6 +10,8 @@ import synod.paxos.Role;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore.Change;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader.Cursor;
 
 /** The classic mistakes in snapshots and trimming, one class each. */
 final class SnapshotMutants {
@@ -34,7 +37,14 @@ final class SnapshotMutants {
   static final class LeavesSessionsOut implements Mutant {
     @Override
     public MemoryStore snapshotTaken(MemoryStore state) {
-      state.deleteRange(new byte[] {'s'}, new byte[] {'s' + 1});
+      List<Change> deletions = new ArrayList<>();
+      try (Cursor sessions =
+          state.scan(StoreKeys.start(StoreKeys.SESSIONS), StoreKeys.end(StoreKeys.SESSIONS))) {
+        while (sessions.next()) {
+          deletions.add(new Change(sessions.key(), null));
+        }
+      }
+      state.commit(deletions);
       return state;
     }
   }

@@ -259,6 +259,7 @@ public final class SimDisk implements NodeStorage {
 
   /** Flushes all committed state and returns a copy for a snapshot. */
   MemoryStore freeze() {
+    state(); // Discards the steps of a commit that has failed meanwhile.
     state.flush();
     return state.copy();
   }

@@ -124,9 +124,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   /** Opens the state machine, replays the log into it, and creates a core that continues there. */
   private void begin() {
     machine = open();
-    log.replay(machine.applied(), (slot, values) -> applyToMachine(slot, values, origin -> false));
-    logTime.accept(LogTime.of(machine, node.now()));
-    node.status().access(machine.access());
+    log.replay(machine.applied(), this::replay);
+    showState();
     if (hasNewEpoch()) {
       enterEpoch();
     }
@@ -143,6 +142,22 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
             log,
             snapshots,
             node.now());
+  }
+
+  private void replay(long slot, List<byte[]> values) {
+    applyToMachine(slot, values, origin -> false);
+    writeIfDue();
+  }
+
+  private void showState() {
+    logTime.accept(LogTime.of(machine, node.now()));
+    node.status().access(machine.access());
+  }
+
+  private void writeIfDue() {
+    if (machine.wantsWrite()) {
+      machine.write();
+    }
   }
 
   /** Opens the state machine. Stops the role permanently if its state is unreadable or damaged. */
@@ -235,9 +250,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   private void scrub(int steps) {
-    if (machine.wantsWrite()) {
-      machine.write(); // An idle store applies no entry that would trigger it.
-    }
+    writeIfDue(); // An idle store applies no entry that would trigger it.
     Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
@@ -246,42 +259,29 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     }
   }
 
-  /** Applies chosen values, then passes the results and any answerable reads to the gateway. */
+  /** Records and applies chosen values, then passes the results to the gateway. Blocks. */
   private List<Effect> apply(Effect.Apply values) {
-    int version = machine.version();
     log.append(values.entries());
     List<AppliedCommand> ours =
         applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
-    if (machine.version() > version) {
-      // The version that this node reports must not go back after a crash.
-      work.runOrDefer(BlockingWork.ALWAYS, () -> node.storage().state().flush());
-    }
-    logTime.accept(LogTime.of(machine, node.now()));
-    node.status().access(machine.access());
-    Optional<String> verdict =
-        machine.agreement().verdict(participation.members().nodesWith(Role.LEARNER));
-    if (verdict.isPresent()) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> stopServing(verdict.get()));
-      return List.of();
-    }
+    showState();
+    List<String> replicas = participation.members().nodesWith(Role.LEARNER);
+    machine.agreement().verdict(replicas).ifPresent(this::stopServing);
     if (node.events().entriesWanted()) {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
     }
     // Responses take their revision from the status, which must not be older than any result.
-    work.runOrDefer(BlockingWork.NEVER, this::settle);
+    settle();
     if (!ours.isEmpty()) {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
-    work.runOrDefer(() -> reads.mayBlock(machine), () -> reads.answerReached(machine));
+    reads.answerReached(machine);
     if (snapshotting.isDue(values.entries())) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take());
-    } else if (machine.wantsWrite()) {
-      work.runOrDefer(BlockingWork.ALWAYS, machine::write);
+      snapshotting.take();
     }
-    return hasNewEpoch()
-        ? work.doOrDefer(BlockingWork.ALWAYS, this::continueInNewEpoch)
-        : List.of();
+    writeIfDue();
+    return hasNewEpoch() ? continueInNewEpoch() : List.of();
   }
 
   // Epochs
@@ -311,8 +311,15 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private List<AppliedCommand> applyToMachine(
       long slot, List<byte[]> values, Predicate<String> isWanted) {
     try {
-      return machine.apply(
-          slot, values, isWanted, 2 * node.config().budget(HeapBudget.PREVIOUS_VALUES));
+      int version = machine.version();
+      List<AppliedCommand> results =
+          machine.apply(
+              slot, values, isWanted, 2 * node.config().budget(HeapBudget.PREVIOUS_VALUES));
+      if (machine.version() > version) {
+        // The version that this node reports must not go back after a crash.
+        node.storage().state().flush();
+      }
+      return results;
     } catch (CodecException e) {
       // If this replica skipped the entry, it would diverge from the replicas that can read it.
       throw new InvariantViolation(
@@ -376,7 +383,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   @Override
   public List<Effect> tick(long now) {
     log.tick();
-    return execute(learner.tick(now));
+    // A tick may deliver values, which must not overtake those of deferred messages.
+    return work.doOrDefer(BlockingWork.NEVER, () -> execute(learner.tick(now)));
   }
 
   @Override

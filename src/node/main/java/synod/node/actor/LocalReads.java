@@ -54,12 +54,6 @@ final class LocalReads {
     }
   }
 
-  /** Whether the disk may be needed for one of the reads that the replica has caught up with. */
-  boolean mayBlock(KvStateMachine machine) {
-    return waiting.values().stream()
-        .anyMatch(read -> isReached(read, machine) && mayBlock(read, machine));
-  }
-
   /** Whether the disk may be needed to answer this read. */
   static boolean mayBlock(Gateway.LocalRead read, KvStateMachine machine) {
     return read.queries().stream().anyMatch(query -> !(query instanceof Query.Revisions));

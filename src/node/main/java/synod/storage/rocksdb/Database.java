@@ -131,17 +131,6 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Deletes a range of keys within one column family. */
-  void deleteRange(byte[] from, byte[] to) {
-    attempt(
-        () ->
-            handle.run(
-                "write",
-                () ->
-                    handle.rocks.deleteRange(
-                        handle.familyOf(from), handle.options.write, from, to)));
-  }
-
   /** RocksDB inserts keys faster in sorted order. Changes to the same key keep their order. */
   private static List<Change> inKeyOrder(List<Change> changes) {
     List<Change> sorted = new ArrayList<>(changes);

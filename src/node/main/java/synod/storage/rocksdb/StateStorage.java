@@ -102,11 +102,6 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
     staged = false;
   }
 
-  @Override
-  public void deleteRange(byte[] from, byte[] to) {
-    database.deleteRange(from, to);
-  }
-
   /**
    * Whether a commit was left incomplete, or a write failed because a file could not be opened.
    * Closing and reopening the state then recovers it as after a crash.

@@ -26,12 +26,6 @@ public interface OrderedStore extends StoreReader {
   /** The current contents, which later commits do not change. Cheap. Only between commits. */
   Snapshot snapshot();
 
-  /**
-   * Deletes all keys in {@code [from, to)}, as a commit of its own. Only for keys whose puts are
-   * durable, and which do no harm if they reappear after a crash.
-   */
-  void deleteRange(byte[] from, byte[] to);
-
   /** Whether it is time for a {@link #write()}. Does not block. */
   default boolean wantsWrite() {
     return false;

@@ -8,7 +8,7 @@ import synod.model.SessionId;
 /**
  * The layout of the replicated state in its {@link OrderedStore}: the first byte of a key is its
  * space, numbers are big-endian so that they sort. Other first bytes are unused. Every record but a
- * log entry and a client's value begins with a format version.
+ * client's value begins with a format version.
  *
  * <pre>
  *   a damage             why this replica must not serve: {@link synod.store.DamageMark}
@@ -18,7 +18,6 @@ import synod.model.SessionId;
  *   e lease              an open lease: {@link synod.store.expiry.Leases}
  *   h revision position  {@link synod.store.mvcc.Change}
  *   k key                the key's latest {@link synod.store.mvcc.KeyVersion}
- *   l slot               the chosen log entry
  *   m state              {@link StateRecord}
  *   r base               {@link synod.store.Restores.Restore}
  *   s session            {@link synod.store.expiry.Session}
@@ -33,7 +32,6 @@ public final class StoreKeys {
   public static final byte KEYS = 'k';
   public static final byte LEASED = 'b';
   public static final byte LEASES = 'e';
-  public static final byte LOG = 'l';
   public static final byte RESTORES = 'r';
   public static final byte SESSIONS = 's';
   public static final byte RESULTS = 't';
@@ -77,14 +75,6 @@ public final class StoreKeys {
   /** The key that the client knows. */
   public static byte[] clientKey(byte[] storeKey) {
     return Arrays.copyOfRange(storeKey, 1, storeKey.length);
-  }
-
-  public static byte[] log(long slot) {
-    return ByteBuffer.allocate(1 + Long.BYTES).put(LOG).putLong(slot).array();
-  }
-
-  public static long slot(byte[] logKey) {
-    return ByteBuffer.wrap(logKey).getLong(1);
   }
 
   public static byte[] state() {

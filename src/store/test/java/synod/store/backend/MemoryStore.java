@@ -98,11 +98,6 @@ public class MemoryStore implements OrderedStore {
     return new Frozen();
   }
 
-  @Override
-  public void deleteRange(byte[] from, byte[] to) {
-    commit(contents.subMap(from, to).keySet().stream().map(key -> new Change(key, null)).toList());
-  }
-
   /** Makes it ask for a write whenever more than this many bytes were committed. */
   public void wantWriteAfter(long bytes) {
     writeBytes = bytes;
