@@ -18,7 +18,7 @@ public final class Changes implements StoreReader {
   private static final int OVERHEAD_BYTES = 160;
 
   private final OrderedStore store;
-  private final Map<ByteBuffer, OrderedStore.Change> pending = new HashMap<>();
+  private Map<ByteBuffer, OrderedStore.Change> pending = new HashMap<>();
   private long pendingBytes;
   private long stagedBytes;
 
@@ -72,7 +72,8 @@ public final class Changes implements StoreReader {
 
   private List<OrderedStore.Change> takePending() {
     List<OrderedStore.Change> taken = new ArrayList<>(pending.values());
-    pending.clear();
+    // A cleared map would keep its capacity, and every later commit would iterate over all of it.
+    pending = new HashMap<>();
     stagedBytes += pendingBytes;
     pendingBytes = 0;
     return taken;

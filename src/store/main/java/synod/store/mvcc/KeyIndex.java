@@ -23,20 +23,20 @@ import synod.model.KeyRange;
 final class KeyIndex {
   private static final int FANOUT = 32;
 
-  static final KeyIndex EMPTY = new KeyIndex(new Object[0], 0, 0);
+  static final KeyIndex EMPTY = new KeyIndex(new Object[0], new byte[0][], 0, 0);
 
   /** In key order: versions in a leaf, and otherwise nodes. */
   private final Object[] items;
 
-  /** The lowest key; null if the index is empty. */
-  private final byte[] first;
+  /** The lowest key of each item, so that a search need not load the items. */
+  private final byte[][] keys;
 
   private final int live;
   private final long newest;
 
-  private KeyIndex(Object[] items, int live, long newest) {
+  private KeyIndex(Object[] items, byte[][] keys, int live, long newest) {
     this.items = items;
-    this.first = items.length == 0 ? null : key(items[0]);
+    this.keys = keys;
     this.live = live;
     this.newest = newest;
   }
@@ -62,7 +62,7 @@ final class KeyIndex {
     if (items[at] instanceof KeyIndex child) {
       return child.get(key);
     }
-    return Arrays.equals(key(items[at]), key) ? (KeyVersion) items[at] : null;
+    return Arrays.equals(keys[at], key) ? (KeyVersion) items[at] : null;
   }
 
   /** Returns an index in which this version is its key's latest. */
@@ -81,7 +81,7 @@ final class KeyIndex {
           ? splice(nearest, 1, changed.halves())
           : splice(nearest, 1, changed);
     }
-    return at >= 0 && Arrays.equals(key(items[at]), version.key())
+    return at >= 0 && Arrays.equals(keys[at], version.key())
         ? splice(at, 1, version)
         : splice(at + 1, 0, version);
   }
@@ -109,17 +109,27 @@ final class KeyIndex {
 
   /** Copies this node, replacing {@code removed} items at an index. */
   private KeyIndex splice(int at, int removed, Object... added) {
-    Object[] copy = new Object[items.length - removed + added.length];
-    System.arraycopy(items, 0, copy, 0, at);
-    System.arraycopy(added, 0, copy, at, added.length);
-    System.arraycopy(items, at + removed, copy, at + added.length, items.length - at - removed);
+    boolean keepsKeys = removed == 1 && added.length == 1 && key(added[0]) == keys[at];
+    byte[][] nextKeys = keepsKeys ? keys : withGap(keys, at, removed, added.length);
+    Object[] nextItems = withGap(items, at, removed, added.length);
     int nextLive = live - (removed == 0 ? 0 : live(items[at]));
     long nextNewest = newest;
-    for (Object item : added) {
-      nextLive += live(item);
-      nextNewest = Math.max(nextNewest, newest(item));
+    for (int i = 0; i < added.length; i++) {
+      nextItems[at + i] = added[i];
+      if (!keepsKeys) {
+        nextKeys[at + i] = key(added[i]);
+      }
+      nextLive += live(added[i]);
+      nextNewest = Math.max(nextNewest, newest(added[i]));
     }
-    return new KeyIndex(copy, nextLive, nextNewest);
+    return new KeyIndex(nextItems, nextKeys, nextLive, nextNewest);
+  }
+
+  /** Copies an array, with room for {@code added} elements in place of {@code removed} ones. */
+  private static <T> T[] withGap(T[] array, int at, int removed, int added) {
+    T[] copy = Arrays.copyOf(array, array.length - removed + added);
+    System.arraycopy(array, at + removed, copy, at + added, array.length - at - removed);
+    return copy;
   }
 
   /**
@@ -192,7 +202,7 @@ final class KeyIndex {
     int high = items.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(key(items[middle]), key) <= 0) {
+      if (Arrays.compareUnsigned(keys[middle], key) <= 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -207,7 +217,7 @@ final class KeyIndex {
   }
 
   private static byte[] key(Object item) {
-    return item instanceof KeyIndex node ? node.first : ((KeyVersion) item).key();
+    return item instanceof KeyIndex node ? node.keys[0] : ((KeyVersion) item).key();
   }
 
   private static int live(Object item) {
