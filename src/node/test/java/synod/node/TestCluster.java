@@ -48,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final Path directory;
   private final Config config;
-  private final Map<String, Config> joined = new HashMap<>();
+  private final Map<String, Config> configs = new HashMap<>();
   private final Map<String, Node> running = new LinkedHashMap<>();
 
   /**
@@ -128,9 +128,14 @@ public final class TestCluster implements AutoCloseable {
     return start(name, FormatVersion.LATEST);
   }
 
+  /** Overrides settings of one node from its next start on. */
+  void configure(String name, String overrides) {
+    configs.put(name, ConfigFactory.parseString(overrides).withFallback(config));
+  }
+
   /** Starts a node that acts as a program of this format version. */
   Node start(String name, int formatVersion) {
-    Config own = joined.getOrDefault(name, config);
+    Config own = configs.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);
     Node started = Node.start(node, ConfigReader.akkaConfig(own, node), event -> {}, formatVersion);
     running.put(name, started);
@@ -173,7 +178,7 @@ public final class TestCluster implements AutoCloseable {
                     .toList(),
             "synod.cluster.seed-nodes", List.of(present.nodes().get(0).name()),
             "synod.cluster.joins", ConfigReader.read(config, "n1").fingerprint());
-    joined.put(newcomer.name(), ConfigFactory.parseMap(cluster).withFallback(config));
+    configs.put(newcomer.name(), ConfigFactory.parseMap(cluster).withFallback(config));
     return start(newcomer.name());
   }
 

@@ -76,6 +76,10 @@ public final class KvStateMachine {
     this(store, FormatVersion.LATEST, new ReadViews());
   }
 
+  public KvStateMachine(OrderedStore store, int known, ReadViews views) {
+    this(store, known, views, Long.MAX_VALUE);
+  }
+
   /**
    * Loads the state from a store and publishes its first view. A new store is at slot 0 and
    * revision 1.
@@ -83,8 +87,9 @@ public final class KvStateMachine {
    * @param known the highest {@link FormatVersion} to accept; tests pass one above {@link
    *     FormatVersion#LATEST} to act as a newer program
    * @throws CodecException if the stored state is malformed or has an unsupported format
+   * @throws synod.store.mvcc.IndexTooLargeException if the stored keys need more than indexRoom
    */
-  public KvStateMachine(OrderedStore store, int known, ReadViews views) {
+  public KvStateMachine(OrderedStore store, int known, ReadViews views, long indexRoom) {
     this.store = store;
     this.views = views;
     StateRecord state = StateRecord.load(store);
@@ -94,7 +99,7 @@ public final class KvStateMachine {
     records = new ChecksummedStore(changes, scrub, state);
     history = new History(records, state);
     leases = Leases.load(records, state.logTime());
-    keys = new Keys(records, history, leases, state.revision());
+    keys = new Keys(records, history, leases, state.revision(), indexRoom);
     sessions = Sessions.load(records);
     restores = Restores.load(store);
     executor = new CommandExecutor(records, keys, history, leases, state.version(), known);
@@ -218,7 +223,7 @@ public final class KvStateMachine {
 
   /** An estimate of the heap that the key index takes, in bytes. */
   public long indexBytes() {
-    return keys.indexBytes();
+    return keys.indexBytes() + leases.heapBytes();
   }
 
   /** See {@link OrderedStore#wantsWrite}. */

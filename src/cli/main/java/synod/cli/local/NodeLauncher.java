@@ -38,7 +38,8 @@ public record NodeLauncher(
   public static final NodeLauncher BESIDE_OTHERS =
       new NodeLauncher(
           REAL.mainClass(),
-          List.of(
+          small(
+              512,
               "-XX:Tier4InvocationThreshold=30000",
               "-XX:Tier4MinInvocationThreshold=6000",
               "-XX:Tier4CompileThreshold=100000",
@@ -63,6 +64,19 @@ public record NodeLauncher(
 
   public NodeLauncher(String mainClass, List<String> jvmFlags) {
     this(mainClass, jvmFlags, Map.of());
+  }
+
+  /**
+   * Returns the JVM flags for one of many nodes on a machine. With a small heap, the serial
+   * collector needs less memory and fewer threads.
+   *
+   * @param more additional flags
+   */
+  public static List<String> small(int heapMebibytes, String... more) {
+    List<String> flags =
+        new ArrayList<>(List.of("-Xmx" + heapMebibytes + "m", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
+    flags.addAll(List.of(more));
+    return flags;
   }
 
   /**

@@ -42,6 +42,8 @@ public final class EtcdCommand implements Runnable {
         --quota-backend-bytes BYTES         limit on its disk space, 128 MiB at least (none)
         --max-request-bytes BYTES           maximum size of a request, 32 MiB at most (1572864)
         --max-txn-ops N                     maximum operations in a transaction (128)
+        --auto-compaction-mode MODE         periodic or revision (periodic)
+        --auto-compaction-retention N       history to keep: hours, a duration, or revisions (all)
         --auth-token-ttl SECONDS            idle time until a token expires, 3600 at most (300)
         --max-concurrent-streams N          maximum concurrent calls per connection (4000)
         --watch-progress-notify-interval D  interval of progress notifications to idle watches (10m)

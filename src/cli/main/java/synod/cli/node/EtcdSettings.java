@@ -208,6 +208,7 @@ final class EtcdSettings {
     addPeerTls(settings);
     addClientTls(settings);
     addLimits(settings);
+    settings.putAll(EtcdRetention.settings(flags));
     return cluster.config(settings);
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.rpc.Listener;
+import synod.model.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
@@ -65,6 +67,9 @@ class EtcdSettingsTest {
                 "--initial-cluster-token",
                 "my.token",
                 "--auth-token-ttl=30",
+                "--max-txn-ops=500",
+                "--max-request-bytes=2000000",
+                "--auto-compaction-retention=1h30m",
                 "--quota-backend-bytes=8589934592"));
     assertThat(node.security().userTokenTtl()).hasSeconds(30);
     assertThat(node.clusterName()).isEqualTo("my-token");
@@ -73,6 +78,11 @@ class EtcdSettingsTest {
     assertThat(node.listening().host()).isEqualTo("0.0.0.0");
     assertThat(node.dataDirectory()).isEqualTo(directory.resolve("b"));
     assertThat(node.limits().quotaBytes()).isEqualTo(8L << 30);
+    assertThat(node.admission().requests()).isEqualTo(RequestLimits.of(2_000_000, 500));
+    assertThat(node.housekeeping().retention())
+        .isEqualTo(new NodeConfig.Retention(Duration.ofMinutes(90), 0, false));
+    assertThat(node.housekeeping().historyBytes()).isEqualTo(Long.MAX_VALUE);
+    assertThat(node.housekeeping().historyRevisions()).isEqualTo(Long.MAX_VALUE);
   }
 
   /** As with etcd, a CA for clients is enough to require their certificates. */

@@ -95,7 +95,8 @@ final class ComparedServer implements AutoCloseable {
     List<String> command = new ArrayList<>();
     if (launcher == null) {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of("@scripts/node.jvmopts", "-XX:TieredStopAtLevel=1", "-cp"));
+      command.addAll(
+          List.of("@scripts/node.jvmopts", "-Xmx192m", "-XX:TieredStopAtLevel=1", "-cp"));
       command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName(), "etcd"));
     } else {
       command.add(launcher);

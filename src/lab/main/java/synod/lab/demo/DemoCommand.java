@@ -38,7 +38,8 @@ public final class DemoCommand implements AddedCommand {
    * and not pay off in a one-minute run.
    */
   private static final NodeLauncher LAUNCHER =
-      new NodeLauncher(NodeLauncher.REAL.mainClass(), List.of("-XX:TieredStopAtLevel=1"));
+      new NodeLauncher(
+          NodeLauncher.REAL.mainClass(), NodeLauncher.small(192, "-XX:TieredStopAtLevel=1"));
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);

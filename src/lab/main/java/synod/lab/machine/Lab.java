@@ -177,8 +177,8 @@ public final class Lab implements AutoCloseable {
     # A snapshot every few seconds.
     synod.snapshots.after-bytes = 128 KiB
     # The final audit looks for every acknowledged write in the history.
-    synod.history.max-revisions = 1000000000
-    synod.history.max-bytes = 1 TiB
+    synod.history.max-revisions = off
+    synod.history.max-bytes = off
     synod.chaos {
       roles = [%s]
       mean-time-between-failures = 60 s

@@ -29,7 +29,7 @@ public final class Machines {
   private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
 
   /** Flags for short-lived nodes, as in the demo. */
-  private static final List<String> JVM_FLAGS = List.of("-XX:TieredStopAtLevel=1");
+  private static final List<String> JVM_FLAGS = NodeLauncher.small(192, "-XX:TieredStopAtLevel=1");
 
   private final String runName = "synod-" + ProcessHandle.current().pid();
   private final Set<FaultKind> wanted;

@@ -258,7 +258,8 @@ final class ActorSimulation extends Schedule {
         NodeConfig.Admission.DEFAULT,
         isHealed() ? calm() : chaos,
         NodeConfig.Security.NONE,
-        new NodeConfig.Housekeeping(20, 4 << 10, Duration.ofSeconds(2)));
+        new NodeConfig.Housekeeping(
+            20, 4 << 10, NodeConfig.Retention.DEFAULT, Duration.ofSeconds(2)));
   }
 
   private static NodeConfig.Node describe(Host host) {

@@ -1,19 +1,28 @@
 package synod.node.actor;
 
 import java.util.Optional;
+import java.util.stream.Stream;
+import synod.model.Command;
+import synod.model.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.config.HeapBudget;
 import synod.node.runtime.NodeContext;
+import synod.node.status.MemberHeaps;
+import synod.store.ReadView;
+import synod.store.mvcc.KeySpace;
 
 /**
- * Refuses writes that exceed this node's settings. These checks come before the log, because their
- * result may differ between nodes.
+ * Refuses writes that exceed this node's settings or the smallest member's heap. These checks come
+ * before the log, because their result may differ between nodes. They do not block.
  */
 final class Admission {
   private final NodeContext node;
+  private final MemberHeaps heaps;
 
   Admission(NodeContext node) {
     this.node = node;
+    heaps = node.status().load().heaps();
   }
 
   /** Returns the refusal of an operation; empty if it is admitted. */
@@ -21,10 +30,47 @@ final class Admission {
     if (!(operation instanceof Operation.Write write)) {
       return Optional.empty();
     }
+    MemberHeaps.Heap smallest = heaps.smallest();
+    if (heaps.isIndexFull() && growsIndex(write.command().bare())) {
+      return Optional.of(
+          new Outcome.Refused(
+              Outcome.Reason.QUOTA_EXCEEDED,
+              "the key index fills its share of the heap of "
+                  + smallest.member()
+                  + ": new keys and leases are refused until keys are deleted and compacted, or"
+                  + " that node has a larger heap"));
+    }
     return node.config()
         .admission()
         .requests()
+        .within(HeapBudget.largestRequest(smallest.bytes()))
         .checkSize(write.command())
         .map(problem -> new Outcome.Refused(Outcome.Reason.INVALID, problem));
+  }
+
+  private boolean growsIndex(Command command) {
+    Stream<byte[]> keys = Stream.empty();
+    if (command instanceof Command.Put put) {
+      keys = Stream.of(put.key());
+    } else if (command instanceof Command.Transact transact) {
+      keys = putKeys(transact.transaction());
+    }
+    try (ReadView view = node.views().pin()) {
+      KeySpace present = view == null ? null : view.keys();
+      return command instanceof Command.GrantLease
+          || keys.anyMatch(key -> present == null || present.get(key) == null);
+    }
+  }
+
+  /** The keys that any branch puts. */
+  private static Stream<byte[]> putKeys(Transaction transaction) {
+    return Stream.concat(transaction.success().stream(), transaction.failure().stream())
+        .flatMap(
+            step -> {
+              if (step instanceof Transaction.Nested nested) {
+                return putKeys(nested.transaction());
+              }
+              return step instanceof Transaction.Put put ? Stream.of(put.key()) : Stream.empty();
+            });
   }
 }

@@ -171,7 +171,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     try {
       Renumbering.carryOut(
           node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
-      return new KvStateMachine(node.storage().state(), node.formatVersion(), node.views());
+      return StateLoader.load(node);
     } catch (CodecException e) {
       throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
     }

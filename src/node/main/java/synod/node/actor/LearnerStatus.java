@@ -58,6 +58,7 @@ final class LearnerStatus {
   }
 
   private void showReplica(KvStateMachine machine) {
+    node.status().load().heaps().indexBytes(machine.indexBytes());
     ReplicaView seen = node.status().replica();
     Set<String> differing = machine.agreement().differing();
     if (machine.version() == seen.clusterVersion()

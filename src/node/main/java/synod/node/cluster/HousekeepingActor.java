@@ -104,6 +104,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private final PeerActors peers;
   private final VersionPoll versions;
   private final SpaceMaintenance space;
+  private final HeapReports heaps;
   private final Runnable stopListening;
 
   private long lastId;
@@ -135,6 +136,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     peers =
         new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
     versions = new VersionPoll(node);
+    heaps = new HeapReports(node, participation);
     space = new SpaceMaintenance(node, roles.learner());
     busyUntil = node.now();
     reportAt = node.now();
@@ -173,6 +175,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
+        .onMessage(HeapReports.Report.class, this::onHeapReport)
         .onMessage(OverQuota.class, this::onOverQuota)
         .onMessage(AskUsersState.class, this::onAskUsersState)
         .onMessage(UsersState.class, this::onUsersState)
@@ -188,6 +191,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
+    space.followRetention(replica);
     space.reclaimIfDue(replica);
     if (isCoordinator && !isBusy) {
       space.compaction(replica).ifPresent(this::send);
@@ -201,6 +205,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
     shareAccess();
     space.publishOverQuota();
+    peers.sendToOthers(heaps.own());
     versions.finish();
     if (isCoordinator && replica.clusterVersion() < node.formatVersion()) {
       peers.sendToOthers(new AskVersion(node.config().fingerprint(), node.name()));
@@ -210,6 +215,11 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
       roles.learner().tell(new LearnerMessage.ReportQuery(reports));
     }
+    return this;
+  }
+
+  private Behavior<Message> onHeapReport(HeapReports.Report report) {
+    heaps.received(report);
     return this;
   }
 

@@ -28,6 +28,10 @@ final class SpaceMaintenance {
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
   private final ReclaimSchedule reclaiming = new ReclaimSchedule();
+  private final AutoCompaction autoCompaction;
+
+  /** The revision up to which {@link #autoCompaction} wants the history compacted. */
+  private long compactionDue;
 
   /** The other nodes that have exceeded their quota, with the expiry times of their reports. */
   private final Map<String, Long> reports = new TreeMap<>();
@@ -35,6 +39,7 @@ final class SpaceMaintenance {
   SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
     this.learner = learner;
+    autoCompaction = new AutoCompaction(node.config().housekeeping().retention(), node.now());
   }
 
   /** Records that another node has exceeded its quota. */
@@ -73,13 +78,25 @@ final class SpaceMaintenance {
     return reclaiming.isAtWork();
   }
 
+  /** Advances the schedule of compactions, which runs on every node. */
+  void followRetention(ReplicaView replica) {
+    boolean isIndexFull = node.status().load().heaps().isIndexFull();
+    compactionDue =
+        autoCompaction.target(
+            node.status().view().revision(), replica.compacted(), isIndexFull, node.now());
+  }
+
   /** Returns the command that compacts the history, if it is too long or space is needed. */
   Optional<Command> compaction(ReplicaView replica) {
+    if (compactionDue > replica.compacted()) {
+      return Optional.of(new Command.Compact(compactionDue));
+    }
     NodeConfig.Housekeeping limits = node.config().housekeeping();
     long revisions = node.status().view().revision() - replica.compacted();
     boolean isLong =
         revisions > limits.historyRevisions() || replica.historyBytes() > limits.historyBytes();
-    if (!replica.sweeping() && revisions > 1 && (isLong || isReclaiming())) {
+    boolean needsSpace = limits.retention().yieldsWhenFull() && isReclaiming();
+    if (!replica.sweeping() && revisions > 1 && (isLong || needsSpace)) {
       // Keep half of what the limits allow, so that compactions are infrequent.
       double share =
           Math.min(1, (double) limits.historyBytes() / Math.max(1, replica.historyBytes()));

@@ -144,11 +144,7 @@ public final class ConfigReader {
     int channelPort = settings.integer(LISTEN_CHANNEL, 0, 65535);
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
-    NodeConfig.Housekeeping housekeeping =
-        new NodeConfig.Housekeeping(
-            settings.number("synod.history.max-revisions", 1, Long.MAX_VALUE),
-            settings.bytes("synod.history.max-bytes", 1 << 10, Long.MAX_VALUE),
-            settings.duration("synod.compare-interval"));
+    NodeConfig.Housekeeping housekeeping = housekeeping();
     refuseUnknown();
     failIfWrong();
     return new NodeConfig(
@@ -287,6 +283,28 @@ public final class ConfigReader {
     }
     return new NodeConfig.Admission(
         heap, RequestLimits.of(maxBytes, maxOperations).within(largest));
+  }
+
+  private NodeConfig.Housekeeping housekeeping() {
+    String revisions = "synod.history.max-revisions";
+    String bytes = "synod.history.max-bytes";
+    return new NodeConfig.Housekeeping(
+        settings.isOff(revisions) ? Long.MAX_VALUE : settings.number(revisions, 1, Long.MAX_VALUE),
+        settings.isOff(bytes) ? Long.MAX_VALUE : settings.bytes(bytes, 1 << 10, Long.MAX_VALUE),
+        retention(),
+        settings.duration("synod.compare-interval"));
+  }
+
+  private NodeConfig.Retention retention() {
+    String time = "synod.history.retention-time";
+    String revisions = "synod.history.retention-revisions";
+    if (!settings.isOff(time) && !settings.isOff(revisions)) {
+      settings.problem(revisions, "can't be combined with " + time);
+    }
+    return new NodeConfig.Retention(
+        settings.isOff(time) ? Duration.ZERO : settings.longDuration(time),
+        settings.isOff(revisions) ? 0 : settings.number(revisions, 1, Long.MAX_VALUE),
+        settings.flag("synod.history.compact-when-full"));
   }
 
   private NodeConfig.Chaos chaos() {

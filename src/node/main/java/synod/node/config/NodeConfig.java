@@ -226,10 +226,22 @@ public record NodeConfig(
    * @param historyBytes maximum size of the history in bytes
    * @param compareInterval how often each replica reports its state to its peers
    */
-  public record Housekeeping(long historyRevisions, long historyBytes, Duration compareInterval) {
+  public record Housekeeping(
+      long historyRevisions, long historyBytes, Retention retention, Duration compareInterval) {
     /** The default configuration. */
     public static final Housekeeping DEFAULT =
-        new Housekeeping(100_000, 64L << 20, Duration.ofSeconds(10));
+        new Housekeeping(100_000, 1L << 30, Retention.DEFAULT, Duration.ofSeconds(10));
+  }
+
+  /**
+   * How much history the scheduled compactions keep. At most one amount is not zero.
+   *
+   * @param yieldsWhenFull whether the history is also compacted while the quota or the key index is
+   *     full
+   */
+  public record Retention(Duration time, long revisions, boolean yieldsWhenFull) {
+    /** The default configuration. */
+    public static final Retention DEFAULT = new Retention(Duration.ZERO, 0, true);
   }
 
   /**

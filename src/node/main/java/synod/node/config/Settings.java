@@ -117,6 +117,20 @@ final class Settings {
     return text.equals("off") ? 0 : bytes(path, min, max);
   }
 
+  /** Whether a setting that takes an amount or {@code off} is off. */
+  boolean isOff(String path) {
+    return read(path, Config::getString, "off", "an amount, or off").equals("off");
+  }
+
+  /** Reads a positive duration of any length. */
+  Duration longDuration(String path) {
+    Duration duration = read(path, Config::getDuration, Duration.ZERO, "a time, as in 8 hours");
+    if (valid(path) && duration.compareTo(Duration.ZERO) <= 0) {
+      problem(path, shown(path) + " must be positive");
+    }
+    return duration;
+  }
+
   /** Reads a duration between 1 ms and 1 hour. */
   Duration duration(String path) {
     Duration duration = read(path, Config::getDuration, Duration.ZERO, "a time, as in 60 ms");

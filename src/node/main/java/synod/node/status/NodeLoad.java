@@ -10,6 +10,7 @@ import synod.paxos.proposer.Proposer;
  * snapshot.
  */
 public final class NodeLoad {
+  private final MemberHeaps heaps = new MemberHeaps();
   private volatile int requestsInFlight;
   private volatile int requestsWaiting;
   private volatile int submissionsQueued;
@@ -17,6 +18,10 @@ public final class NodeLoad {
   private volatile long slotsInLog;
   private volatile Map<String, Proposer.Contact> contacts = Map.of();
   private volatile IntSupplier writesQueued = () -> 0;
+
+  public MemberHeaps heaps() {
+    return heaps;
+  }
 
   public void gateway(int inFlight, int waiting) {
     requestsInFlight = inFlight;

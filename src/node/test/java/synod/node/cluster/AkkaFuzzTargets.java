@@ -36,6 +36,7 @@ public final class AkkaFuzzTargets implements AutoCloseable {
           RelayMessage.FromNode.class,
           HousekeepingActor.AskVersion.class,
           HousekeepingActor.Version.class,
+          HeapReports.Report.class,
           HousekeepingActor.OverQuota.class,
           HousekeepingActor.AskUsersState.class);
 

@@ -7,8 +7,9 @@ import io.vertx.core.http.HttpVersion;
 import synod.server.Backpressure;
 
 /**
- * Passes the body of a request from the connection to its reader. It keeps no reference to the
- * connection, because a handler may outlive that. Confined to the event loop.
+ * Passes the body of a request from the connection to its reader. Once the body has ended or broken
+ * off, it keeps no reference to the connection, because a handler may outlive that. Confined to the
+ * event loop.
  */
 final class RequestBody implements HttpRequest.Body {
   private final long announced;

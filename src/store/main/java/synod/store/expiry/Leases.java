@@ -134,6 +134,11 @@ public final class Leases {
     return MAX_OPEN - open.size();
   }
 
+  /** An estimate of the heap that the open leases take, in bytes. */
+  public long heapBytes() {
+    return 150L * open.size();
+  }
+
   /**
    * @param id the lease's id, or a non-positive number to generate one; must not be the id of a
    *     lease that {@link #isEnding}

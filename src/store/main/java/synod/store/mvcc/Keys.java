@@ -34,8 +34,12 @@ public final class Keys {
   /** The number of changes that the next revision has so far. */
   private int changes;
 
-  /** Loads the index from the store. Reads no values. */
-  public Keys(ChecksummedStore records, History history, Leases leases, long revision) {
+  /**
+   * Loads the index from the store. Reads no values.
+   *
+   * @throws IndexTooLargeException if the index would take more than {@code room} bytes
+   */
+  public Keys(ChecksummedStore records, History history, Leases leases, long revision, long room) {
     this.records = records;
     this.history = history;
     this.leases = leases;
@@ -45,9 +49,14 @@ public final class Keys {
         records.scan(StoreKeys.start(StoreKeys.KEYS), StoreKeys.end(StoreKeys.KEYS))) {
       while (cursor.next()) {
         byte[] key = StoreKeys.clientKey(cursor.key());
-        versions.add(KeyVersion.decode(key, cursor.value()));
         indexBytes += key.length + INDEX_OVERHEAD_BYTES;
+        if (indexBytes <= room) {
+          versions.add(KeyVersion.decode(key, cursor.value()));
+        }
       }
+    }
+    if (indexBytes > room) {
+      throw new IndexTooLargeException(indexBytes);
     }
     index = KeyIndex.of(versions);
   }

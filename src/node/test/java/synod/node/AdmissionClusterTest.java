@@ -1,0 +1,95 @@
+package synod.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.model.Command;
+import synod.model.KeyRange;
+import synod.model.Transaction;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.status.MemberHeaps;
+import synod.paxos.Role;
+
+class AdmissionClusterTest {
+  private static final String LONG = "k".repeat(1_000_000);
+
+  @TempDir Path directory;
+
+  @Test
+  void aFullIndexRefusesOnlyNewKeysAndRecoversAfterADelete() throws Exception {
+    // The index is full at 4.7 MiB.
+    try (TestCluster cluster =
+        new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
+      for (int i = 0; i < 5; i++) {
+        assertThat(cluster.put("n1", i + LONG, "")).isInstanceOf(Outcome.Written.class);
+      }
+      TestCluster.await(
+          () ->
+              cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
+                  && refused.reason() == Outcome.Reason.QUOTA_EXCEEDED,
+          "new keys are refused");
+      assertThat(cluster.put("n1", 0 + LONG, "overwritten")).isInstanceOf(Outcome.Written.class);
+
+      Transaction deleteAll =
+          new Transaction(
+              List.of(), List.of(new Transaction.Delete(KeyRange.ALL, false)), List.of());
+      assertThat(cluster.ask("n1", new Operation.Write(new Command.Transact(deleteAll))))
+          .isInstanceOf(Outcome.Written.class);
+
+      TestCluster.await(
+          () -> cluster.put("n1", "new", "") instanceof Outcome.Written, "new keys are accepted");
+    }
+  }
+
+  @Test
+  void replicasApplyWhatAnotherNodeAdmitsUpToTheSmallestHeap() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, "")) {
+      cluster.configure("n1", "synod.limits { max-request-bytes = 10 MiB, max-txn-ops = 1000 }");
+      cluster.configure("n2", "synod.limits.heap = 184 MiB");
+      cluster.startAll();
+      String large = "v".repeat(5_000_000);
+      Transaction.Step delete = new Transaction.Delete(KeyRange.of(new byte[1]), false);
+      Operation many =
+          new Operation.Write(
+              new Command.Transact(
+                  new Transaction(List.of(), Collections.nCopies(1_000, delete), List.of())));
+
+      assertThat(cluster.put("n2", "k", large)).isInstanceOf(Outcome.Refused.class);
+      assertThat(cluster.ask("n2", many)).isInstanceOf(Outcome.Refused.class);
+      assertThat(cluster.put("n1", "k", large)).isInstanceOf(Outcome.Written.class);
+      assertThat(cluster.ask("n1", many)).isInstanceOf(Outcome.Written.class);
+      TestCluster.await(() -> cluster.status("n2").revision() == 2, "n2 has applied the put");
+
+      MemberHeaps heaps = cluster.node("n1").services().status().load().heaps();
+      TestCluster.await(() -> heaps.smallest().member().equals("n2"), "n1 knows the heap of n2");
+      assertThat(cluster.put("n1", "k", large + large)).isInstanceOf(Outcome.Refused.class);
+    }
+  }
+
+  @Test
+  void aNodeWhoseStoredKeysDoNotFitNamesTheHeapThatItNeeds() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
+      for (int i = 0; i < 12; i++) {
+        assertThat(cluster.put("n1", i + LONG, "")).isInstanceOf(Outcome.Written.class);
+      }
+      cluster.stop("n1");
+      cluster.configure("n1", "synod.limits.heap = 64 MiB");
+      cluster.start("n1");
+
+      TestCluster.await(
+          () ->
+              cluster
+                  .status("n1")
+                  .roles()
+                  .get(Role.LEARNER)
+                  .detail()
+                  .contains("the heap has 64 MiB and needs 192 MiB"),
+          "the learner reports the heap");
+    }
+  }
+}
