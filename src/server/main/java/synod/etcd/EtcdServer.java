@@ -50,6 +50,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.node.service.NodeServices;
 import synod.paxos.Role;
+import synod.server.ClientLimits;
 import synod.server.ServerSetup;
 import synod.server.SharedResources;
 import synod.server.TlsGuard;
@@ -86,11 +87,13 @@ public final class EtcdServer {
   private final EtcdOptions options;
   private final NodeServices services;
   private final MethodTable methods;
-  private final Clients clients = new Clients();
+  private final Clients clients;
   private final OpenCalls calls;
 
   /** Counted separately, so that connections to a monitoring port cannot evict other clients. */
-  private final Clients monitors = new Clients();
+  private final Clients monitors;
+
+  private final ClientLimits limits;
 
   /** Health checks share one read, so that unauthenticated clients cannot flood the gateway. */
   private final Set<HttpServerResponse> awaitingHealth = new HashSet<>();
@@ -103,6 +106,12 @@ public final class EtcdServer {
     services = resources.services();
     grpcFormat = new GrpcFormat(resources.limits());
     jsonFormat = new JsonFormat(resources.limits());
+    limits = ClientLimits.of(services.config());
+    int unauthenticated = limits.unauthenticatedStreams();
+    clients = new Clients(limits.etcdConnections(), limits.streams(), unauthenticated);
+    // These ports speak only HTTP/1.1, so a connection has at most one stream.
+    int monitoring = limits.monitoringConnections();
+    monitors = new Clients(monitoring, monitoring, monitoring);
     methods = Methods.create(resources, options);
     calls =
         new OpenCalls(
@@ -220,6 +229,7 @@ public final class EtcdServer {
   }
 
   private HttpServerOptions serverOptions() {
+    long maxStreams = Math.min(options.maxStreams(), limits.streams());
     return ServerSetup.options()
         // Applies only until the client's first bytes; after that, a watch may be idle
         // indefinitely.
@@ -230,7 +240,7 @@ public final class EtcdServer {
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
         // Cancellation is normal, and a cancelled call stays counted until its work is done.
         .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)
-        .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(options.maxStreams()));
+        .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(maxStreams));
   }
 
   private void handle(HttpServerRequest request, Clients.OpenStream stream, Set<Service> served) {

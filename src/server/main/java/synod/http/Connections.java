@@ -25,6 +25,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.NettyAdapter;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
+import synod.server.ClientLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 import synod.server.Sockets;
@@ -35,12 +36,6 @@ import synod.server.Sockets;
  * monitoring and operators. Confined to the event loop.
  */
 final class Connections {
-  /** Maximum number of connections. Connections beyond it serve only probes and operators. */
-  static final int MAX_CONNECTIONS = 1024;
-
-  /** Number of extra connections for probes and operators when all regular connections are busy. */
-  static final int RESERVE = 64;
-
   /**
    * Maximum number of headers in a request. A parsed header takes far more memory than its text.
    */
@@ -62,12 +57,18 @@ final class Connections {
   private final Router router;
   private final Authorization authorization;
 
+  /** Maximum number of connections. Connections beyond it serve only probes and operators. */
+  private final int maxConnections;
+
+  /** Number of extra connections for probes and operators when all regular connections are busy. */
+  private final int reserve;
+
   // Separate memory pools for unfinished requests, excluding their bodies, so that one kind of
-  // request cannot starve another. docs/operations.md lists the sum.
-  private final RequestMemory ofClients = new RequestMemory(10 << 20);
-  private final RequestMemory ofStrangers = new RequestMemory(3 << 20);
-  private final RequestMemory ofOperators = new RequestMemory(2 << 20);
-  private final RequestMemory ofProbes = new RequestMemory(1 << 20);
+  // request cannot starve another.
+  private final RequestMemory ofClients;
+  private final RequestMemory ofStrangers;
+  private final RequestMemory ofOperators;
+  private final RequestMemory ofProbes;
 
   /** Least recently used first. */
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
@@ -92,10 +93,16 @@ final class Connections {
     }
   }
 
-  Connections(EventLoop loop, Router router, Authorization authorization) {
+  Connections(EventLoop loop, Router router, Authorization authorization, ClientLimits limits) {
     this.loop = loop;
     this.router = router;
     this.authorization = authorization;
+    maxConnections = limits.httpConnections();
+    reserve = limits.monitoringConnections();
+    ofClients = new RequestMemory(limits.httpRequestBytes());
+    ofStrangers = new RequestMemory(limits.minorBytes());
+    ofOperators = new RequestMemory(limits.minorBytes());
+    ofProbes = new RequestMemory(limits.minorBytes());
   }
 
   void opened(HttpConnection connection) {
@@ -106,10 +113,10 @@ final class Connections {
     config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     config.setWriteBufferWaterMark(
         new WriteBufferWaterMark(HttpExchange.PART_BYTES / 2, HttpExchange.PART_BYTES));
-    if (clients.size() >= MAX_CONNECTIONS) {
+    if (clients.size() >= maxConnections) {
       makeRoom();
     }
-    clients.put(connection, new Client(clients.size() >= MAX_CONNECTIONS));
+    clients.put(connection, new Client(clients.size() >= maxConnections));
     connection.closeHandler(closed -> clients.remove(connection));
   }
 
@@ -146,7 +153,7 @@ final class Connections {
             .map(Map.Entry::getKey)
             .findFirst()
             .orElse(null);
-    if (idle == null && clients.size() >= MAX_CONNECTIONS + RESERVE) {
+    if (idle == null && clients.size() >= maxConnections + reserve) {
       idle = clients.keySet().iterator().next();
     }
     if (idle != null) {
@@ -215,11 +222,11 @@ final class Connections {
     if (client.inputEnded) {
       exchange.whenSent(() -> closeIfIdle(wire.connection(), client));
     }
-    if (client.isExtra && clients.size() > MAX_CONNECTIONS && !isForOperators(exchange.request())) {
+    if (client.isExtra && clients.size() > maxConnections && !isForOperators(exchange.request())) {
       exchange.send(
           new Problem(
                   Problem.Type.OVERLOADED,
-                  "all " + MAX_CONNECTIONS + " connections to this node are busy")
+                  "all " + maxConnections + " connections to this node are busy")
               .withHeader("Connection", "close")
               .toResponse());
       return;

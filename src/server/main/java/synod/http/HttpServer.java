@@ -23,6 +23,7 @@ import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.server.Authenticator;
+import synod.server.ClientLimits;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
@@ -72,7 +73,7 @@ public final class HttpServer {
     Authorization authorization = new Authorization(services, shared.authenticator());
     Routes routes = new Routes(shared, authorization, metrics, view, recent);
     Router router = new Router(services, routes, authorization, metrics, view);
-    connections = new Connections(loop, router, authorization);
+    connections = new Connections(loop, router, authorization, ClientLimits.of(config));
   }
 
   /**

@@ -54,7 +54,8 @@ public final class Sockets extends NioTransport {
   private static final int PRIVILEGE = 32;
 
   /** Maximum number of connections that have not completed their handshake and first message. */
-  private static final int MAX_NEW = 1024;
+  private static final int MAX_NEW =
+      ClientLimits.newConnections(ClientLimits.descriptorsOfProcess());
 
   /** Maximum size of one read. A decoder retains the whole buffer until it is fully decoded. */
   private static final int MAX_READ_BYTES = 16 << 10;

@@ -37,11 +37,12 @@ import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
-import synod.etcd.rpc.Clients;
 import synod.etcd.rpc.GrpcFormat;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
+import synod.node.config.HeapBudget;
 import synod.node.config.Ports;
+import synod.server.ClientLimits;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
@@ -57,6 +58,7 @@ class HostileClientsTest {
   private static Ports ports;
   private static Synod node;
   private static SharedResources resources;
+  private static ClientLimits limits;
 
   private final List<RawHttp2> connections = new ArrayList<>();
 
@@ -68,11 +70,17 @@ class HostileClientsTest {
     node =
         Synod.start(
             "n1",
-            ConfigFactory.parseMap(Map.of("synod.security.tokens-file", tokens.toString()))
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "synod.security.tokens-file",
+                        tokens.toString(),
+                        "synod.limits.heap",
+                        HeapBudget.MINIMUM_HEAP))
                 .withFallback(EtcdServerTest.config(directory.resolve("n1"), ports)),
             new HttpEndpoint(
                 shared -> {
                   resources = shared;
+                  limits = ClientLimits.of(shared.services().config());
                   return EtcdServer.start(shared);
                 }));
     assertThat(node.awaitReady()).isTrue();
@@ -137,7 +145,7 @@ class HostileClientsTest {
     RawHttp2 watcher = connect(WINDOW);
     watch(watcher);
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < Clients.MAX_UNAUTHENTICATED_STREAMS + 100; i++) {
+    for (int i = 0; i < limits.unauthenticatedStreams() + 100; i++) {
       stranger.open("GET", path);
     }
 
@@ -151,10 +159,10 @@ class HostileClientsTest {
   @Test
   void streamsWithLargeHeadersCountSeveralTimes() throws Exception {
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < Clients.MAX_UNAUTHENTICATED_STREAMS; i++) {
+    for (int i = 0; i < limits.unauthenticatedStreams(); i++) {
       stranger.open("GET", "/version", "padding", "x".repeat(3_000));
     }
-    assertThat(stranger.endings()).hasSize(Clients.MAX_UNAUTHENTICATED_STREAMS / 2);
+    assertThat(stranger.endings()).hasSize(limits.unauthenticatedStreams() / 2);
   }
 
   @Test
@@ -162,7 +170,7 @@ class HostileClientsTest {
     RawHttp2 greedy = connect(1);
     int oldest = watch(greedy);
     greedy.awaitHeaders();
-    for (int i = 1; i < Clients.MAX_STREAMS; i++) {
+    for (int i = 1; i < limits.streams(); i++) {
       greedy.call("Watch/Watch", TOKEN);
     }
     assertThat(greedy.endings()).isEmpty();
@@ -178,7 +186,7 @@ class HostileClientsTest {
     int put = greedy.call("KV/Put", TOKEN);
     greedy.send(put, PutRequest.newBuilder().setKey(KEY).build(), true);
     greedy.awaitHeaders();
-    for (int i = 1; i < Clients.MAX_STREAMS; i++) {
+    for (int i = 1; i < limits.streams(); i++) {
       greedy.call("Watch/Watch", TOKEN);
     }
     assertThat(greedy.endings()).isEmpty();

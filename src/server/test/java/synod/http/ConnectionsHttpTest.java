@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import synod.server.ClientLimits;
 
 /**
  * A client that opens as many connections as it can blocks neither other clients nor monitoring.
  */
 class ConnectionsHttpTest {
   private final ServerFixture server = new ServerFixture();
+  private final int maxConnections = ClientLimits.of(server.services.config()).httpConnections();
   private final List<Socket> sockets = new ArrayList<>();
 
   @AfterEach
@@ -35,7 +37,7 @@ class ConnectionsHttpTest {
 
   @Test
   void newConnectionsReplaceIdleOnesTheOldestFirst() throws IOException {
-    connect(Connections.MAX_CONNECTIONS + 100, "");
+    connect(maxConnections + 100, "");
 
     assertThat(server.get("/health/live").status()).isEqualTo(200);
     assertThat(server.put("/v1/kv/a", "x").status()).isEqualTo(201);
@@ -49,7 +51,7 @@ class ConnectionsHttpTest {
 
   @Test
   void watchesOnAllConnectionsDoNotLockOutAWrite() throws IOException {
-    connect(Connections.MAX_CONNECTIONS, "GET /v1/watch?from=1 HTTP/1.1\r\nHost: x\r\n\r\n");
+    connect(maxConnections, "GET /v1/watch?from=1 HTTP/1.1\r\nHost: x\r\n\r\n");
     for (Socket watch : sockets) {
       assertThat(watch.getInputStream().readNBytes(12)).asString(ISO_8859_1).endsWith("200");
     }
@@ -83,8 +85,8 @@ class ConnectionsHttpTest {
   @Test
   void monitoringIsServedWhileAllConnectionsAreBusy() throws IOException {
     server.gateway.silent = true;
-    connect(Connections.MAX_CONNECTIONS, "GET /v1/kv/a?timeout=60s HTTP/1.1\r\nHost: x\r\n\r\n");
-    ServerFixture.await(() -> server.gateway.requests == Connections.MAX_CONNECTIONS);
+    connect(maxConnections, "GET /v1/kv/a?timeout=60s HTTP/1.1\r\nHost: x\r\n\r\n");
+    ServerFixture.await(() -> server.gateway.requests == maxConnections);
 
     assertThat(server.get("/health/live").status()).isEqualTo(200);
     assertThat(server.get("/v1/status").status()).isEqualTo(200);

@@ -45,7 +45,7 @@ public final class EtcdCommand implements Runnable {
         --auto-compaction-mode MODE         periodic or revision (periodic)
         --auto-compaction-retention N       history to keep: hours, a duration, or revisions (all)
         --auth-token-ttl SECONDS            idle time until a token expires, 3600 at most (300)
-        --max-concurrent-streams N          maximum concurrent calls per connection (4000)
+        --max-concurrent-streams N          maximum concurrent calls per connection (by heap)
         --watch-progress-notify-interval D  interval of progress notifications to idle watches (10m)
         --heartbeat-interval MS, --election-timeout MS, --log-level LEVEL
 

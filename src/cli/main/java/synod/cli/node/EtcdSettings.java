@@ -291,10 +291,7 @@ final class EtcdSettings {
             .map(URI::toString)
             .toList(),
         flags.isOn("client-cert-auth"),
-        flags
-            .number("max-concurrent-streams")
-            .map(wanted -> Math.min(wanted, EtcdOptions.MAX_STREAMS))
-            .orElse(EtcdOptions.MAX_STREAMS),
+        flags.number("max-concurrent-streams").orElse(EtcdOptions.MAX_STREAMS),
         Stream.of("watch-progress-notify-interval", "experimental-watch-progress-notify-interval")
             .flatMap(flag -> flags.text(flag).map(value -> duration(flag, value)).stream())
             .findFirst()

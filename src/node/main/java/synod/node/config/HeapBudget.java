@@ -24,16 +24,16 @@ public enum HeapBudget {
   KEY_INDEX_COPY(15, 20),
 
   /** Idle client connections, on all ports. */
-  CONNECTIONS(8, 4),
+  CONNECTIONS(8, 6),
 
   /** Unfinished headers, pipelined requests and queued writes of client connections. */
   SOCKETS(10, 0),
 
   /** Open gRPC streams and HTTP requests, without their messages. */
-  STREAMS(16, 3),
+  STREAMS(16, 6),
 
   /** Open watches. */
-  WATCHES(12, 12),
+  WATCHES(12, 15),
 
   /** Requests of authenticated clients, until they are answered. */
   REQUESTS(16, 6),

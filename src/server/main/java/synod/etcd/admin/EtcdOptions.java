@@ -29,8 +29,8 @@ public record EtcdOptions(
     long maxStreams,
     Duration progressInterval) {
 
-  /** Kubernetes opens hundreds of watches over one connection. */
-  public static final long MAX_STREAMS = 4_000;
+  /** By default, only the node's memory limits the streams of a connection. */
+  public static final long MAX_STREAMS = Long.MAX_VALUE;
 
   public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import synod.server.ClientLimits;
 import synod.server.Sockets;
 
 /**
@@ -24,19 +25,6 @@ import synod.server.Sockets;
  * Confined to the event loop.
  */
 public final class Clients {
-  private static final int MAX_CONNECTIONS = 1024;
-
-  /** Most of these streams are watches, which use little memory while idle. */
-  public static final int MAX_STREAMS = 4_000;
-
-  /**
-   * Maximum number of unauthenticated streams: logins, health checks and unread error responses.
-   */
-  public static final int MAX_UNAUTHENTICATED_STREAMS = 512;
-
-  /** Measured heap size of a stream with typical headers, most of it in Vert.x and Netty. */
-  private static final int STREAM_BYTES = 5 << 10;
-
   /** A stream counts as one additional stream per this many bytes of heap used by its headers. */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
@@ -53,8 +41,16 @@ public final class Clients {
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Shares<String> connections = new Shares<>();
-  private final Pool known = new Pool(MAX_STREAMS);
-  private final Pool unauthenticated = new Pool(MAX_UNAUTHENTICATED_STREAMS);
+  private final int maxConnections;
+  private final Pool known;
+  private final Pool unauthenticated;
+
+  /** All limits are numbers; a stream with large headers counts several times. */
+  public Clients(int maxConnections, int maxStreams, int maxUnauthenticatedStreams) {
+    this.maxConnections = maxConnections;
+    known = new Pool(maxStreams);
+    unauthenticated = new Pool(maxUnauthenticatedStreams);
+  }
 
   /** One connection. */
   private final class Client {
@@ -150,7 +146,7 @@ public final class Clients {
 
     /** The estimated heap size of the stream in bytes, excluding its messages. */
     long bytes() {
-      return (long) STREAM_BYTES * weight;
+      return (long) ClientLimits.STREAM_BYTES * weight;
     }
 
     /** Sets whether the client may send the request again without applying a write twice. */
@@ -213,7 +209,7 @@ public final class Clients {
       // From now on the connection may be idle indefinitely, as watches often are.
       pipeline.remove(IDLE);
     }
-    Client leaving = clients.size() < MAX_CONNECTIONS ? null : leavingFor(client);
+    Client leaving = clients.size() < maxConnections ? null : leavingFor(client);
     clients.put(connection, client);
     connections.add(client.address, 1);
     connection.closeHandler(closed -> client.forget());

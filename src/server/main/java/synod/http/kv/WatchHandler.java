@@ -15,6 +15,7 @@ import synod.http.io.RequestTarget;
 import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.request.Operation;
+import synod.server.ClientLimits;
 import synod.server.SharedResources;
 
 /**
@@ -27,22 +28,24 @@ import synod.server.SharedResources;
  */
 public final class WatchHandler {
   /**
-   * Watches beyond this number are evicted when their connections are needed, so that watches
-   * cannot lock out other requests.
-   */
-  private static final int PROTECTED_WATCHES = 256;
-
-  /**
    * Memory for the small events that wait for a client. {@link Watches} counts the watch itself.
    */
   private static final int QUEUE_BYTES = 8 << 10;
 
   private final SharedResources shared;
   private final Watches watches;
+
+  /**
+   * Watches beyond this number are evicted when their connections are needed, so that watches
+   * cannot lock out other requests.
+   */
+  private final int maxProtected;
+
   private int protectedWatches;
 
   public WatchHandler(SharedResources shared) {
     this.shared = shared;
+    maxProtected = ClientLimits.of(shared.services().config()).httpConnections() / 4;
     // Half the interval, so that every keep-alive has a recent revision to report.
     Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
     watches =
@@ -95,7 +98,7 @@ public final class WatchHandler {
       throw new Problem(
           Problem.Type.OVERLOADED, "this node has no memory for more watches of this client");
     }
-    int share = protectedWatches < PROTECTED_WATCHES ? 1 : 0;
+    int share = protectedWatches < maxProtected ? 1 : 0;
     protectedWatches += share;
     request.setWaiting(share == 0);
     Runnable release =

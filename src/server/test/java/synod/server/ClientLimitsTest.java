@@ -1,0 +1,37 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.node.config.HeapBudget;
+
+class ClientLimitsTest {
+  private static ClientLimits limits(long heap, long descriptors) {
+    return new ClientLimits(
+        HeapBudget.CONNECTIONS.of(heap), HeapBudget.STREAMS.of(heap), descriptors);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {256, 1_024, 4_096, 20_000, 1 << 20, Integer.MAX_VALUE})
+  void connectionsLeaveDescriptorsForTheStorage(long descriptors) {
+    ClientLimits limits = limits(64L << 30, descriptors);
+    long connections =
+        ClientLimits.newConnections(descriptors)
+            + limits.etcdConnections()
+            + limits.httpConnections()
+            + 2L * limits.monitoringConnections();
+
+    assertThat(descriptors - connections)
+        .isGreaterThanOrEqualTo(Math.min(ClientLimits.RESERVED_DESCRIPTORS, descriptors / 2));
+  }
+
+  @Test
+  void aHeapOfOneGibibyteServesFiveThousandWatchingConnections() {
+    ClientLimits limits = limits(950L << 20, 20_000);
+
+    assertThat(limits.etcdConnections()).isGreaterThan(5_000);
+    assertThat(limits.streams()).isGreaterThan(5_000);
+  }
+}
