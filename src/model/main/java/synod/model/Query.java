@@ -9,19 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A read by a client. Reads don't go through the log. */
 public sealed interface Query {
-  /**
-   * Reads one key.
-   *
-   * @param maxValueBytes if the value is larger, the answer is {@link LargeValue}; used only within
-   *     a node and not encoded
-   */
-  record Get(byte[] key, int maxValueBytes) implements Query {
+  /** Reads one key. */
+  record Get(byte[] key) implements Query {
     public Get {
       Objects.requireNonNull(key, "key");
-    }
-
-    public Get(byte[] key) {
-      this(key, Integer.MAX_VALUE);
     }
   }
 
@@ -57,19 +48,13 @@ public sealed interface Query {
    * @param revision the revision to read, or {@link #PRESENT}
    * @param changes {@link #ALL_CHANGES}, or how many of that revision's changes are visible, to
    *     reproduce what a step in a transaction saw
-   * @param maxBytes if the part is larger, the answer is {@link LargeValue}; used only within a
-   *     node and not encoded
    */
-  record Range(Selection selection, long revision, int changes, int maxBytes) implements Query {
+  record Range(Selection selection, long revision, int changes) implements Query {
     public static final long PRESENT = -1;
     public static final int ALL_CHANGES = Integer.MAX_VALUE;
 
     public Range {
       Objects.requireNonNull(selection, "selection");
-    }
-
-    public Range(Selection selection, long revision, int changes) {
-      this(selection, revision, changes, Integer.MAX_VALUE);
     }
 
     public Range(Selection selection, long revision) {
@@ -209,9 +194,6 @@ public sealed interface Query {
    * @param oldest the oldest readable revision
    */
   record Unreadable(long oldest, long revision) implements Answer {}
-
-  /** The value, or the part of the range, exceeds the size limit given in the query. */
-  record LargeValue(long revision) implements Answer {}
 
   /**
    * @param changes all matching changes from the requested revision up to, but excluding, {@code

@@ -200,6 +200,15 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     return mayTake(Put.class::isInstance);
   }
 
+  /** Whether the response to any branch contains keys; see {@link #reads}. */
+  public boolean mayRead() {
+    return mayTake(
+        step ->
+            step instanceof Read
+                || (step instanceof Put put && put.wantPrevious())
+                || (step instanceof Delete delete && delete.wantPrevious()));
+  }
+
   /** Whether any branch may attach a key to a lease. */
   public boolean mayJoinLease() {
     return mayTake(step -> step instanceof Put put && put.lease() > 0);

@@ -22,7 +22,7 @@ import synod.etcd.admin.MaintenanceService;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.LeaseService;
 import synod.etcd.kv.MemberIds;
-import synod.etcd.kv.RangeReader;
+import synod.etcd.kv.ViewResponses;
 import synod.etcd.lock.ElectionService;
 import synod.etcd.lock.LockService;
 import synod.etcd.messages.AlarmRequest;
@@ -76,9 +76,9 @@ final class Methods {
   static MethodTable create(SharedResources resources, EtcdOptions options) {
     NodeStatus status = resources.services().status();
     MemberIds ids = new MemberIds(status);
-    RangeReader ranges = new RangeReader(resources);
-    KvService keys = new KvService(resources, ranges, ids);
-    LeaseService leases = new LeaseService(resources, keys, ids);
+    ViewResponses views = new ViewResponses(resources);
+    KvService keys = new KvService(resources, views, ids);
+    LeaseService leases = new LeaseService(resources, keys, views, ids);
     Watches watches =
         new Watches(
             new ReplicaChanges(resources),
@@ -94,7 +94,7 @@ final class Methods {
     table.streaming("watch", WatchRequest.getDefaultInstance(), WATCH, watching);
     addLeases(table, leases);
     addLocks(table, new LockService(keys, leases, watching));
-    addMaintenance(table, new MaintenanceService(resources, ranges, ids));
+    addMaintenance(table, new MaintenanceService(resources, views, ids));
     addCluster(table, new ClusterService(resources, ids));
     AuthMethods.addTo(table, new AuthService(resources, ids));
     table.unary(
@@ -107,6 +107,8 @@ final class Methods {
 
   private static void addKeys(MethodTable table, KvService keys) {
     table.large("kv/range", RangeRequest.getDefaultInstance(), READ_KEYS, keys::range);
+    table.add(
+        null, Method.streamed(RangeRequest.getDefaultInstance(), READ_KEYS, keys::rangeStream));
     table.large("kv/put", PutRequest.getDefaultInstance(), WRITE_KEYS, keys::put);
     table.large(
         "kv/deleterange", DeleteRangeRequest.getDefaultInstance(), WRITE_KEYS, keys::delete);

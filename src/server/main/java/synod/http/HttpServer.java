@@ -19,6 +19,7 @@ import synod.http.live.RecentSlots;
 import synod.node.config.HeapBudget;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
+import synod.node.runtime.ReaderThreads;
 import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
@@ -30,6 +31,7 @@ import synod.server.RequestMemory;
 import synod.server.ServerSetup;
 import synod.server.SharedResources;
 import synod.server.TlsGuard;
+import synod.server.ViewReader;
 
 /**
  * A node's HTTP API: the store, sessions, status, events, health, metrics and chaos. It reaches the
@@ -57,6 +59,7 @@ public final class HttpServer {
     this.metrics = metrics;
     metrics.show(services);
     gateway = new LocalGateway(services, loop, loop::next);
+    MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
     shared =
         new SharedResources(
             services,
@@ -64,7 +67,8 @@ public final class HttpServer {
             new ClientGateway(gateway, services.status()),
             new Authenticator(services, loop::next, metrics.audit(loop)),
             new RequestMemory(config.budget(HeapBudget.REQUESTS)),
-            new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES)),
+            answers,
+            new ViewReader(loop, services.views(), ReaderThreads.of(services.system()), answers),
             new RequestMemory(config.budget(HeapBudget.WATCHES)),
             wire -> requestElsewhere(wire, false),
             wire -> requestElsewhere(wire, true));

@@ -22,6 +22,7 @@ import synod.http.live.ClusterView;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.server.Requirement;
+import synod.server.read.ViewLostException;
 
 /**
  * Checks a request's permissions and passes it to the handler that {@link Routes} lists for it.
@@ -134,6 +135,9 @@ final class Router {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
       cause = Authorization.notPermitted(refusal);
+    }
+    if (cause instanceof ViewLostException lost) {
+      cause = new Problem(Problem.Type.UNAVAILABLE, lost.getMessage());
     }
     if (cause instanceof Problem problem) {
       boolean isRefusal =

@@ -153,7 +153,7 @@ final class Routes {
     at("/v1/kv")
         .onRead(READ_KEYS, list::get, ListHandler.PARAMETERS)
         .on("DELETE", WRITE_KEYS, list::delete, Set.of("prefix", "from", "to", "timeout"));
-    TransactionHandler txn = new TransactionHandler(shared.gateway(), writes, bodies, options);
+    TransactionHandler txn = new TransactionHandler(shared, bodies, options);
     at("/v1/txn").on("POST", WRITE_KEYS, txn::handle, TIMEOUT);
     BatchHandler batch = new BatchHandler(shared, reads, writes, bodies, authorization);
     at("/v1/batch").on("POST", READ_KEYS, batch::handle, NO_PARAMETERS);

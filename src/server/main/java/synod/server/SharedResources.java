@@ -14,6 +14,7 @@ import synod.node.service.NodeServices;
  * @param authenticator identifies the sender of a request
  * @param requests the memory for requests
  * @param answers the memory for large responses
+ * @param reader reads responses from views
  * @param watches the memory that open watches retain
  * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
  *     port
@@ -27,6 +28,7 @@ public record SharedResources(
     Authenticator authenticator,
     RequestMemory requests,
     MemoryBudget answers,
+    ViewReader reader,
     RequestMemory watches,
     Consumer<HttpServerRequest> http,
     Consumer<HttpServerRequest> monitoring) {

@@ -77,7 +77,7 @@ class PermissionsTest {
    */
   private static final Set<String> FOR_USERS =
       Set.of(
-          ("Range Put DeleteRange Txn LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive"
+          ("Range RangeStream Put DeleteRange Txn LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive"
                   + " LeaseLeases MemberList Alarm UserGet RoleGet Lock Unlock Campaign Proclaim"
                   + " Leader Observe Resign")
               .split(" "));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import synod.model.Command;
+import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
@@ -15,6 +16,7 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
 import synod.store.KvStateMachine;
+import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
 import synod.store.log.CommandCodec;
@@ -38,12 +40,13 @@ public final class FakeGateway {
   /** Number of requests in those messages. */
   public volatile int requests;
 
-  private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
+  private final KvStateMachine machine;
   private final SessionId own;
   private long sequence;
   private long tag;
 
-  FakeGateway() {
+  FakeGateway(ReadViews views) {
+    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }

@@ -48,9 +48,9 @@ import synod.paxos.Role;
 public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  public final FakeGateway gateway = new FakeGateway();
   public final NodeEvents events = new NodeEvents();
   public final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
+  public final FakeGateway gateway = new FakeGateway(status.views());
   final ActorSystem<Void> system;
   final NodeServices services;
   public final int port;

@@ -54,17 +54,6 @@ class KvStateMachineTest {
   }
 
   @Test
-  void aValueThatIsLargerThanWasAskedForIsOnlyNamed() {
-    SessionId id = new SessionId(1, 0);
-    machine.apply(1, List.of(entry(0, opening(1_000))));
-    machine.apply(2, List.of(entry(1, new SessionCommand(1, id, 1, 0, put("a", "123")))));
-
-    assertThat(machine.read(new Query.Get(bytes("a"), 2))).isEqualTo(new Query.LargeValue(2));
-    assertThat(machine.read(new Query.Get(bytes("a"), 3))).isInstanceOf(Query.KeyAnswer.class);
-    assertThat(machine.read(new Query.Get(bytes("b"), 0))).isEqualTo(new Query.KeyAnswer(null, 2));
-  }
-
-  @Test
   void oneCallIsOneCommit() {
     machine.apply(1, List.of(entry(0, opening(1_000)), NO_OP, entry(1, opening(1_000))));
     assertThat(store.unflushedCommits()).isEqualTo(1);

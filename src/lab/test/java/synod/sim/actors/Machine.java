@@ -43,6 +43,8 @@ final class Machine {
               }
               synod.loop-dispatcher = ${synod.sim.dispatcher}
               synod.storage-dispatcher = ${synod.sim.dispatcher} { waits-for-disk = on }
+              synod.readers.short-reads = ${synod.storage-dispatcher}
+              synod.readers.long-reads = ${synod.storage-dispatcher}
               synod.sim.dispatcher {
                 type = Dispatcher
                 executor = "synod.sim.actors.QueueExecutor"

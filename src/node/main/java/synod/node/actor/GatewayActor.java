@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -18,10 +19,10 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleEnvironment;
-import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
@@ -33,8 +34,7 @@ import synod.storage.file.StorageFailure;
 
 /**
  * The entry point for client requests: its {@link Gateway} core sends writes to the leader and
- * reads to this node's learner. The actor tracks the sender of each request and batches the
- * replies.
+ * reads to {@link LocalReads}. The actor tracks the sender of each request and batches the replies.
  */
 public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
 
@@ -43,7 +43,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
           Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
   private final NodeContext node;
-  private final RoleRef<LearnerMessage> learner;
+  private final LocalReads reads;
 
   /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
   private final long incarnation;
@@ -51,6 +51,9 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   private final Gateway gateway;
   private final Admission admission;
   private long lastHandle;
+
+  /** Whether a read has been added or a view published since the reads were last checked. */
+  private boolean mayAnswer;
 
   /** The senders of open requests, by the core's handle. */
   private final Map<Long, Caller> callers = new HashMap<>();
@@ -81,20 +84,24 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
    */
   public static Behavior<GatewayMessage> create(RoleEnvironment env) {
     Behavior<GatewayMessage> actor =
-        RoleActor.create(
-            env,
-            Role.GATEWAY,
-            GatewayMessage.class,
-            () -> new GatewayActor(env.node(), env.roles().learner()));
+        Behaviors.setup(
+            context -> {
+              ReaderThreads threads = ReaderThreads.of(context.getSystem());
+              return RoleActor.create(
+                  env,
+                  Role.GATEWAY,
+                  GatewayMessage.class,
+                  () -> new GatewayActor(env.node(), env.roles(), threads));
+            });
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  GatewayActor(NodeContext node, RoleRef<LearnerMessage> learner) {
+  GatewayActor(NodeContext node, LocalRoles roles, ReaderThreads threads) {
     this.node = node;
-    this.learner = learner;
     this.admission = new Admission(node);
+    this.reads = new LocalReads(node, roles, threads);
     this.incarnation = node.randomPositive();
     this.gateway =
         new Gateway(
@@ -117,14 +124,15 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       gateway.applied(applied.results(), now);
     } else if (message instanceof GatewayMessage.Requests requests) {
       request(requests.replyTo(), requests.requests(), now);
-    } else if (message instanceof GatewayMessage.ReadAnswers answers) {
-      if (answers.incarnation() == incarnation) {
-        gateway.answered(answers.id(), answers.answers(), answers.appliedSlot());
+    } else if (message instanceof GatewayMessage.ReadAnswers) {
+      readDone(message);
+    } else if (message instanceof GatewayMessage.ReadFailed failed) {
+      if (failed.read().incarnation() == incarnation) {
+        reads.retry(failed);
+        mayAnswer = true;
       }
-    } else if (message instanceof GatewayMessage.ReadRefused refused) {
-      if (refused.incarnation() == incarnation) {
-        gateway.readRefused(refused.id(), refused.reason());
-      }
+    } else if (message instanceof GatewayMessage.ViewPublished) {
+      mayAnswer = true;
     } else if (message instanceof GatewayMessage.LearnerResumed) {
       gateway.learnerRestarted();
     } else if (message instanceof GatewayMessage.ResultsLost) {
@@ -135,6 +143,16 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       return RoleHandler.super.onMessage(message, now);
     }
     return takeEffects();
+  }
+
+  private void readDone(GatewayMessage message) {
+    if (message instanceof GatewayMessage.ReadAnswers answers) {
+      if (answers.incarnation() == incarnation) {
+        gateway.answered(answers.id(), answers.answers(), answers.appliedSlot());
+      }
+    } else if (message instanceof GatewayMessage.ReadRefused refused) {
+      gateway.readRefused(refused.id(), refused.reason());
+    }
   }
 
   private void request(ActorRef<GatewayMessage.Replies> caller, List<Request> requests, long now) {
@@ -221,7 +239,12 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     node.status().load().gateway(0, 0);
   }
 
+  /** Starts the reads that the core has produced or that were waiting, and returns the effects. */
   private List<Effect> takeEffects() {
+    if (mayAnswer) {
+      mayAnswer = false;
+      reads.answerReached(this::readDone);
+    }
     List<Effect> taken = effects;
     effects = new ArrayList<>();
     return taken;
@@ -236,7 +259,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
 
   @Override
   public void read(Gateway.LocalRead read) {
-    learner.tell(new LearnerMessage.ReadHere(read));
+    reads.add(read);
+    mayAnswer = true;
   }
 
   @Override

@@ -43,15 +43,16 @@ import synod.store.log.EntryCodec;
 
 /**
  * The Paxos learner: applies the values that the {@link Learner} core delivers to the state
- * machine, and answers reads. Most entries and reads need only memory. Work that may need the disk,
- * including all snapshot work, is deferred to a storage thread together with everything after it.
+ * machine, which publishes views for readers. Most entries need only memory. Work that may need the
+ * disk, including all snapshot work, is deferred to a storage thread together with everything after
+ * it.
  */
 public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
 
   /**
-   * Bytes read per scrub step, during which the learner neither applies entries nor answers reads.
-   * This takes about a millisecond if the records are small.
+   * Bytes read per scrub step, during which the learner applies no entries. This takes about a
+   * millisecond if the records are small.
    */
   private static final long SCRUB_BYTES = 128 << 10;
 
@@ -66,7 +67,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private KvStateMachine machine;
   private Learner learner;
 
-  private final LocalReads reads;
   private final LearnerSnapshots snapshotting;
   private final LearnerStatus status;
   private final Digests digests = new Digests();
@@ -99,7 +99,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     this.logTime = logTime;
     this.snapshots = node.storage().snapshots();
     this.log = node.storage().learnerLog();
-    this.reads = new LocalReads(node, roles.gateway());
     this.snapshotting = new LearnerSnapshots(node, roles.learner());
     this.status = new LearnerStatus(node);
     begin();
@@ -221,11 +220,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   @Override
   public List<Effect> onMessage(LearnerMessage message, long now) {
-    if (message instanceof LearnerMessage.ReadHere here) {
-      work.runOrDefer(
-          () -> LocalReads.mayBlock(here.read(), machine),
-          () -> reads.answerOrWait(here.read(), machine));
-    } else if (message instanceof LearnerMessage.DigestQuery query) {
+    if (message instanceof LearnerMessage.DigestQuery query) {
       digests.ask(query.replyTo());
     } else if (message instanceof LearnerMessage.ReportQuery query) {
       query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
@@ -276,7 +271,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     if (!ours.isEmpty()) {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
     }
-    reads.answerReached(machine);
+    roles.viewPublished();
     if (snapshotting.isDue(values.entries())) {
       snapshotting.take();
     }
@@ -362,7 +357,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     begin();
     settle();
     roles.gateway().tell(new GatewayMessage.ResultsLost());
-    reads.answerReached(machine);
+    roles.viewPublished();
     snapshotting.makeStateAvailable(machine);
     return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));
   }

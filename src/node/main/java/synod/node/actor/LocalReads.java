@@ -1,95 +1,116 @@
 package synod.node.actor;
 
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
 import synod.model.Query;
 import synod.node.message.GatewayMessage;
+import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.RoleRef;
-import synod.store.KvStateMachine;
+import synod.node.runtime.ReaderThreads;
 import synod.store.ReadView;
 
 /**
- * The gateway's reads of this node's replica. Each is answered as soon as the replica has applied
- * what the read must see.
+ * The gateway's reads of this node's replica. A read waits until the published view has what it
+ * must see, and is then answered from that view on a reader thread. The learner takes no part, so
+ * neither waits for the other. Confined to the gateway actor.
  */
 final class LocalReads {
-  private final NodeContext node;
-  private final RoleRef<GatewayMessage> gateway;
+  private static final Logger LOG = LoggerFactory.getLogger(LocalReads.class);
 
-  /** Reads of slots or revisions that aren't applied yet, by the gateway's id. */
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final ReaderThreads threads;
+
+  /** Reads of slots or revisions that aren't published yet, by the gateway's id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
 
-  LocalReads(NodeContext node, RoleRef<GatewayMessage> gateway) {
+  LocalReads(NodeContext node, LocalRoles roles, ReaderThreads threads) {
     this.node = node;
-    this.gateway = gateway;
+    this.roles = roles;
+    this.threads = threads;
   }
 
-  void answerOrWait(Gateway.LocalRead read, KvStateMachine machine) {
-    // Reads from an earlier incarnation of the gateway no longer have a caller.
-    waiting.values().removeIf(old -> old.incarnation() != read.incarnation() || isOverdue(old));
-    if (isOverdue(read)) {
-      return;
+  void add(Gateway.LocalRead read) {
+    waiting.put(read.id(), read);
+  }
+
+  /**
+   * Starts the reads that the latest view can answer.
+   *
+   * @param now receives the answers that need no reader thread
+   */
+  void answerReached(Consumer<GatewayMessage> now) {
+    if (!waiting.isEmpty() && !answerFromLatest(now)) {
+      roles.awaitView();
+      answerFromLatest(now); // A view may have been published just before.
     }
-    if (neverHad(read.minRevision())) {
-      gateway.tell(
+  }
+
+  /** Returns whether no read is left waiting. */
+  private boolean answerFromLatest(Consumer<GatewayMessage> now) {
+    long time = node.now();
+    try (ReadView view = node.views().pin()) {
+      waiting
+          .values()
+          .removeIf(
+              read -> read.deadline() - time <= 0 || (view != null && start(read, view, now)));
+    }
+    return waiting.isEmpty();
+  }
+
+  private boolean start(Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
+    if (view.neverHad(read.minRevision())) {
+      now.accept(
           new GatewayMessage.ReadRefused(
               read.incarnation(),
               read.id(),
               "revision "
                   + read.minRevision()
-                  + " is of the time before this store was restored from a backup, and what it"
-                  + " changed isn't here: read without a least revision"));
-      return;
-    }
-    if (isReached(read, machine)) {
-      waiting.remove(read.id());
-      answer(read, machine);
+                  + " is from before this store was restored from a backup, and its changes are"
+                  + " not here: read without a minimum revision"));
+    } else if (view.applied() < read.minSlot() || view.revision() < read.minRevision()) {
+      return false;
+    } else if (read.queries().stream().allMatch(Query.Revisions.class::isInstance)) {
+      now.accept(answers(read, view));
     } else {
-      waiting.put(read.id(), read);
+      ReadView pinned = view.pin();
+      boolean isShort = read.queries().stream().allMatch(ReaderThreads::isShort);
+      (isShort ? threads.shortReads() : threads.longReads()).execute(() -> read(read, pinned));
+    }
+    return true;
+  }
+
+  /** Runs on a reader thread. */
+  private void read(Gateway.LocalRead read, ReadView view) {
+    try (view) {
+      roles.gateway().tell(answers(read, view));
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "{}: a read failed, and is repeated on the next view: {}", node.name(), e.toString());
+      roles.gateway().tell(new GatewayMessage.ReadFailed(read, view.applied()));
     }
   }
 
-  /** Whether the disk may be needed to answer this read. */
-  static boolean mayBlock(Gateway.LocalRead read, KvStateMachine machine) {
-    return read.queries().stream().anyMatch(query -> !(query instanceof Query.Revisions));
+  /** Lets a read that has failed wait for a later view, in case the state was being replaced. */
+  void retry(GatewayMessage.ReadFailed failed) {
+    Gateway.LocalRead read = failed.read();
+    add(
+        new Gateway.LocalRead(
+            read.incarnation(),
+            read.id(),
+            failed.appliedSlot() + 1,
+            read.minRevision(),
+            read.deadline(),
+            read.queries()));
   }
 
-  /** Answers the waiting reads that the replica has caught up with. */
-  void answerReached(KvStateMachine machine) {
-    waiting.values().removeIf(this::isOverdue);
-    Iterator<Gateway.LocalRead> reads = waiting.values().iterator();
-    while (reads.hasNext()) {
-      Gateway.LocalRead read = reads.next();
-      if (isReached(read, machine)) {
-        reads.remove();
-        answer(read, machine);
-      }
-    }
-  }
-
-  private boolean neverHad(long revision) {
-    try (ReadView view = node.views().pin()) {
-      return view.neverHad(revision);
-    }
-  }
-
-  private boolean isOverdue(Gateway.LocalRead read) {
-    return read.deadline() - node.now() <= 0;
-  }
-
-  private static boolean isReached(Gateway.LocalRead read, KvStateMachine machine) {
-    return machine.applied() >= read.minSlot() && machine.revision() >= read.minRevision();
-  }
-
-  private void answer(Gateway.LocalRead read, KvStateMachine machine) {
-    List<Query.Answer> answers = new ArrayList<>(read.queries().size());
-    read.queries().forEach(query -> answers.add(machine.read(query)));
-    gateway.tell(
-        new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, machine.applied()));
+  private static GatewayMessage answers(Gateway.LocalRead read, ReadView view) {
+    List<Query.Answer> answers = read.queries().stream().map(view::read).toList();
+    return new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, view.applied());
   }
 }

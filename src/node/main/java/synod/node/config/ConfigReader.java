@@ -322,6 +322,7 @@ public final class ConfigReader {
   private void refuseUnknown() {
     // Akka's dispatcher settings and the logging system properties share the synod prefix.
     settings.acceptElsewhere("synod.storage-dispatcher.");
+    settings.acceptElsewhere("synod.readers.");
     settings.acceptElsewhere("synod.loop-dispatcher.");
     settings.acceptElsewhere("synod.log.");
     settings.acceptElsewhere("synod.node");

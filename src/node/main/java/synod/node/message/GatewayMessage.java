@@ -3,6 +3,7 @@ package synod.node.message;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import synod.gateway.Gateway;
 import synod.model.Query;
 import synod.model.request.Reply;
 import synod.model.request.Request;
@@ -15,6 +16,8 @@ public sealed interface GatewayMessage
         GatewayMessage.Drain,
         GatewayMessage.ReadAnswers,
         GatewayMessage.ReadRefused,
+        GatewayMessage.ReadFailed,
+        GatewayMessage.ViewPublished,
         GatewayMessage.ResultsHere,
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
@@ -35,17 +38,23 @@ public sealed interface GatewayMessage
   /** The node is stopping. The gateway refuses new requests and replies when none is in flight. */
   record Drain(ActorRef<Done> replyTo) implements GatewayMessage {}
 
-  /** The learner's answers to a {@link LearnerMessage.ReadHere}. */
+  /** The answers to a {@link Gateway.LocalRead}, all from one view. */
   record ReadAnswers(long incarnation, long id, List<Query.Answer> answers, long appliedSlot)
       implements GatewayMessage {}
 
-  /** The learner will never be able to answer a {@link LearnerMessage.ReadHere}. */
+  /** No view will ever be able to answer a {@link Gateway.LocalRead}. */
   record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
+
+  /** The view after this slot could not be read. */
+  record ReadFailed(Gateway.LocalRead read, long appliedSlot) implements GatewayMessage {}
+
+  /** The learner has published a view while reads were waiting for one. */
+  record ViewPublished() implements GatewayMessage {}
 
   /** The results of commands that came from this gateway, in log order. */
   record ResultsHere(List<AppliedCommand> results) implements GatewayMessage {}
 
-  /** The learner has restarted. Its pending reads and unsent results are lost. */
+  /** The learner has restarted. Its unsent results are lost. */
   record LearnerResumed() implements GatewayMessage {}
 
   /** The learner installed a snapshot and will not send results for the commands that it covers. */

@@ -1,14 +1,12 @@
 package synod.node.message;
 
 import akka.actor.typed.ActorRef;
-import synod.gateway.Gateway;
 import synod.model.Command;
 import synod.paxos.Snapshot;
 
 /** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface LearnerMessage
     permits RoleMessage,
-        LearnerMessage.ReadHere,
         LearnerMessage.TakeSnapshot,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,
@@ -18,9 +16,6 @@ public sealed interface LearnerMessage
         LearnerMessage.Scrub,
         LearnerMessage.ReportQuery,
         LearnerMessage.DigestQuery {
-  /** Queries from the gateway, to be answered from this node's replica. */
-  record ReadHere(Gateway.LocalRead read) implements LearnerMessage {}
-
   /** Makes the learner take a snapshot now. The reply may be sent from any thread. */
   record TakeSnapshot(ActorRef<SnapshotReply> replyTo) implements LearnerMessage {}
 

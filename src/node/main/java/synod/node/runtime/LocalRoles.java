@@ -2,6 +2,7 @@ package synod.node.runtime;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
@@ -18,6 +19,7 @@ public final class LocalRoles {
   private final RoleRef<LearnerMessage> learner = new RoleRef<>();
   private final RoleRef<GatewayMessage> gateway = new RoleRef<>();
   private final Map<Role, RoleLifecycle> lifecycles = new EnumMap<>(Role.class);
+  private final AtomicBoolean isViewAwaited = new AtomicBoolean();
 
   public LocalRoles(NodeContext node) {
     for (Role role : Role.values()) {
@@ -39,6 +41,18 @@ public final class LocalRoles {
 
   public RoleRef<GatewayMessage> gateway() {
     return gateway;
+  }
+
+  /** Asks for a message to the gateway when the learner has published its next view. */
+  public void awaitView() {
+    isViewAwaited.set(true);
+  }
+
+  /** Wakes the gateway if it has reads that are waiting for a view. */
+  public void viewPublished() {
+    if (isViewAwaited.getAndSet(false)) {
+      gateway.tell(new GatewayMessage.ViewPublished());
+    }
   }
 
   /** Returns a role's address for the messages that all roles accept. */

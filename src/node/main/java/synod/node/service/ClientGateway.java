@@ -3,10 +3,12 @@ package synod.node.service;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.model.AccessControl;
 import synod.model.KeyRange;
+import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.RequestLimits;
@@ -15,6 +17,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.status.NodeStatus;
+import synod.store.ReadView;
 
 /**
  * Checks client requests from all APIs against users and roles, and passes them to the node's
@@ -27,10 +30,12 @@ import synod.node.status.NodeStatus;
  */
 public final class ClientGateway {
   /** The number of keys of each lease that a user must be allowed to read to list the leases. */
-  private static final int KEYS_CHECKED = 16;
+  public static final int KEYS_CHECKED = 16;
 
   /** The bytes that checking a list of leases may take in addition to the list. */
   public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * RequestLimits.KEY_ALLOWANCE;
+
+  private static final Query REVISIONS = new Query.Revisions();
 
   private final LocalGateway gateway;
   private final NodeStatus status;
@@ -67,9 +72,47 @@ public final class ClientGateway {
         .thenApply(outcome -> checked(client, outcome));
   }
 
+  /**
+   * Waits until this node's latest view has everything that a read must see. The caller then reads
+   * from a view that has the answer's slot, and checks the permissions in that view.
+   *
+   * @return an answer to {@link Query.Revisions}, or a refusal; fails as {@link #submit} does
+   */
+  public CompletionStage<Outcome> awaitView(
+      Principal client, Operation.Read read, Duration timeout) {
+    AccessControl.Verdict verdict = status.access().judge(client, read.query());
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    Optional<String> problem = KvLimits.check(read.query());
+    if (problem.isPresent()) {
+      return CompletableFuture.completedFuture(
+          new Outcome.Refused(Outcome.Reason.INVALID, problem.get()));
+    }
+    Operation barrier =
+        read instanceof Operation.StaleRead stale
+            ? new Operation.StaleRead(REVISIONS, stale.minRevision())
+            : new Operation.LinearizableRead(REVISIONS);
+    return gateway
+        .submit(barrier, null, timeout)
+        .thenApply(
+            outcome -> {
+              NotPermittedException.require(status.access().judge(client, read.query()));
+              return outcome;
+            });
+  }
+
+  /** The users and roles of the latest view, which is published before the status is updated. */
+  private AccessControl latestAccess() {
+    AccessControl shown = status.access();
+    try (ReadView view = status.views().pin()) {
+      return view == null || view.access().revision() <= shown.revision() ? shown : view.access();
+    }
+  }
+
   private CompletionStage<Outcome> checked(
       Principal client, Query query, Outcome outcome, Duration timeout) {
-    AccessControl access = status.access();
+    AccessControl access = latestAccess();
     NotPermittedException.require(access.judge(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
@@ -138,7 +181,7 @@ public final class ClientGateway {
   }
 
   private void requireReadable(Principal client, List<byte[]> keys) {
-    AccessControl access = status.access();
+    AccessControl access = latestAccess();
     if (!access.isUnrestricted(client)) {
       keys.forEach(
           key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -15,9 +16,11 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.ReaderThreads;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.storage.file.StorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 
@@ -33,6 +36,8 @@ public final class LocalGateway implements AutoCloseable {
   private final Runnable stopListening;
   private final NodeStatus status;
   private final Executor soon;
+  private final Executor answers;
+  private final Executor readers;
 
   /** Requests that will be sent as one batch. */
   private List<GatewayBridge.Submit> gathered = new ArrayList<>();
@@ -46,6 +51,8 @@ public final class LocalGateway implements AutoCloseable {
    */
   public LocalGateway(NodeServices services, Executor answers, Executor soon) {
     this.soon = soon;
+    this.answers = answers;
+    readers = ReaderThreads.of(services.system()).shortReads();
     status = services.status();
     if (services.gateway() == null) {
       bridge = null;
@@ -92,7 +99,8 @@ public final class LocalGateway implements AutoCloseable {
     if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
       ReadViews.Reservation reservation = status.views().reserve();
       return forward(operation, session, timeout)
-          .thenApply(outcome -> withPrevious(outcome, reservation))
+          .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
+          .thenApplyAsync(outcome -> outcome, answers)
           .whenComplete((outcome, failure) -> reservation.close());
     }
     return operation instanceof Operation.StaleRead && !status.hasBeenCurrent()
@@ -105,13 +113,15 @@ public final class LocalGateway implements AutoCloseable {
         && written.result() instanceof Result.Applied applied)) {
       return outcome;
     }
+    Optional<Result.Applied> whole;
     try (ReadView view = reservation.pin(written.slot())) {
-      return view.withPrevious(applied)
-          .<Outcome>map(whole -> new Outcome.Written(whole, written.slot()))
-          .orElse(
-              new Outcome.Unknown(
-                  "an earlier attempt was applied, but its previous value is compacted"));
+      whole = view == null ? Optional.empty() : view.withPrevious(applied);
+    } catch (StorageFailure closed) {
+      whole = Optional.empty();
     }
+    return whole.isPresent()
+        ? new Outcome.Written(whole.get(), written.slot())
+        : new Outcome.Unknown("the write was applied, but this node lacks its previous value");
   }
 
   /**

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.gateway.Gateway;
 import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.request.Operation;
@@ -16,12 +17,14 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.message.LearnerMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.ReaderThreads;
 import synod.paxos.Role;
 import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
 
 /** The gateway of a node that is stopping, or whose learner is unavailable. */
 class GatewayAvailabilityTest {
@@ -36,15 +39,17 @@ class GatewayAvailabilityTest {
           new Random(1),
           FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
-  private final TestInbox<LearnerMessage> learner = TestInbox.create();
+  private final Queue<Runnable> readers = new ArrayDeque<>();
+  private final TestInbox<GatewayMessage> self = TestInbox.create();
   private final TestInbox<GatewayMessage.Replies> client = TestInbox.create();
   private final TestInbox<Done> leaving = TestInbox.create();
   private GatewayActor gateway;
 
   @BeforeEach
   void start() {
-    roles.learner().bind(learner.getRef());
-    gateway = new GatewayActor(node, roles.learner());
+    roles.gateway().bind(self.getRef());
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
+    gateway = new GatewayActor(node, roles, new ReaderThreads(readers::add, readers::add));
   }
 
   /** Handles a message in the same steps as the actor. */
@@ -59,12 +64,10 @@ class GatewayAvailabilityTest {
         new GatewayMessage.Requests(List.of(new Request(id, read, null, 5_000)), client.getRef()));
   }
 
-  /** Answers the gateway's latest read, as the learner would. */
+  /** Runs the gateway's oldest read. */
   private void answer() {
-    Gateway.LocalRead asked = ((LearnerMessage.ReadHere) learner.receiveMessage()).read();
-    receive(
-        new GatewayMessage.ReadAnswers(
-            asked.incarnation(), asked.id(), List.of(new Query.KeyAnswer(null, 5)), 9));
+    readers.remove().run();
+    receive(self.receiveMessage());
   }
 
   private void drain() {
@@ -87,7 +90,7 @@ class GatewayAvailabilityTest {
     answer();
 
     assertThat(client.receiveMessage().replies())
-        .containsExactly(new Reply(1, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
+        .containsExactly(new Reply(1, new Outcome.Answered(new Query.KeyAnswer(null, 1), 0)));
     assertThat(leaving.receiveMessage()).isEqualTo(Done.done());
   }
 
@@ -126,6 +129,6 @@ class GatewayAvailabilityTest {
     assertThat(leaving.hasMessages()).as("request 1 is still in flight").isFalse();
     answer();
     assertThat(leaving.hasMessages()).isTrue();
-    assertThat(learner.hasMessages()).isFalse();
+    assertThat(readers).isEmpty();
   }
 }

@@ -9,15 +9,14 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import synod.gateway.Gateway;
 import synod.model.Command;
-import synod.model.Query;
 import synod.model.SessionId;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.store.ReadView;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -33,17 +32,17 @@ class LearnerActorTest {
       node.start(Role.LEARNER, LearnerActor.create(node.env, logTime -> {}));
 
   @Test
-  void answersAReadOnceItHasAppliedTheRequiredSlot() {
+  void wakesTheGatewayWhenItHasPublishedAView() {
     long slot = 1;
-    learner.tell(
-        new LearnerMessage.ReadHere(
-            new Gateway.LocalRead(7, 1, slot, 0, Long.MAX_VALUE, List.of(new Query.Get(KEY)))));
+    node.roles.awaitView();
 
     learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entryThatPuts(KEY, VALUE))));
 
-    GatewayMessage.ReadAnswers read = next(gateway, GatewayMessage.ReadAnswers.class);
-    assertThat(read.appliedSlot()).isEqualTo(slot);
-    assertThat(((Query.KeyAnswer) read.answers().get(0)).found().value()).isEqualTo(VALUE);
+    next(gateway, GatewayMessage.ViewPublished.class);
+    try (ReadView view = node.context.views().pin()) {
+      assertThat(view.applied()).isEqualTo(slot);
+      assertThat(view.keys().value(view.keys().get(KEY))).isEqualTo(VALUE);
+    }
   }
 
   private static byte[] entryThatPuts(byte[] key, byte[] value) {

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -49,6 +50,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
+import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleRef;
 import synod.node.status.LogTime;
@@ -63,7 +65,9 @@ import synod.paxos.Role;
 import synod.paxos.acceptor.Formation;
 import synod.storage.FakeStorage;
 import synod.storage.file.StorageFailure;
+import synod.store.KvStateMachine;
 import synod.store.Renumbering;
+import synod.store.backend.MemoryStore;
 
 /** The lifecycle of a role's actor, on manual time: one role is real, the others are probes. */
 public class RoleActorTest {
@@ -655,43 +659,39 @@ public class RoleActorTest {
   }
 
   @Test
-  void aLearnerDoesNothingForReadsThatNobodyWaitsForAnyMore() {
-    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
-    roles.gateway().bind(gateway.getRef());
-    ActorRef<LearnerMessage> real = startLearner();
+  void readsThatNobodyWaitsForAnyMoreAreDropped() {
+    startLearner();
 
-    real.tell(localRead(1, nanos.get()));
-    real.tell(localRead(2, nanos.get() + 1));
+    List<GatewayMessage> answers =
+        answersTo(localRead(1, nanos.get(), 0), localRead(2, nanos.get() + 1, 0));
 
-    assertThat(gateway.receiveMessage()).isInstanceOf(GatewayMessage.LearnerResumed.class);
-    assertThat(((GatewayMessage.ReadAnswers) gateway.receiveMessage()).id()).isEqualTo(2);
+    assertThat(answers).hasSize(1);
+    assertThat(((GatewayMessage.ReadAnswers) answers.get(0)).id()).isEqualTo(2);
   }
 
-  private static LearnerMessage localRead(long id, long deadline) {
-    return localRead(id, deadline, 0);
+  private static Gateway.LocalRead localRead(long id, long deadline, long minRevision) {
+    return new Gateway.LocalRead(7, id, 0, minRevision, deadline, List.of(new Query.Revisions()));
   }
 
-  private static LearnerMessage localRead(long id, long deadline, long minRevision) {
-    Query query = new Query.Get(new byte[] {1});
-    return new LearnerMessage.ReadHere(
-        new Gateway.LocalRead(7, id, 0, minRevision, deadline, List.of(query)));
+  private List<GatewayMessage> answersTo(Gateway.LocalRead... asked) {
+    LocalReads reads = new LocalReads(node, roles, new ReaderThreads(Runnable::run, Runnable::run));
+    List.of(asked).forEach(reads::add);
+    List<GatewayMessage> answers = new ArrayList<>();
+    reads.answerReached(answers::add);
+    return answers;
   }
 
   @Test
-  void aLearnerOfARestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
-    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
-    roles.gateway().bind(gateway.getRef());
+  void aRestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
     Renumbering.require(storage.state());
-    ActorRef<LearnerMessage> real = startLearner();
+    startLearner();
 
-    real.tell(localRead(1, Long.MAX_VALUE, 5));
-    real.tell(localRead(2, Long.MAX_VALUE, 0));
+    List<GatewayMessage> answers =
+        answersTo(localRead(1, Long.MAX_VALUE, 5), localRead(2, Long.MAX_VALUE, 0));
 
-    assertThat(gateway.receiveMessage()).isInstanceOf(GatewayMessage.LearnerResumed.class);
-    assertThat(((GatewayMessage.ReadRefused) gateway.receiveMessage()).reason())
+    assertThat(((GatewayMessage.ReadRefused) answers.get(0)).reason())
         .contains("revision 5", "restored from a backup");
-    long revision =
-        ((GatewayMessage.ReadAnswers) gateway.receiveMessage()).answers().get(0).revision();
+    long revision = ((GatewayMessage.ReadAnswers) answers.get(1)).answers().get(0).revision();
     assertThat(revision).isGreaterThanOrEqualTo(1_000_000_000);
   }
 
@@ -708,17 +708,13 @@ public class RoleActorTest {
     real.tell(staleRead(1, client));
     awaitResumed(Role.GATEWAY);
 
+    KvStateMachine replica =
+        new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
     real.tell(staleRead(2, client));
-    LearnerMessage.ReadHere asked = (LearnerMessage.ReadHere) learner.receiveMessage();
-    real.tell(
-        new GatewayMessage.ReadAnswers(
-            asked.read().incarnation(),
-            asked.read().id(),
-            List.of(new Query.KeyAnswer(null, 5)),
-            9));
 
+    Query.Answer absent = new Query.KeyAnswer(null, replica.revision());
     assertThat(client.receiveMessage().replies())
-        .containsExactly(new Reply(2, new Outcome.Answered(new Query.KeyAnswer(null, 5), 9)));
+        .containsExactly(new Reply(2, new Outcome.Answered(absent, 0)));
   }
 
   private static GatewayMessage staleRead(long id, TestProbe<GatewayMessage.Replies> client) {

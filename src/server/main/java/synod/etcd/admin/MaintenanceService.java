@@ -3,12 +3,11 @@ package synod.etcd.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.javadsl.AskPattern;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.zip.CRC32C;
+import synod.etcd.kv.FoundRange;
 import synod.etcd.kv.KvService;
 import synod.etcd.kv.MemberIds;
-import synod.etcd.kv.RangeReader;
+import synod.etcd.kv.ViewResponses;
 import synod.etcd.messages.AlarmMember;
 import synod.etcd.messages.AlarmRequest;
 import synod.etcd.messages.AlarmResponse;
@@ -27,11 +26,12 @@ import synod.etcd.messages.StatusRequest;
 import synod.etcd.messages.StatusResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
-import synod.model.KeyValue;
 import synod.model.Query;
 import synod.model.Selection;
+import synod.model.request.Operation;
 import synod.node.config.NodeConfig;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
@@ -51,13 +51,13 @@ public final class MaintenanceService {
   private final SharedResources resources;
   private final NodeServices services;
 
-  private final RangeReader ranges;
+  private final ViewResponses views;
   private final MemberIds ids;
 
-  public MaintenanceService(SharedResources resources, RangeReader ranges, MemberIds ids) {
+  public MaintenanceService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.services = resources.services();
     this.resources = resources;
-    this.ranges = ranges;
+    this.views = views;
     this.ids = ids;
   }
 
@@ -123,42 +123,20 @@ public final class MaintenanceService {
 
   /** Computes a hash of all keys at a revision. The hash is the same on every node. */
   public CompletionStage<HashKVResponse> hashAt(HashKVRequest request, Answers<?> call) {
-    long revision = request.getRevision();
-    CRC32C hash = new CRC32C();
-    // Without this seed an empty store would hash to 0, which clients treat as no hash.
-    hash.update(1);
-    return ranges
-        .readParts(
-            new Query.Range(
-                Selection.all(KeyRange.ALL), revision <= 0 ? Query.Range.PRESENT : revision),
-            0,
+    long revision = request.getRevision() <= 0 ? Query.Range.PRESENT : request.getRevision();
+    Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), revision);
+    return views
+        .collect(
+            new Operation.StaleRead(all, 0),
             call,
-            (entries, memory) -> {
-              entries.forEach(entry -> add(entry, hash));
-              memory.release();
-              return Requests.DONE;
-            })
-        .thenApply(
-            last ->
-                HashKVResponse.newBuilder()
-                    .setHeader(ids.header(last.revision()))
-                    .setHash((int) hash.getValue())
-                    .setHashRevision(last.readAt())
-                    .setCompactRevision(
-                        KvService.compacted(services.status().replica().compacted()))
-                    .build());
-  }
-
-  private static void add(KeyValue entry, CRC32C hash) {
-    for (byte[] part : List.of(entry.key(), entry.value())) {
-      for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-        hash.update(part.length >> shift);
-      }
-      hash.update(part);
-    }
-    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
-      hash.update((int) (entry.modRevision() >> shift));
-    }
+            view ->
+                new KeyHash(
+                    FoundRange.requested(view.keys(), all),
+                    HashKVResponse.newBuilder()
+                        .setHeader(ids.header(view.revision()))
+                        .setHashRevision(revision > 0 ? revision : view.revision())
+                        .setCompactRevision(KvService.compacted(view.compacted()))))
+        .thenApply(Answer::release);
   }
 
   private MoveLeaderResponse answer(LeaderMessage.Result result) {

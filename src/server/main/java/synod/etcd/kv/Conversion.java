@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.RangeRequest;
-import synod.etcd.messages.RangeResponse;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.Selection;
@@ -65,29 +64,15 @@ public final class Conversion {
         : new Selection.Bounds(Math.max(0, min), max);
   }
 
-  /** Builds a range response without a header. */
-  static RangeResponse.Builder answer(Selection selection, RangeReader.Range found) {
-    RangeResponse.Builder answer =
-        RangeResponse.newBuilder().setMore(found.more()).setCount(found.count());
-    boolean hasValues = selection.content() == Selection.Content.ALL;
-    found.entries().forEach(entry -> answer.addKvs(keyValue(entry, hasValues)));
-    return answer;
-  }
-
   public static KeyValue keyValue(synod.model.KeyValue entry) {
-    return keyValue(entry, true);
-  }
-
-  private static KeyValue keyValue(synod.model.KeyValue entry, boolean withValue) {
-    KeyValue.Builder message =
-        KeyValue.newBuilder()
-            .setKey(shared(entry.key()))
-            .setCreateRevision(entry.createRevision())
-            .setModRevision(entry.modRevision())
-            .setVersion(entry.version())
-            .setLease(entry.lease());
-    // When sorting by value, the store returns the values even for a keys-only request.
-    return withValue ? message.setValue(shared(entry.value())).build() : message.build();
+    return KeyValue.newBuilder()
+        .setKey(shared(entry.key()))
+        .setCreateRevision(entry.createRevision())
+        .setModRevision(entry.modRevision())
+        .setVersion(entry.version())
+        .setValue(shared(entry.value()))
+        .setLease(entry.lease())
+        .build();
   }
 
   /** Wraps the bytes without copying them, which is safe because keys and values are immutable. */

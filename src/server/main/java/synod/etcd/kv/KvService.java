@@ -2,10 +2,11 @@ package synod.etcd.kv;
 
 import com.google.protobuf.Message;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.etcd.messages.CompactionRequest;
 import synod.etcd.messages.CompactionResponse;
@@ -15,24 +16,30 @@ import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.PutResponse;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.RangeStreamResponse;
 import synod.etcd.messages.RequestOp;
-import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
+import synod.etcd.stream.StreamedMessage;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Result;
-import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.server.Collector;
+import synod.server.Receiver;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.read.Slices;
+import synod.store.ReadView;
+import synod.store.mvcc.KeySpace;
 
 /**
  * The KV service: reads, writes, transactions and compaction. A write is not applied twice, even if
@@ -41,61 +48,58 @@ import synod.server.SharedResources;
 public final class KvService {
 
   private final SharedResources resources;
-  private final RangeReader ranges;
+  private final ViewResponses views;
   private final MemberIds ids;
 
-  public KvService(SharedResources resources, RangeReader ranges, MemberIds ids) {
+  public KvService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.resources = resources;
-    this.ranges = ranges;
+    this.views = views;
     this.ids = ids;
   }
 
   // Reads
 
   public CompletionStage<Answer<RangeResponse>> range(RangeRequest request, Answers<?> call) {
-    Selection selection = Conversion.selection(request);
-    if (request.getRevision() > 0 || !isPlainGet(selection)) {
-      return range(request, selection, call);
-    }
-    Query get = new Query.Get(selection.range().key(), RangeReader.SMALL);
-    return read(call.principal(), get, request.getSerializable(), call.timeout())
-        .thenCompose(
-            answer ->
-                answer instanceof Query.KeyAnswer found
-                    ? CompletableFuture.completedFuture(new Answer<>(answer(found)))
-                    : range(request, selection, answer.revision(), call));
+    Query.Range query = query(request);
+    return views.send(read(query, request.getSerializable()), call, view -> range(view, query));
   }
 
-  /** Whether the selection is a single key with its value and no other options. */
-  private static boolean isPlainGet(Selection selection) {
-    return selection.range().isOneKey() && selection.equals(Selection.all(selection.range()));
+  /** Like {@link #range}, but returns the response. The request must have a small limit. */
+  public CompletionStage<Answer<RangeResponse>> rangeWhole(RangeRequest request, Answers<?> call) {
+    Query.Range query = query(request);
+    return views.collect(
+        read(query, request.getSerializable()),
+        call,
+        view -> range(view, query).whole(RangeResponse.getDefaultInstance()));
   }
 
-  private RangeResponse answer(Query.KeyAnswer answer) {
-    RangeResponse.Builder message =
-        RangeResponse.newBuilder().setHeader(ids.header(answer.revision()));
-    if (answer.found() != null) {
-      message.addKvs(Conversion.keyValue(answer.found())).setCount(1);
-    }
-    return message.build();
+  private StreamedMessage range(ReadView view, Query.Range query) {
+    return FoundRange.requested(view.keys(), query).response(ids.header(view.revision()));
   }
 
-  /**
-   * Determines the revision that the replica must have reached, and then reads the range. No memory
-   * is reserved during the first step, because contacting the leader can be slow.
-   */
-  private CompletionStage<Answer<RangeResponse>> range(
-      RangeRequest request, Selection selection, Answers<?> call) {
-    return request.getSerializable() && request.getRevision() <= 0
-        ? range(request, selection, 0, call)
-        : read(Principal.NODE, new Query.Revisions(), request.getSerializable(), call.timeout())
-            .thenCompose(
-                now -> {
-                  if (request.getRevision() > 0 && request.getRevision() < compacted(now)) {
-                    throw EtcdError.COMPACTED;
-                  }
-                  return range(request, selection, now.revision(), call);
-                });
+  /** Sends a range in several messages. */
+  public CompletionStage<Answer<RangeStreamResponse>> rangeStream(
+      RangeRequest request, Answers<?> call) {
+    Query.Range query = query(request);
+    return views
+        .read(
+            read(query, request.getSerializable()),
+            call,
+            view ->
+                FoundRange.requested(view.keys(), query)
+                    .responseStream(ids.header(view.revision())),
+            call.receiver(true))
+        .thenApply(sent -> Answer.sent());
+  }
+
+  private static Query.Range query(RangeRequest request) {
+    return new Query.Range(
+        Conversion.selection(request),
+        request.getRevision() > 0 ? request.getRevision() : Query.Range.PRESENT);
+  }
+
+  private static Operation.Read read(Query query, boolean isStale) {
+    return isStale ? new Operation.StaleRead(query, 0) : new Operation.LinearizableRead(query);
   }
 
   /**
@@ -112,54 +116,14 @@ public final class KvService {
     return compacted(((Query.RevisionsAnswer) now).compacted());
   }
 
-  private CompletionStage<Answer<RangeResponse>> range(
-      RangeRequest request, Selection selection, long minRevision, Answers<?> call) {
-    long revision = request.getRevision() > 0 ? request.getRevision() : Query.Range.PRESENT;
-    return ranges
-        .read(
-            call.principal(),
-            List.of(new Query.Range(selection, revision)),
-            minRevision,
-            call.timeout())
-        .thenCompose(
-            found -> {
-              if (found != null) {
-                RangeReader.Range range = found.ranges().get(0);
-                return CompletableFuture.completedFuture(
-                    new Answer<>(
-                        Conversion.answer(selection, range)
-                            .setHeader(ids.header(range.revision()))
-                            .build(),
-                        found.memory()));
-              }
-              if (!RangeReader.isByKey(selection) || !call.takesParts()) {
-                throw ranges.tooLarge();
-              }
-              return new LargeRange(ranges, ids, selection, call).send(revision, minRevision);
-            });
-  }
-
-  private CompletionStage<Query.Answer> read(
-      Principal client, Query query, boolean isStale, Duration timeout) {
-    Operation read =
-        isStale ? new Operation.StaleRead(query, 0) : new Operation.LinearizableRead(query);
-    return resources.gateway().submit(client, read, null, timeout).thenApply(Outcomes::answer);
-  }
-
   // Writes
 
   public CompletionStage<Answer<PutResponse>> put(PutRequest request, Answers<?> call) {
     checkSize(request);
     Transaction.Put put = TransactionRequest.put(request);
     if (put.value() == null || put.keepsLease() || put.wantPrevious()) {
-      return transact(RequestOp.newBuilder().setRequestPut(request), call)
-          .thenApply(
-              answer ->
-                  new Answer<>(
-                      answer.message().getResponses(0).getResponsePut().toBuilder()
-                          .setHeader(answer.message().getHeader())
-                          .build(),
-                      answer.memory()));
+      TxnRequest only = only(RequestOp.newBuilder().setRequestPut(request));
+      return transact(only, call, response -> response.toPut(only));
     }
     return write(
             new Command.Put(put.key(), put.value(), Command.Condition.NONE, false, put.lease()),
@@ -179,32 +143,26 @@ public final class KvService {
       DeleteRangeRequest request, Answers<?> call) {
     KeyRange range = Conversion.range(request.getKey(), request.getRangeEnd());
     if (!range.isOneKey() || request.getPrevKv()) {
-      return transact(RequestOp.newBuilder().setRequestDeleteRange(request), call)
-          .thenApply(
-              answer ->
-                  new Answer<>(
-                      answer.message().getResponses(0).getResponseDeleteRange().toBuilder()
-                          .setHeader(answer.message().getHeader())
-                          .build(),
-                      answer.memory()));
+      TxnRequest only = only(RequestOp.newBuilder().setRequestDeleteRange(request));
+      return transact(only, call, response -> response.toDelete(only));
     }
-    return write(
-            new Command.Delete(range.key(), Command.Condition.NONE, false),
-            call.principal(),
-            call.timeout())
+    return submit(new Command.Delete(range.key(), Command.Condition.NONE, false), call)
         .thenCompose(
-            result -> {
+            outcome -> {
+              Result result = Outcomes.result(outcome);
               if (result instanceof Result.Applied applied) {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
                 // The header needs a revision at which the key is absent, and the result has none.
-                return read(Principal.NODE, new Query.Get(range.key(), 0), true, call.timeout())
-                    .thenCompose(
-                        now ->
-                            now instanceof Query.KeyAnswer key && key.found() == null
-                                ? CompletableFuture.completedFuture(deleted(0, now.revision()))
-                                : delete(request, call));
+                try (ReadView now = resources.services().views().pin()) {
+                  if (now != null
+                      && now.applied() >= slot(outcome)
+                      && now.keys().get(range.key()) == null) {
+                    return CompletableFuture.completedFuture(deleted(0, now.revision()));
+                  }
+                }
+                return delete(request, call);
               }
               throw Outcomes.error(result);
             });
@@ -216,7 +174,10 @@ public final class KvService {
   }
 
   public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
-    return read(Principal.NODE, new Query.Revisions(), false, call.timeout())
+    return resources
+        .gateway()
+        .submit(Principal.NODE, read(new Query.Revisions(), false), null, call.timeout())
+        .thenApply(Outcomes::answer)
         .thenCompose(
             now -> {
               if (request.getRevision() <= compacted(now)) {
@@ -257,55 +218,77 @@ public final class KvService {
         .thenApply(result -> Outcomes.expect(type, result));
   }
 
+  private CompletionStage<Outcome> submit(Command command, Answers<?> call) {
+    return resources
+        .gateway()
+        .submit(call.principal(), new Operation.Write(command), null, call.timeout());
+  }
+
+  private static long slot(Outcome written) {
+    return ((Outcome.Written) written).slot();
+  }
+
   // Transactions
 
-  private CompletionStage<Answer<TxnResponse>> transact(
-      RequestOp.Builder operation, Answers<?> call) {
-    return transact(TxnRequest.newBuilder().addSuccess(operation).build(), call);
+  private static TxnRequest only(RequestOp.Builder operation) {
+    return TxnRequest.newBuilder().addSuccess(operation).build();
   }
 
   public CompletionStage<Answer<TxnResponse>> transact(TxnRequest request, Answers<?> call) {
-    checkSize(request);
-    TransactionRequest transaction = new TransactionRequest(request, resources.limits());
-    return write(new Command.Transact(transaction.transaction()), call.principal(), call.timeout())
-        .thenCompose(
-            result -> {
-              if (result instanceof Result.Transacted outcome) {
-                return answer(transaction, outcome, call.timeout());
-              }
-              throw result instanceof Result.NotFound
-                  ? EtcdError.KEY_NOT_FOUND
-                  : result instanceof Result.Unreadable unreadable
-                      ? transaction.error(unreadable)
-                      : Outcomes.error(result);
-            });
+    return transact(request, call, response -> response.toTransaction(request));
   }
 
-  /**
-   * Builds the response. The outcome does not contain the results of the transaction's reads, so
-   * they are fetched here.
-   */
-  private CompletionStage<Answer<TxnResponse>> answer(
-      TransactionRequest transaction, Result.Transacted outcome, Duration timeout) {
-    List<Query.Range> queries = transaction.transaction().reads(outcome);
-    ResponseHeader header = ids.header(outcome.revision());
-    return queries.isEmpty()
-        ? CompletableFuture.completedFuture(
-            new Answer<>(transaction.answer(outcome, List.of(), header)))
-        : ranges
-            // The caller's permissions were checked when the transaction was applied.
-            .read(Principal.NODE, queries, outcome.revision(), timeout)
-            .handle(
-                (found, failure) -> {
-                  if (found != null) {
-                    return new Answer<>(
-                        transaction.answer(outcome, found.ranges(), header), found.memory());
-                  }
-                  if (outcome.changes() > 0) {
-                    throw EtcdError.TIMED_OUT; // Any other error would imply that nothing changed.
-                  }
-                  throw failure == null ? ranges.tooLarge() : new CompletionException(failure);
-                });
+  /** Like {@link #transact}, but returns the response. Its ranges must have small limits. */
+  public CompletionStage<Answer<TxnResponse>> transactWhole(TxnRequest request, Answers<?> call) {
+    // A caller that cleans up after its client needs the outcome even if the client has left.
+    Collector<TxnResponse> collector = new Collector<>(call.client(), () -> false);
+    return transact(
+            request,
+            call,
+            response -> response.toTransaction(request).whole(TxnResponse.getDefaultInstance()),
+            collector)
+        .thenApply(done -> new Answer<>(collector.last(), collector.memory()));
+  }
+
+  private <A> CompletionStage<Answer<A>> transact(
+      TxnRequest request, Answers<?> call, Function<TransactionResponse, StreamedMessage> message) {
+    Answers.Encoding encoding = call.encoding();
+    return transact(
+            request, call, response -> message.apply(response).slices(encoding), call.slices())
+        .thenApply(sent -> Answer.sent());
+  }
+
+  private <T> CompletionStage<Void> transact(
+      TxnRequest request,
+      Answers<?> call,
+      Function<TransactionResponse, Slices<T>> encode,
+      Receiver<T> receiver) {
+    checkSize(request);
+    TransactionRequest asked = new TransactionRequest(request, resources.limits());
+    Transaction transaction = asked.transaction();
+    return resources
+        .reader()
+        .transact(
+            transaction,
+            () -> submit(new Command.Transact(transaction), call),
+            outcome -> asked.outcome(Outcomes.result(outcome)),
+            (outcome, keys) -> encode.apply(response(transaction, outcome, keys)),
+            receiver);
+  }
+
+  /** The caller's permissions were checked when the transaction was applied. */
+  private TransactionResponse response(
+      Transaction transaction, Result.Transacted outcome, KeySpace keys) {
+    List<FoundRange> found = new ArrayList<>();
+    for (Query.Range read : transaction.reads(outcome)) {
+      if (keys == null || !keys.has(read)) {
+        // This replica skipped the transaction by installing a snapshot. Any other error would
+        // imply that nothing changed.
+        throw EtcdError.TIMED_OUT;
+      }
+      found.add(FoundRange.of(keys, read));
+    }
+    return new TransactionResponse(outcome, found, ids.header(outcome.revision()));
   }
 
   /**

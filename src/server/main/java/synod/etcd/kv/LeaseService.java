@@ -2,11 +2,10 @@ package synod.etcd.kv;
 
 import com.google.protobuf.Message;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import synod.etcd.messages.LeaseGrantRequest;
 import synod.etcd.messages.LeaseGrantResponse;
 import synod.etcd.messages.LeaseKeepAliveRequest;
@@ -15,13 +14,13 @@ import synod.etcd.messages.LeaseLeasesRequest;
 import synod.etcd.messages.LeaseLeasesResponse;
 import synod.etcd.messages.LeaseRevokeRequest;
 import synod.etcd.messages.LeaseRevokeResponse;
-import synod.etcd.messages.LeaseStatus;
 import synod.etcd.messages.LeaseTimeToLiveRequest;
 import synod.etcd.messages.LeaseTimeToLiveResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
+import synod.etcd.stream.StreamedMessage;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Principal;
@@ -33,7 +32,6 @@ import synod.server.SharedResources;
 
 /** The Lease service. A lease's keys are deleted when it expires. Confined to the event loop. */
 public final class LeaseService {
-  private static final byte[] FIRST = {};
   private static final long MAX_TTL_SECONDS = KvLimits.MAX_LEASE_TTL_MILLIS / 1_000;
 
   /** Above this number of pending renewals, each call is limited to one renewal at a time. */
@@ -41,13 +39,16 @@ public final class LeaseService {
 
   private final SharedResources resources;
   private final KvService keys;
+  private final ViewResponses views;
   private final MemberIds ids;
   private final Renewals renewals;
 
   /** Number of pending renewals across all calls. */
   private int waitingInAll;
 
-  public LeaseService(SharedResources resources, KvService keys, MemberIds ids) {
+  public LeaseService(
+      SharedResources resources, KvService keys, ViewResponses views, MemberIds ids) {
+    this.views = views;
     this.keys = keys;
     this.resources = resources;
     this.ids = ids;
@@ -156,96 +157,27 @@ public final class LeaseService {
 
   public CompletionStage<Answer<LeaseTimeToLiveResponse>> timeToLive(
       LeaseTimeToLiveRequest request, Answers<?> call) {
-    LeaseTimeToLiveResponse.Builder answer =
-        LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
-    return request.getKeys()
-        ? withMemory(call, () -> read(request, FIRST, answer, call))
-        : read(request, FIRST, answer, call).thenApply(Answer::new);
-  }
-
-  /**
-   * Reserves memory for a response that lists all keys of a lease, or all leases. A cheap read runs
-   * first, so that no memory is reserved while there is no leader.
-   */
-  private <A extends Message> CompletionStage<Answer<A>> withMemory(
-      Answers<?> call, Supplier<CompletionStage<A>> answer) {
-    return read(new Query.GetLease(0, FIRST, 0), call)
-        .thenCompose(heard -> RangeReader.reserve(resources, 10 << 20, call.timeout()))
-        .thenCompose(
-            memory ->
-                answer
-                    .get()
-                    .whenComplete(
-                        (whole, failure) -> {
-                          if (failure == null) {
-                            memory.resize(2L * whole.getSerializedSize());
-                          } else {
-                            memory.release();
-                          }
-                        })
-                    .thenApply(whole -> new Answer<>(whole, memory)));
-  }
-
-  private CompletionStage<LeaseTimeToLiveResponse> read(
-      LeaseTimeToLiveRequest request,
-      byte[] after,
-      LeaseTimeToLiveResponse.Builder answer,
-      Answers<?> call) {
-    int limit = request.getKeys() ? KvLimits.MAX_LIST_LIMIT : 0;
-    return read(new Query.GetLease(request.getID(), after, limit), call)
-        .thenCompose(
-            found -> {
-              Query.LeaseAnswer part = (Query.LeaseAnswer) found;
-              part.keys().forEach(key -> answer.addKeys(Conversion.shared(key)));
-              if (part.more() && request.getKeys()) {
-                return read(request, part.keys().get(part.keys().size() - 1), answer, call);
-              }
-              answer.setHeader(ids.header(part.revision()));
-              if (part.found() == null) {
-                answer.setTTL(-1);
-              } else {
-                answer
-                    .setTTL(seconds(part.found().remainingMillis()))
-                    .setGrantedTTL(seconds(part.found().ttlMillis()));
-              }
-              return CompletableFuture.completedFuture(answer.build());
-            });
+    Query query =
+        new Query.GetLease(request.getID(), LeaseResponses.FIRST, request.getKeys() ? 1 : 0);
+    return send(query, call, leases -> leases.timeToLive(request.getID(), request.getKeys()));
   }
 
   public CompletionStage<Answer<LeaseLeasesResponse>> list(
       LeaseLeasesRequest request, Answers<?> call) {
-    return withMemory(call, () -> listAfter(0, new ArrayList<>(), call));
+    return send(new Query.ListLeases(0, 1), call, LeaseResponses::leases);
   }
 
-  private CompletionStage<LeaseLeasesResponse> listAfter(
-      long after, List<LeaseStatus> found, Answers<?> call) {
-    return read(new Query.ListLeases(after, KvLimits.MAX_LIST_LIMIT), call)
-        .thenCompose(
-            answer -> {
-              List<Query.OpenLease> page = ((Query.LeasesAnswer) answer).leases();
-              page.forEach(lease -> found.add(LeaseStatus.newBuilder().setID(lease.id()).build()));
-              return ((Query.LeasesAnswer) answer).more()
-                  ? listAfter(page.get(page.size() - 1).id(), found, call)
-                  : CompletableFuture.completedFuture(
-                      LeaseLeasesResponse.newBuilder()
-                          .setHeader(ids.header(answer.revision()))
-                          .addAllLeases(found)
-                          .build());
-            });
-  }
-
-  private CompletionStage<Query.Answer> read(Query query, Answers<?> call) {
-    if (call.isOver()) {
-      return CompletableFuture.failedFuture(EtcdError.STOPPED);
-    }
-    return resources
-        .gateway()
-        .submit(call.principal(), new Operation.LinearizableRead(query), null, call.timeout())
-        .thenApply(Outcomes::answer);
+  private <A extends Message> CompletionStage<Answer<A>> send(
+      Query query, Answers<?> call, Function<LeaseResponses, StreamedMessage> message) {
+    Principal client = call.principal();
+    return views.send(
+        new Operation.LinearizableRead(query),
+        call,
+        view -> message.apply(new LeaseResponses(view, client, ids.header(view.revision()))));
   }
 
   /** Rounds up, so that a live lease never appears expired to a client. */
-  private static long seconds(long millis) {
+  static long seconds(long millis) {
     return (millis + 999) / 1_000;
   }
 }

@@ -58,15 +58,6 @@ public final class Outcomes {
     return EtcdError.TIMED_OUT;
   }
 
-  /**
-   * The error for a revision that cannot be read.
-   *
-   * @param oldest the oldest readable revision
-   */
-  static EtcdError unreadable(long revision, long oldest) {
-    return revision < oldest ? EtcdError.COMPACTED : EtcdError.FUTURE;
-  }
-
   /** The error for a command that changed nothing. */
   public static EtcdError error(Result result) {
     if (result instanceof Result.LeaseNotFound) {

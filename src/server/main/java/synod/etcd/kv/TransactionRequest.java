@@ -1,19 +1,13 @@
 package synod.etcd.kv;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
-import synod.etcd.messages.DeleteRangeResponse;
 import synod.etcd.messages.PutRequest;
-import synod.etcd.messages.PutResponse;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
-import synod.etcd.messages.ResponseHeader;
-import synod.etcd.messages.ResponseOp;
 import synod.etcd.messages.TxnRequest;
-import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.RequestLimits;
@@ -151,9 +145,19 @@ final class TransactionRequest {
 
   // Responses
 
-  /** The error for a transaction that failed because it reads an unavailable revision. */
-  EtcdError error(Result.Unreadable unreadable) {
-    return hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
+  /**
+   * Returns the result of the transaction if it was executed.
+   *
+   * @throws EtcdError if it was not
+   */
+  Result.Transacted outcome(Result result) {
+    if (result instanceof Result.Transacted outcome) {
+      return outcome;
+    }
+    if (result instanceof Result.Unreadable unreadable) {
+      throw hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
+    }
+    throw result instanceof Result.NotFound ? EtcdError.KEY_NOT_FOUND : Outcomes.error(result);
   }
 
   /** Whether either branch reads at a revision lower than {@code below}. */
@@ -165,86 +169,5 @@ final class TransactionRequest {
                     ? hasRead(operation.getRequestTxn(), below)
                     : operation.getRequestRange().getRevision() > 0
                         && operation.getRequestRange().getRevision() < below);
-  }
-
-  /**
-   * @param outcome the outcome of the transaction
-   * @param found the results of {@link Transaction#reads}
-   */
-  TxnResponse answer(
-      Result.Transacted outcome, List<RangeReader.Range> found, ResponseHeader header) {
-    return new ResponseBuilder(outcome, found).answer(request, header);
-  }
-
-  /** Builds the response by following the branches that the transaction took. */
-  private static final class ResponseBuilder {
-    private final ResponseHeader afterChanges;
-    private final Iterator<Boolean> succeeded;
-    private final Iterator<Integer> deleted;
-    private final Iterator<RangeReader.Range> found;
-
-    /** As in etcd, operations before the first change report the revision that they saw. */
-    private ResponseHeader revision;
-
-    ResponseBuilder(Result.Transacted outcome, List<RangeReader.Range> found) {
-      afterChanges = ResponseHeader.newBuilder().setRevision(outcome.revision()).build();
-      long before = outcome.changes() == 0 ? outcome.revision() : outcome.revision() - 1;
-      revision = ResponseHeader.newBuilder().setRevision(before).build();
-      succeeded = outcome.succeeded().iterator();
-      deleted = outcome.deleted().iterator();
-      this.found = found.iterator();
-    }
-
-    TxnResponse answer(TxnRequest request, ResponseHeader header) {
-      boolean holds = succeeded.next();
-      TxnResponse.Builder answer = TxnResponse.newBuilder().setHeader(header).setSucceeded(holds);
-      for (RequestOp operation : holds ? request.getSuccessList() : request.getFailureList()) {
-        answer.addResponses(answer(operation));
-      }
-      return answer.build();
-    }
-
-    private ResponseOp answer(RequestOp operation) {
-      ResponseOp.Builder answer = ResponseOp.newBuilder();
-      return switch (operation.getRequestCase()) {
-        case REQUEST_RANGE ->
-            answer
-                .setResponseRange(
-                    Conversion.answer(
-                            Conversion.selection(operation.getRequestRange()), found.next())
-                        .setHeader(revision))
-                .build();
-        case REQUEST_PUT -> answer.setResponsePut(put(operation.getRequestPut())).build();
-        case REQUEST_DELETE_RANGE ->
-            answer.setResponseDeleteRange(delete(operation.getRequestDeleteRange())).build();
-        case REQUEST_TXN ->
-            answer
-                .setResponseTxn(
-                    answer(operation.getRequestTxn(), ResponseHeader.getDefaultInstance()))
-                .build();
-        case REQUEST_NOT_SET ->
-            throw new IllegalStateException("an empty operation is rejected before it is run");
-      };
-    }
-
-    private PutResponse put(PutRequest request) {
-      revision = afterChanges;
-      PutResponse.Builder answer = PutResponse.newBuilder().setHeader(revision);
-      if (request.getPrevKv()) {
-        found.next().entries().forEach(entry -> answer.setPrevKv(Conversion.keyValue(entry)));
-      }
-      return answer.build();
-    }
-
-    private DeleteRangeResponse delete(DeleteRangeRequest request) {
-      int keys = deleted.next();
-      revision = keys > 0 ? afterChanges : revision;
-      DeleteRangeResponse.Builder answer =
-          DeleteRangeResponse.newBuilder().setHeader(revision).setDeleted(keys);
-      if (request.getPrevKv()) {
-        found.next().entries().forEach(entry -> answer.addPrevKvs(Conversion.keyValue(entry)));
-      }
-      return answer.build();
-    }
   }
 }

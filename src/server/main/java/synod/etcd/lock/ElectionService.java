@@ -63,7 +63,8 @@ public final class ElectionService {
         .thenApply(lease -> LockCandidate.put(leader.getKey(), request.getValue(), lease))
         .thenCompose(
             put ->
-                keys.transact(LockCandidate.ifCreated(leader.getKey(), leader.getRev(), put), call))
+                keys.transactWhole(
+                    LockCandidate.ifCreated(leader.getKey(), leader.getRev(), put), call))
         .thenApply(
             answer -> {
               TxnResponse done = answer.message();
@@ -79,7 +80,7 @@ public final class ElectionService {
       return CompletableFuture.failedFuture(NO_LEADER_GIVEN);
     }
     LeaderKey leader = request.getLeader();
-    return keys.transact(LockCandidate.deleteIfCreated(leader.getKey(), leader.getRev()), call)
+    return keys.transactWhole(LockCandidate.deleteIfCreated(leader.getKey(), leader.getRev()), call)
         .thenApply(
             done -> ResignResponse.newBuilder().setHeader(done.message().getHeader()).build());
   }
@@ -98,7 +99,7 @@ public final class ElectionService {
 
   /** Reads the first key in an election's queue, if there is one. */
   CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
-    return keys.range(LockCandidate.firstOf(name).build(), call);
+    return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
   }
 
   /** Builds the response, which keeps the memory reserved for the leader's possibly large value. */

@@ -184,7 +184,7 @@ final class LockCandidate {
   }
 
   private CompletionStage<TxnResponse> transact(TxnRequest request) {
-    return keys.transact(request, call).thenApply(Answer::release);
+    return keys.transactWhole(request, call).thenApply(Answer::release);
   }
 
   private CompletionStage<ResponseHeader> awaitFirst() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import synod.model.Principal;
 import synod.server.MemoryBudget;
+import synod.server.Receiver;
 
 /**
  * The response side of a call. Nothing is sent after the client has disconnected. Confined to the
@@ -44,26 +45,33 @@ public interface Answers<A extends Message> {
    */
   void end(A last, MemoryBudget.Reservation memory);
 
-  /** Whether a response can be sent in parts. Its total length must be known in advance. */
-  default boolean takesParts() {
-    return false;
+  /** How the messages of a call are encoded. */
+  enum Encoding {
+    GRPC,
+    JSON,
+    /** One line of JSON per message, as in a stream. */
+    JSON_LINE
+  }
+
+  default Encoding encoding() {
+    return Encoding.GRPC;
   }
 
   /**
-   * Starts a response that is sent in parts.
-   *
-   * @param length the total length of all parts
+   * Returns a receiver for the slices of one encoded response, which ends a unary call. No other
+   * response may be sent between its first and its last slice. If the call fails in between, it is
+   * aborted, so that the client can't mistake a partial response for a complete one.
    */
-  default void beginParts(long length) {
-    throw new UnsupportedOperationException("this call takes no answer in parts");
+  default Receiver<byte[]> slices() {
+    return receiver(false);
   }
 
   /**
-   * @param memory as for {@link #send}
-   * @return as for {@link #send}
+   * @param areMessages whether each slice is a whole message, and the last one ends the call;
+   *     otherwise as {@link #slices}
    */
-  default CompletionStage<Void> sendPart(byte[] part, MemoryBudget.Reservation memory) {
-    throw new UnsupportedOperationException("this call takes no answer in parts");
+  default Receiver<byte[]> receiver(boolean areMessages) {
+    throw new UnsupportedOperationException("this call takes no encoded responses");
   }
 
   /** Ends the call after all queued responses have been sent. */

@@ -6,6 +6,7 @@ import synod.concurrent.Causes;
 import synod.model.AccessControl;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
+import synod.server.read.ViewLostException;
 
 /**
  * An error as reported to etcd clients. Clients match on the code and on the exact text, so neither
@@ -128,6 +129,9 @@ public final class EtcdError extends RuntimeException {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof EtcdError error) {
       return error;
+    }
+    if (cause instanceof ViewLostException lost) {
+      return of(Code.UNAVAILABLE, lost.getMessage());
     }
     if (cause instanceof NotPermittedException error) {
       return of(error.verdict());

@@ -37,12 +37,15 @@ public interface Format {
 
   byte[] write(Message answer, boolean isStream);
 
+  Answers.Encoding encoding(boolean isStream);
+
   /**
    * Sets the response headers before the first message is sent.
    *
-   * @param length the length of the single response of a unary call
+   * @param isChunked whether the length of the whole body is unknown
+   * @param length the length of the body otherwise
    */
-  void begin(HttpServerResponse response, boolean isStream, int length);
+  void begin(HttpServerResponse response, boolean isChunked, int length);
 
   /** Ends a call that has succeeded. */
   void end(HttpServerResponse response);

@@ -149,7 +149,12 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public void begin(HttpServerResponse response, boolean isStream, int length) {
+  public Answers.Encoding encoding(boolean isStream) {
+    return Answers.Encoding.GRPC;
+  }
+
+  @Override
+  public void begin(HttpServerResponse response, boolean isChunked, int length) {
     response.putHeader("content-type", CONTENT_TYPE);
   }
 

@@ -52,9 +52,14 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public void begin(HttpServerResponse response, boolean isStream, int length) {
+  public Answers.Encoding encoding(boolean isStream) {
+    return isStream ? Answers.Encoding.JSON_LINE : Answers.Encoding.JSON;
+  }
+
+  @Override
+  public void begin(HttpServerResponse response, boolean isChunked, int length) {
     response.putHeader("Content-Type", CONTENT_TYPE);
-    if (isStream) {
+    if (isChunked) {
       response.setChunked(true);
     } else {
       response.putHeader("Content-Length", Integer.toString(length));

@@ -30,7 +30,7 @@ public final class JsonMessages {
   private static final int MAX_SHOWN = 200;
 
   /** Jackson would otherwise keep the field names of all requests in a shared table. */
-  private static final JsonFactory JSON =
+  public static final JsonFactory JSON =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
@@ -67,19 +67,24 @@ public final class JsonMessages {
   private static void write(JsonGenerator to, Message message) throws IOException {
     to.writeStartObject();
     for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
-      FieldDescriptor field = entry.getKey();
-      to.writeFieldName(field.getName());
-      if (field.isRepeated()) {
-        to.writeStartArray();
-        for (Object element : (List<?>) entry.getValue()) {
-          write(to, field, element);
-        }
-        to.writeEndArray();
-      } else {
-        write(to, field, entry.getValue());
-      }
+      writeField(to, entry.getKey(), entry.getValue());
     }
     to.writeEndObject();
+  }
+
+  /** Writes a field's name and value. */
+  public static void writeField(JsonGenerator to, FieldDescriptor field, Object value)
+      throws IOException {
+    to.writeFieldName(field.getName());
+    if (field.isRepeated()) {
+      to.writeStartArray();
+      for (Object element : (List<?>) value) {
+        write(to, field, element);
+      }
+      to.writeEndArray();
+    } else {
+      write(to, field, value);
+    }
   }
 
   private static void write(JsonGenerator to, FieldDescriptor field, Object value)

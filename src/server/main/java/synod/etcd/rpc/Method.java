@@ -50,7 +50,7 @@ public record Method<Q extends Message, A extends Message>(
       return message;
     }
 
-    /** A placeholder for a response that has already been sent in parts. */
+    /** A placeholder for a response that has already been sent in slices. */
     public static <A> Answer<A> sent() {
       return new Answer<>(null);
     }
@@ -67,6 +67,15 @@ public record Method<Q extends Message, A extends Message>(
       BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
     return new Method<Q, A>(
         example, needed, false, answers -> new SingleRequest<>(service, answers));
+  }
+
+  /** Like {@link #single}, for a service that sends several responses to its one request. */
+  public static <Q extends Message, A extends Message> Method<Q, A> streamed(
+      Q example,
+      Requirement needed,
+      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
+    return new Method<Q, A>(
+        example, request -> needed, true, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Answers the first request and ends the call. */

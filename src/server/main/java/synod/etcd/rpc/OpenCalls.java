@@ -8,9 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.server.RequestMemory;
@@ -60,11 +57,6 @@ public final class OpenCalls {
   /** Runs a task on the event loop. */
   public void execute(Runnable task) {
     resources.loop().execute(task);
-  }
-
-  /** Runs work on another thread, so that it does not block the event loop. */
-  <T> CompletionStage<T> elsewhere(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, resources.services().system().executionContext());
   }
 
   public <Q extends Message, A extends Message> void open(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.server.MemoryBudget;
+import synod.server.Receiver;
 
 /**
  * Writes the responses of one call, only as fast as its client reads them. Until a response is
@@ -41,6 +42,9 @@ final class ResponseQueue {
   /** Whether the response ends after the queued messages. */
   private boolean isComplete;
 
+  /** Whether some, but not all, slices of a message have been queued. */
+  private boolean isInMessage;
+
   /** When the client last sent or received data. */
   private long progressAt = System.nanoTime();
 
@@ -55,12 +59,12 @@ final class ResponseQueue {
     private final MemoryBudget.Reservation memory;
     private final CompletableFuture<Void> taken = new CompletableFuture<>();
 
-    /** Null while the response is being encoded. */
-    private byte[] bytes;
+    private final byte[] bytes;
 
     private int passed;
 
-    Outgoing(MemoryBudget.Reservation memory) {
+    Outgoing(byte[] bytes, MemoryBudget.Reservation memory) {
+      this.bytes = bytes;
       this.memory = memory;
     }
 
@@ -96,28 +100,14 @@ final class ResponseQueue {
    * @return completes when the response has been written or dropped
    */
   CompletionStage<Void> add(byte[] bytes, MemoryBudget.Reservation memory) {
-    return enqueue(bytes, memory).taken;
-  }
-
-  /** Like {@link #add}, for a large response that another thread is still encoding. */
-  CompletionStage<Void> addLater(
-      CompletionStage<byte[]> encoding, MemoryBudget.Reservation memory) {
-    Outgoing next = enqueue(null, memory);
-    encoding.whenComplete((bytes, failure) -> calls.execute(() -> encoded(next, bytes, failure)));
-    return next.taken;
-  }
-
-  /** Queues a response, whose bytes are null if it is still being encoded. */
-  private Outgoing enqueue(byte[] bytes, MemoryBudget.Reservation memory) {
-    Outgoing next = new Outgoing(memory);
+    Outgoing next = new Outgoing(bytes, memory);
     if (call.isOver()) {
       next.release();
-      return next;
+      return next.taken;
     }
     if (answers.isEmpty() && writing == 0) {
       progressAt = System.nanoTime(); // The client had nothing to read until now.
     }
-    next.bytes = bytes;
     answers.add(next);
     if (memory != null) {
       memory.evictBy(call::giveUp, this::progressAt);
@@ -126,22 +116,54 @@ final class ResponseQueue {
       countUnsent(next.counted);
     }
     pushSoon();
-    return next;
+    return next.taken;
+  }
+
+  /**
+   * Returns a receiver that queues slices. One slice is read while the previous one is written.
+   *
+   * @param areMessages whether each slice is a whole message, and the last one ends the call
+   */
+  Receiver<byte[]> receiver(boolean areMessages) {
+    return new Receiver<>() {
+      private CompletionStage<Void> previous = Requests.DONE;
+
+      @Override
+      public CompletionStage<Void> take(
+          byte[] slice, MemoryBudget.Reservation memory, boolean isLast) {
+        isInMessage = !areMessages && !isLast;
+        isComplete |= isLast && (areMessages || !isStream);
+        if (memory != null) {
+          memory.resize(slice.length);
+        }
+        CompletionStage<Void> ready = previous;
+        previous = add(slice, memory);
+        if (isLast) {
+          return isStream ? previous : Requests.DONE;
+        }
+        return ready;
+      }
+
+      @Override
+      public boolean isOver() {
+        return call.isOver();
+      }
+
+      @Override
+      public String client() {
+        return call.client();
+      }
+
+      @Override
+      public long progressAt() {
+        return progressAt;
+      }
+    };
   }
 
   private void countUnsent(long bytes) {
     unsent += bytes;
     calls.addUnsent(bytes);
-  }
-
-  private void encoded(Outgoing answer, byte[] bytes, Throwable failure) {
-    if (failure != null) {
-      call.fail(failure);
-    } else {
-      answer.bytes = bytes;
-      progressAt = System.nanoTime();
-      push();
-    }
   }
 
   /** Defers a stream's push, so that responses produced together are written together. */
@@ -175,9 +197,6 @@ final class ResponseQueue {
         }
         return;
       }
-      if (next.bytes == null) {
-        return;
-      }
       if (response.writeQueueFull()) {
         response.drainHandler(
             ready -> {
@@ -197,13 +216,15 @@ final class ResponseQueue {
   private void pass() {
     if (!hasBegun) {
       hasBegun = true;
-      format.begin(response, isStream, answers.peek().bytes.length);
+      // A unary call has several queued responses only if they are the slices of one message.
+      format.begin(
+          response, isStream || isInMessage || answers.size() > 1, answers.peek().bytes.length);
     }
     // Some JSON clients treat each chunk of a stream as one message.
     int room = format instanceof GrpcFormat || !isStream ? PART_BYTES : answers.peek().bytes.length;
     List<ByteBuf> parts = new ArrayList<>();
     List<Outgoing> whole = new ArrayList<>();
-    while (room > 0 && !answers.isEmpty() && answers.peek().bytes != null) {
+    while (room > 0 && !answers.isEmpty()) {
       Outgoing next = answers.peek();
       if (!parts.isEmpty() && next.bytes.length > room) {
         break;
@@ -264,6 +285,10 @@ final class ResponseQueue {
 
   boolean isComplete() {
     return isComplete;
+  }
+
+  boolean isInMessage() {
+    return isInMessage;
   }
 
   boolean hasBegun() {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import synod.model.Principal;
 import synod.server.Caller;
 import synod.server.MemoryBudget;
+import synod.server.Receiver;
 import synod.server.RequestMemory;
 import synod.server.Requirement;
 
@@ -239,36 +240,24 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   @Override
   public CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory) {
-    if (memory == null || method.isStream()) {
-      return answers.add(format.write(answer, method.isStream()), memory);
-    }
-    // Large responses are slow to encode, so do that off the event loop.
-    return answers.addLater(calls.elsewhere(() -> format.write(answer, false)), memory);
+    return answers.add(format.write(answer, method.isStream()), memory);
   }
 
   @Override
   public CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
-    return takesParts()
-        ? sendPart(common.encodedWithEach(own), null)
+    return encoding() == Encoding.GRPC
+        ? answers.add(common.encodedWithEach(own), null)
         : Answers.super.sendEach(common, own);
   }
 
   @Override
-  public boolean takesParts() {
-    return format instanceof GrpcFormat;
+  public Encoding encoding() {
+    return format.encoding(method.isStream());
   }
 
   @Override
-  public void beginParts(long length) {
-    sendPart(GrpcFormat.prefix(length), null);
-  }
-
-  @Override
-  public CompletionStage<Void> sendPart(byte[] part, MemoryBudget.Reservation memory) {
-    if (memory != null) {
-      memory.resize(part.length);
-    }
-    return answers.add(part, memory);
+  public Receiver<byte[]> receiver(boolean areMessages) {
+    return answers.receiver(areMessages);
   }
 
   @Override
@@ -285,6 +274,9 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   @Override
   public void fail(Throwable failure) {
+    if (answers.isInMessage()) {
+      giveUp();
+    }
     if (failure != EtcdError.RECONNECT) {
       answers.push(); // Earlier responses may still be waiting for a deferred push.
     }

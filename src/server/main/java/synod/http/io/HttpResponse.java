@@ -11,7 +11,7 @@ import synod.server.MemoryBudget;
 
 /** A response under construction. It is used by one thread at a time, and is sent once. */
 public final class HttpResponse {
-  static final String JSON = "application/json";
+  public static final String JSON = "application/json";
   public static final String BYTES = "application/octet-stream";
 
   /** Length of a stream whose length isn't known in advance. */
@@ -66,6 +66,12 @@ public final class HttpResponse {
     stream = source;
     length = bytes;
     return addHeader("Content-Type", contentType);
+  }
+
+  /** Keeps memory reserved until the response has been sent; null for none. */
+  public HttpResponse holding(MemoryBudget.Reservation memory) {
+    reservation = memory;
+    return this;
   }
 
   /** Makes the stream, if there is one, end as soon as the condition no longer holds. */

@@ -77,7 +77,7 @@ public final class RequestOptions {
     return timeout;
   }
 
-  public Operation read(RequestTarget target, Query query) {
+  public Operation.Read read(RequestTarget target, Query query) {
     check(KvLimits.check(query));
     String consistency = target.text("consistency");
     boolean stale = "stale".equals(consistency);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,6 +36,8 @@ import synod.node.service.NotPermittedException;
 import synod.paxos.Role;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.ViewReader;
+import synod.server.read.ViewLostException;
 import synod.store.expiry.Sessions;
 
 /**
@@ -118,7 +121,7 @@ public final class BatchHandler {
         : HttpResponse.within(
             shared.answers(),
             request,
-            gets * Reads.SMALL,
+            gets * ViewReader.SMALL_BYTES,
             maxTimeout,
             () -> answerSoon(request, requests));
   }
@@ -139,27 +142,17 @@ public final class BatchHandler {
         later.add(each);
         continue;
       }
-      CompletionStage<Outcome> result =
-          shared
-              .gateway()
-              .submit(
-                  request.principal(),
-                  small(each.operation(), request),
-                  each.session(),
-                  timeout(each))
-              .exceptionally(failure -> refused(request, each, failure));
       soon.add(
-          result
+          executeSoon(request, each)
+              .exceptionally(failure -> Optional.of(refused(request, each, failure)))
               .toCompletableFuture()
               .thenAccept(
-                  outcome -> {
-                    if (isTooLarge(outcome)) {
-                      later.add(each);
-                    } else {
-                      replies.add(
-                          new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED));
-                    }
-                  }));
+                  outcome ->
+                      outcome.ifPresentOrElse(
+                          done ->
+                              replies.add(
+                                  new Reply(each.id(), fits(each, done) ? done : SEQUENCE_REUSED)),
+                          () -> later.add(each))));
     }
     return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
         .thenApply(
@@ -175,6 +168,18 @@ public final class BatchHandler {
                   : response.withStream(
                       HttpResponse.BYTES, HttpResponse.UNKNOWN, new Rest(request, replies, later));
             });
+  }
+
+  /** Executes a request, unless it reads a large value. */
+  private CompletionStage<Optional<Outcome>> executeSoon(HttpRequest request, Request each) {
+    if (each.operation() instanceof Operation.Read read) {
+      return reads.ifSmall(request, read, timeout(each));
+    }
+    Operation write = withClient((Operation.Write) each.operation(), request);
+    return shared
+        .gateway()
+        .submit(request.principal(), write, each.session(), timeout(each))
+        .thenApply(Optional::of);
   }
 
   /** The nodes that serve clients. */
@@ -205,36 +210,15 @@ public final class BatchHandler {
     return operation instanceof Operation.Read read ? read.query() : null;
   }
 
-  /**
-   * The operation to submit: large values are left out of its answer, and a new session or lease
-   * gets the client's address.
-   */
-  private static Operation small(Operation operation, HttpRequest request) {
-    Query query = query(operation);
-    if (isOneKey(query)) {
-      Query small =
-          query instanceof Query.Range range
-              ? new Query.Range(range.selection(), range.revision(), range.changes(), Reads.SMALL)
-              : new Query.Get(((Query.Get) query).key(), Reads.SMALL);
-      return operation instanceof Operation.StaleRead stale
-          ? new Operation.StaleRead(small, stale.minRevision())
-          : new Operation.LinearizableRead(small);
-    }
-    if (!(operation instanceof Operation.Write write)) {
-      return operation;
-    }
+  /** Gives a new session or lease the client's address. */
+  private static Operation withClient(Operation.Write write, HttpRequest request) {
     if (write.command() instanceof Command.GrantLease grant) {
       return new Operation.Write(
           new Command.GrantLease(grant.id(), grant.ttlMillis(), request.client()));
     }
     return write.command() instanceof Command.OpenSession open
         ? new Operation.Write(new Command.OpenSession(open.ttlMillis(), request.client()))
-        : operation;
-  }
-
-  private static boolean isTooLarge(Outcome outcome) {
-    return outcome instanceof Outcome.Answered answered
-        && answered.answer() instanceof Query.LargeValue;
+        : write;
   }
 
   /**
@@ -271,6 +255,9 @@ public final class BatchHandler {
           refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
       return new Outcome.Refused(
           mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, cause.getMessage());
+    }
+    if (cause instanceof ViewLostException) {
+      return new Outcome.Refused(Reason.UNAVAILABLE, cause.getMessage());
     }
     if (cause instanceof Problem) {
       return new Outcome.Refused(Reason.OVERLOADED, cause.getMessage());

@@ -22,9 +22,9 @@ import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.server.read.Slices;
 
 /**
  * Requests for one key: {@code GET}, {@code PUT} and {@code DELETE} of {@code /v1/kv/KEY}. The key
@@ -65,46 +65,22 @@ public final class KeyHandler {
   }
 
   private CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target, byte[] key) {
-
-    Duration timeout = options.timeout(request, target);
-    if (target.has("revision")) {
-      return getPast(request, target, key);
-    }
-    Operation read = options.read(target, new Query.Get(key, Reads.SMALL));
-    return reads
-        .small(request, read, timeout)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.Answered answered
-                        && answered.answer() instanceof Query.LargeValue large
-                    ? reads.from(
-                        request,
-                        new Query.Get(key),
-                        large.revision(),
-                        RequestLimits.DEFAULT_BYTES,
-                        timeout,
-                        whole -> answer(request, whole))
-                    : answer(request, outcome));
-  }
-
-  private CompletionStage<HttpResponse> getPast(
-      HttpRequest request, RequestTarget target, byte[] key) {
-    long revision = target.number("revision", 0, Long.MAX_VALUE, 0);
-    Query past = new Query.Range(Selection.all(KeyRange.of(key)), revision);
-    return reads.query(
+    long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
+    Query query = new Query.Range(Selection.all(KeyRange.of(key)), revision);
+    return reads.fromView(
         request,
-        target,
-        past,
-        RequestLimits.DEFAULT_BYTES,
-        outcome -> {
-          Query.RangeAnswer range = Problems.answer(outcome, Query.RangeAnswer.class, revision);
-          KeyValue found = range.entries().isEmpty() ? null : range.entries().get(0);
-          return found(request, new Query.KeyAnswer(found, range.readAt()), outcome).now();
-        });
-  }
-
-  private static CompletionStage<HttpResponse> answer(HttpRequest request, Outcome outcome) {
-    return found(request, Problems.answer(outcome, Query.KeyAnswer.class), outcome).now();
+        options.read(target, query),
+        options.timeout(request, target),
+        view ->
+            Slices.single(
+                Reads.valueBytes(view, query),
+                () -> {
+                  Outcome outcome = Reads.answer(view, query);
+                  Query.RangeAnswer range =
+                      Problems.answer(outcome, Query.RangeAnswer.class, revision);
+                  KeyValue found = range.entries().isEmpty() ? null : range.entries().get(0);
+                  return found(request, new Query.KeyAnswer(found, range.readAt()), outcome);
+                }));
   }
 
   private CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target, byte[] key) {
@@ -142,8 +118,8 @@ public final class KeyHandler {
             writes
                 .submit(request, command, session, timeout, Result.Applied.class)
                 .thenApply(done -> written(done, prev));
-    // The previous value may be large, and arrives with the result whether or not memory is
-    // available. So the memory is reserved before the write.
+    // Memory for the previous value is reserved first, so that the response can't fail for lack of
+    // it.
     return prev
         ? writes.reserving(request, RequestLimits.DEFAULT_BYTES, timeout, write)
         : write.get();

@@ -1,6 +1,5 @@
 package synod.http.kv;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,15 +16,14 @@ import synod.http.io.RequestTarget;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Principal;
 import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.Transaction;
-import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.SharedResources;
+import synod.server.read.Slices;
 
 /**
  * Handles the keys with a prefix or in a range. {@code GET /v1/kv} counts them or lists them in
@@ -129,50 +127,17 @@ public final class ListHandler {
 
   private CompletionStage<HttpResponse> count(
       HttpRequest request, RequestTarget target, Query.Range query) {
-    Duration timeout = options.timeout(request, target);
-    Counting counting =
-        new Counting(request.principal(), query, System.nanoTime() + timeout.toNanos());
-    request.onDisconnect(() -> counting.isOver = true);
-    return shared
-        .gateway()
-        .submit(request.principal(), options.read(target, query), null, timeout)
-        .thenCompose(outcome -> counting.take(outcome, 0));
+    return reads.fromView(
+        request,
+        options.read(target, query),
+        options.timeout(request, target),
+        view -> Slices.single(0, () -> counted(Reads.answer(view, query), query)));
   }
 
-  /** Counts the keys in a range of any size, in several reads at the same revision. */
-  private final class Counting {
-    private final Principal client;
-    private final Query.Range query;
-    private final long deadline;
-    private boolean isOver;
-
-    Counting(Principal client, Query.Range query, long deadline) {
-      this.client = client;
-      this.query = query;
-      this.deadline = deadline;
-    }
-
-    CompletionStage<HttpResponse> take(Outcome outcome, long before) {
-      Query.RangeAnswer part = Problems.answer(outcome, Query.RangeAnswer.class, query.revision());
-      long count = before + part.count();
-      if (part.next() == null) {
-        return Json.response(200, new Counted(count, part.readAt()))
-            .addHeader("Synod-Store-Revision", part.readAt())
-            .now();
-      }
-      Duration left = Duration.ofNanos(deadline - System.nanoTime());
-      if (isOver || left.toMillis() < 1) {
-        throw new Problem(
-            Problem.Type.UNAVAILABLE,
-            "there are more than " + count + " keys, too many to count within the timeout");
-      }
-      KeyRange rest = new KeyRange(part.next(), query.selection().range().end());
-      Query next = new Query.Range(numberOf(rest), part.readAt());
-      return shared
-          .gateway()
-          .submit(client, new Operation.StaleRead(next, part.revision()), null, left)
-          .thenCompose(following -> take(following, count));
-    }
+  private static HttpResponse counted(Outcome outcome, Query.Range query) {
+    Query.RangeAnswer range = Problems.answer(outcome, Query.RangeAnswer.class, query.revision());
+    return Json.response(200, new Counted(range.count(), range.readAt()))
+        .addHeader("Synod-Store-Revision", range.readAt());
   }
 
   /** Requires a prefix or range, even an empty one, to prevent deleting all keys by accident. */

@@ -1,12 +1,15 @@
 package synod.http.kv;
 
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
+import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.model.Principal;
@@ -16,8 +19,13 @@ import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.server.Collector;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
+import synod.server.ViewReader;
+import synod.server.read.Slices;
+import synod.store.ReadView;
+import synod.store.mvcc.KeyVersion;
 
 /**
  * Executes reads for HTTP clients. A read that waits for a revision does so outside the gateway,
@@ -26,9 +34,6 @@ import synod.server.SharedResources;
  * Confined to the event loop.
  */
 public final class Reads {
-  /** Maximum size of a value that is read without reserving memory. */
-  static final int SMALL = 8 << 10;
-
   /** How long a read waits in the gateway for a revision that is about to be applied. */
   private static final Duration EARLY_TIMEOUT = Duration.ofMillis(10);
 
@@ -36,6 +41,7 @@ public final class Reads {
   private static final int MAX_EARLY_READS = 64;
 
   private final ClientGateway gateway;
+  private final ViewReader reader;
   private final NodeStatus status;
   private final MemoryBudget budget;
   private final RequestOptions options;
@@ -44,27 +50,97 @@ public final class Reads {
   public Reads(SharedResources shared, RequestOptions options) {
     this.options = options;
     gateway = shared.gateway();
+    reader = shared.reader();
     status = shared.services().status();
     budget = shared.answers();
   }
 
-  /** Executes a read whose response is small. */
-  CompletionStage<Outcome> small(HttpRequest request, Operation read, Duration timeout) {
-    return small(request, request.principal(), read, timeout);
+  /**
+   * Builds a response from one view, on a reader thread.
+   *
+   * @param open plans the response, whose memory is reserved before it is read
+   */
+  CompletionStage<HttpResponse> fromView(
+      HttpRequest request,
+      Operation.Read read,
+      Duration timeout,
+      Function<ReadView, Slices<HttpResponse>> open) {
+    Collector<HttpResponse> response = new Collector<>(request.client(), () -> false);
+    return awaitView(request, request.principal(), read, timeout)
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered reached)) {
+                throw Problems.of(outcome);
+              }
+              return reader.send(
+                  reached.appliedSlot(), request.principal(), read.query(), open, response);
+            })
+        .thenApply(done -> response.last().holding(response.memory()));
   }
 
-  private CompletionStage<Outcome> small(
-      HttpRequest request, Principal client, Operation read, Duration timeout) {
+  /**
+   * Reads a single key if its value is small. The caller has reserved the memory for that.
+   *
+   * @return empty if the value is large, in which case it has not been read
+   */
+  CompletionStage<Optional<Outcome>> ifSmall(
+      HttpRequest request, Operation.Read read, Duration timeout) {
+    Query query = read.query();
+    Function<ReadView, Optional<Outcome>> small =
+        view ->
+            valueBytes(view, query) > ViewReader.SMALL_BYTES
+                ? Optional.empty()
+                : Optional.of(answer(view, query));
+    return gateway
+        .awaitView(request.principal(), read, timeout)
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered reached)) {
+                return CompletableFuture.completedFuture(Optional.of(outcome));
+              }
+              Collector<Optional<Outcome>> found = new Collector<>(request.client(), () -> false);
+              return reader
+                  .send(
+                      reached.appliedSlot(),
+                      request.principal(),
+                      query,
+                      view -> Slices.single(0, () -> small.apply(view)),
+                      found)
+                  .thenApply(done -> found.last());
+            });
+  }
+
+  static Outcome answer(ReadView view, Query query) {
+    return new Outcome.Answered(view.read(query), view.applied());
+  }
+
+  /** The length of the value that a query for a single key finds. Reads only metadata. */
+  static int valueBytes(ReadView view, Query query) {
+    if (query instanceof Query.Get get) {
+      KeyVersion found = view.keys().get(get.key());
+      return found == null ? 0 : found.valueBytes();
+    }
+    Query.Range range = (Query.Range) query;
+    if (!view.keys().has(range)) {
+      return 0;
+    }
+    Iterator<KeyVersion> found = view.keys().range(range).iterator();
+    return found.hasNext() ? found.next().valueBytes() : 0;
+  }
+
+  /** Waits until the latest view has everything that the read must see. */
+  private CompletionStage<Outcome> awaitView(
+      HttpRequest request, Principal client, Operation.Read read, Duration timeout) {
     if (!(read instanceof Operation.StaleRead stale)
         || status.view().revision() >= stale.minRevision()) {
-      return gateway.submit(client, read, null, timeout);
+      return gateway.awaitView(client, read, timeout);
     }
     if (earlyReads >= MAX_EARLY_READS) {
       return awaitRevision(request, client, stale, timeout);
     }
     earlyReads++;
     return gateway
-        .submit(client, read, null, timeout.compareTo(EARLY_TIMEOUT) < 0 ? timeout : EARLY_TIMEOUT)
+        .awaitView(client, read, timeout.compareTo(EARLY_TIMEOUT) < 0 ? timeout : EARLY_TIMEOUT)
         .whenComplete((outcome, failure) -> earlyReads--)
         .thenCompose(
             outcome ->
@@ -86,7 +162,7 @@ public final class Reads {
               request.setWaiting(false);
               request.checkAccess();
               return isThere
-                  ? gateway.submit(client, read, null, timeout)
+                  ? gateway.awaitView(client, read, timeout)
                   : CompletableFuture.completedFuture(
                       new Outcome.Refused(
                           Outcome.Reason.UNAVAILABLE,
@@ -123,11 +199,7 @@ public final class Reads {
       Duration timeout,
       Function<Outcome, CompletionStage<HttpResponse>> answer) {
     Query query = ((Operation.Read) read).query();
-    Operation first =
-        read instanceof Operation.StaleRead stale
-            ? new Operation.StaleRead(new Query.Revisions(), stale.minRevision())
-            : new Operation.LinearizableRead(new Query.Revisions());
-    return small(request, Principal.NODE, first, timeout)
+    return awaitView(request, request.principal(), (Operation.Read) read, timeout)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.Answered answered
@@ -136,7 +208,7 @@ public final class Reads {
   }
 
   /** Like {@link #large}, for a read that only needs the replica to have applied this revision. */
-  CompletionStage<HttpResponse> from(
+  private CompletionStage<HttpResponse> from(
       HttpRequest request,
       Query query,
       long revision,

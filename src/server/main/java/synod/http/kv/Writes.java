@@ -35,9 +35,12 @@ public final class Writes {
   record Written<R>(R result, long slot) {
     /** A JSON response whose headers report the slot and the store's revision after the write. */
     HttpResponse response(int status, Object body, long revision) {
-      return Json.response(status, body)
-          .addHeader("Synod-Revision", revision)
-          .addHeader("Synod-Slot", slot);
+      return describe(Json.response(status, body), revision);
+    }
+
+    /** Adds the headers that report the slot and the store's revision after the write. */
+    HttpResponse describe(HttpResponse response, long revision) {
+      return response.addHeader("Synod-Revision", revision).addHeader("Synod-Slot", slot);
     }
   }
 

@@ -25,9 +25,7 @@ public final class KeyQueries {
 
   public static Query.Answer get(KeySpace keys, Query.Get query) {
     KeyVersion found = keys.get(query.key());
-    return found != null && found.valueBytes() > query.maxValueBytes()
-        ? new Query.LargeValue(keys.revision())
-        : new Query.KeyAnswer(found == null ? null : keys.keyValue(found), keys.revision());
+    return new Query.KeyAnswer(found == null ? null : keys.keyValue(found), keys.revision());
   }
 
   public static Query.Answer list(KeySpace keys, Query.ListKeys query) {
@@ -78,12 +76,7 @@ public final class KeyQueries {
       scan = scanOf.apply(before(next, selection));
     }
     List<KeyValue> entries = new ArrayList<>();
-    long bytes = 0;
     for (KeyVersion version : scan) {
-      bytes += size(version, hasValues);
-      if (bytes > query.maxBytes()) {
-        return new Query.LargeValue(keys.revision());
-      }
       entries.add(hasValues ? keys.keyValue(version) : version.with(NO_VALUE));
     }
     return new Query.RangeAnswer(entries, scan.more(), scan.count(), next, at, keys.revision());

@@ -97,23 +97,6 @@ class RangesTest {
     assertThat(part.next()).isNull();
   }
 
-  @Test
-  void aLargerPartThanAskedForIsNotGiven() {
-    client.put("a", "x".repeat(500));
-    client.put("b", "x".repeat(500));
-    KeyRange one = KeyRange.of(bytes("a"));
-
-    assertThat(readUpTo(1_300, ALL)).isInstanceOf(Query.RangeAnswer.class);
-    assertThat(readUpTo(1_000, ALL)).isEqualTo(new Query.LargeValue(3));
-    assertThat(readUpTo(700, one)).isInstanceOf(Query.RangeAnswer.class);
-    assertThat(readUpTo(500, one)).isEqualTo(new Query.LargeValue(3));
-  }
-
-  private Query.Answer readUpTo(int bytes, KeyRange range) {
-    return replica.machine.read(
-        new Query.Range(Selection.all(range), Query.Range.PRESENT, Query.Range.ALL_CHANGES, bytes));
-  }
-
   private Query.RangeAnswer read(KeyRange range, long revision) {
     return (Query.RangeAnswer)
         replica.machine.read(new Query.Range(Selection.all(range), revision));

@@ -1,0 +1,27 @@
+package synod.node.runtime;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import java.util.concurrent.Executor;
+import synod.model.Query;
+
+/**
+ * The threads that read from views. Short and long reads have separate threads, so that a list
+ * never delays the read of a single key.
+ */
+public record ReaderThreads(Executor shortReads, Executor longReads) {
+  /** The dispatchers that {@code application.conf} defines. */
+  public static ReaderThreads of(ActorSystem<?> system) {
+    return new ReaderThreads(
+        system.dispatchers().lookup(DispatcherSelector.fromConfig("synod.readers.short-reads")),
+        system.dispatchers().lookup(DispatcherSelector.fromConfig("synod.readers.long-reads")));
+  }
+
+  /** Whether a query reads at most one key. */
+  public static boolean isShort(Query query) {
+    return query instanceof Query.Get
+        || query instanceof Query.Revisions
+        || (query instanceof Query.Range range && range.selection().range().isOneKey())
+        || (query instanceof Query.GetLease lease && lease.limit() == 0);
+  }
+}

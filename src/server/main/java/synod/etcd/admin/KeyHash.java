@@ -1,0 +1,63 @@
+package synod.etcd.admin;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.zip.CRC32C;
+import synod.etcd.kv.FoundRange;
+import synod.etcd.messages.HashKVResponse;
+import synod.server.read.Slices;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+
+/** Hashes the keys of a range. Each slice is the response for the keys so far. */
+final class KeyHash implements Slices<HashKVResponse> {
+  private final KeySpace keys;
+  private final Iterator<KeyVersion> versions;
+  private final HashKVResponse.Builder response;
+  private final List<KeyVersion> planned = new ArrayList<>();
+  private final CRC32C hash = new CRC32C();
+
+  KeyHash(FoundRange range, HashKVResponse.Builder response) {
+    keys = range.keys();
+    versions = range.scan().iterator();
+    this.response = response;
+    // Without this seed an empty store would hash to 0, which clients treat as no hash.
+    hash.update(1);
+  }
+
+  @Override
+  public long plan() {
+    long bytes = 0;
+    while (bytes < TARGET_BYTES && planned.size() < MAX_ENTRIES && versions.hasNext()) {
+      KeyVersion version = versions.next();
+      planned.add(version);
+      bytes += version.valueBytes();
+    }
+    return bytes;
+  }
+
+  @Override
+  public boolean isLast() {
+    return !versions.hasNext();
+  }
+
+  @Override
+  public HashKVResponse read() {
+    planned.forEach(this::add);
+    planned.clear();
+    return response.setHash((int) hash.getValue()).build();
+  }
+
+  private void add(KeyVersion version) {
+    for (byte[] part : List.of(version.key(), keys.value(version))) {
+      for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+        hash.update(part.length >> shift);
+      }
+      hash.update(part);
+    }
+    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
+      hash.update((int) (version.modRevision() >> shift));
+    }
+  }
+}

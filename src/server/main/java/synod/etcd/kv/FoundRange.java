@@ -1,0 +1,63 @@
+package synod.etcd.kv;
+
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.stream.Element;
+import synod.etcd.stream.RangeStreamSlices;
+import synod.etcd.stream.StreamedMessage;
+import synod.model.Query;
+import synod.model.Selection;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.RangeScan;
+
+/** A range in a view, whose values have not been read yet. Used on reader threads. */
+public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
+  /** The range that a transaction read. The view must {@link KeySpace#has have} its data. */
+  static FoundRange of(KeySpace keys, Query.Range query) {
+    return new FoundRange(
+        keys, keys.range(query), query.selection().content() == Selection.Content.ALL);
+  }
+
+  /**
+   * The range that a client asks for.
+   *
+   * @throws EtcdError if its revision is compacted or in the future
+   */
+  public static FoundRange requested(KeySpace keys, Query.Range query) {
+    if (query.revision() > keys.revision()) {
+      throw EtcdError.FUTURE;
+    }
+    if (query.revision() != Query.Range.PRESENT
+        && query.revision() < KvService.compacted(keys.compacted())) {
+      throw EtcdError.COMPACTED;
+    }
+    return of(keys, query);
+  }
+
+  StreamedMessage response(ResponseHeader header) {
+    return addTo(StreamedMessage.of(summary(header)), RangeResponse.KVS_FIELD_NUMBER);
+  }
+
+  RangeStreamSlices responseStream(ResponseHeader header) {
+    return new RangeStreamSlices(summary(header), scan, this::element);
+  }
+
+  /** Adds the keys to a message, as a field of type {@code KeyValue}. */
+  StreamedMessage addTo(StreamedMessage message, int field) {
+    return message.with(field, scan, this::element);
+  }
+
+  private RangeResponse summary(ResponseHeader header) {
+    return RangeResponse.newBuilder()
+        .setHeader(header)
+        .setMore(scan.more())
+        .setCount(scan.count())
+        .build();
+  }
+
+  private Element element(KeyVersion version) {
+    return new Element.Stored(keys, version, withValues);
+  }
+}

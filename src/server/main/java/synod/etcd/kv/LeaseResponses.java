@@ -1,0 +1,102 @@
+package synod.etcd.kv;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
+import synod.etcd.messages.LeaseLeasesResponse;
+import synod.etcd.messages.LeaseStatus;
+import synod.etcd.messages.LeaseTimeToLiveResponse;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.stream.Element;
+import synod.etcd.stream.StreamedMessage;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.node.service.ClientGateway;
+import synod.node.service.NotPermittedException;
+import synod.store.ReadView;
+
+/** Describes the responses that list a lease's keys, or all leases. Used on reader threads. */
+record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
+  static final byte[] FIRST = {};
+
+  /** The number of keys or leases that are read at a time, without reserving memory. */
+  private static final int PAGE = 64;
+
+  StreamedMessage timeToLive(long id, boolean withKeys) {
+    Query.OpenLease lease = lease(id, FIRST, 0).found();
+    LeaseTimeToLiveResponse.Builder fixed =
+        LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(id);
+    if (lease == null) {
+      return StreamedMessage.of(fixed.setTTL(-1).build());
+    }
+    fixed
+        .setTTL(LeaseService.seconds(lease.remainingMillis()))
+        .setGrantedTTL(LeaseService.seconds(lease.ttlMillis()));
+    StreamedMessage response = StreamedMessage.of(fixed.build());
+    Iterable<byte[]> keys = pages(last -> readableKeys(id, last == null ? FIRST : last, PAGE));
+    return withKeys
+        ? response.with(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, keys, Element.Bytes::new)
+        : response;
+  }
+
+  StreamedMessage leases() {
+    Iterable<Query.OpenLease> leases = pages(last -> leasesAfter(last == null ? 0 : last.id()));
+    return StreamedMessage.of(LeaseLeasesResponse.newBuilder().setHeader(header).build())
+        .with(
+            LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+            leases,
+            lease -> StreamedMessage.of(LeaseStatus.newBuilder().setID(lease.id()).build()));
+  }
+
+  /** As in etcd, a user may list the leases only if none of them has keys of other users. */
+  private List<Query.OpenLease> leasesAfter(long id) {
+    List<Query.OpenLease> page =
+        ((Query.LeasesAnswer) view.read(new Query.ListLeases(id, PAGE))).leases();
+    if (!view.access().isUnrestricted(client)) {
+      page.forEach(lease -> readableKeys(lease.id(), FIRST, ClientGateway.KEYS_CHECKED));
+    }
+    return page;
+  }
+
+  private List<byte[]> readableKeys(long id, byte[] after, int limit) {
+    List<byte[]> keys = lease(id, after, limit).keys();
+    for (byte[] key : keys) {
+      NotPermittedException.require(view.access().judge(client, KeyRange.of(key), false));
+    }
+    return keys;
+  }
+
+  private Query.LeaseAnswer lease(long id, byte[] after, int limit) {
+    return (Query.LeaseAnswer) view.read(new Query.GetLease(id, after, limit));
+  }
+
+  /**
+   * @param pageAfter reads the page after an item, or the first page for null; empty at the end
+   */
+  private static <E> Iterable<E> pages(Function<E, List<E>> pageAfter) {
+    return () ->
+        new Iterator<>() {
+          private List<E> page = pageAfter.apply(null);
+          private int next;
+
+          @Override
+          public boolean hasNext() {
+            if (next > 0 && next == page.size()) {
+              page = pageAfter.apply(page.get(next - 1));
+              next = 0;
+            }
+            return next < page.size();
+          }
+
+          @Override
+          public E next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            return page.get(next++);
+          }
+        };
+  }
+}

@@ -1,0 +1,64 @@
+package synod.etcd.kv;
+
+import com.google.protobuf.Message;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Method.Answer;
+import synod.etcd.stream.StreamedMessage;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.server.Collector;
+import synod.server.Receiver;
+import synod.server.SharedResources;
+import synod.server.read.Slices;
+import synod.store.ReadView;
+
+/** Answers the reads of etcd calls, each from one view. Confined to the event loop. */
+public final class ViewResponses {
+  private final SharedResources resources;
+
+  public ViewResponses(SharedResources resources) {
+    this.resources = resources;
+  }
+
+  /**
+   * Streams a message as the call's response.
+   *
+   * @param read the consistency, and what the caller must be permitted to read
+   * @param message called on a reader thread
+   */
+  <A extends Message> CompletionStage<Answer<A>> send(
+      Operation.Read read, Answers<?> call, Function<ReadView, StreamedMessage> message) {
+    Answers.Encoding encoding = call.encoding();
+    return read(read, call, view -> message.apply(view).slices(encoding), call.slices())
+        .thenApply(sent -> Answer.sent());
+  }
+
+  /** Like {@link #send}, but returns the last slice instead of sending it. */
+  public <A> CompletionStage<Answer<A>> collect(
+      Operation.Read read, Answers<?> call, Function<ReadView, Slices<A>> open) {
+    Collector<A> collector = new Collector<>(call.client(), call::isOver);
+    return read(read, call, open, collector)
+        .thenApply(done -> new Answer<>(collector.last(), collector.memory()));
+  }
+
+  /** Waits until the replica has what the read must see, and then reads from the latest view. */
+  <T> CompletionStage<Void> read(
+      Operation.Read read,
+      Answers<?> call,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
+    Query query = read.query();
+    return resources
+        .gateway()
+        .awaitView(call.principal(), read, call.timeout())
+        .thenCompose(
+            outcome -> {
+              Outcomes.answer(outcome);
+              long slot = ((Outcome.Answered) outcome).appliedSlot();
+              return resources.reader().send(slot, call.principal(), query, open, receiver);
+            });
+  }
+}

@@ -1,0 +1,66 @@
+package synod.etcd.stream;
+
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import synod.etcd.messages.KeyValue;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+
+/** A value of a streamed field of a {@link StreamedMessage}. */
+public sealed interface Element permits StreamedMessage, Element.Bytes, Element.Stored {
+  /** The length in protobuf's encoding, without the tag and the length prefix. Reads no values. */
+  long length();
+
+  /** A value of type {@code bytes}. */
+  record Bytes(byte[] bytes) implements Element {
+    @Override
+    public long length() {
+      return bytes.length;
+    }
+  }
+
+  /** A {@code KeyValue} message whose value is read from the store when it is encoded. */
+  record Stored(KeySpace keys, KeyVersion version, boolean withValue) implements Element {
+    private static final int KEY = KeyValue.KEY_FIELD_NUMBER;
+    private static final int CREATED = KeyValue.CREATE_REVISION_FIELD_NUMBER;
+    private static final int MODIFIED = KeyValue.MOD_REVISION_FIELD_NUMBER;
+    private static final int VERSION = KeyValue.VERSION_FIELD_NUMBER;
+    private static final int VALUE = KeyValue.VALUE_FIELD_NUMBER;
+    private static final int LEASE = KeyValue.LEASE_FIELD_NUMBER;
+
+    boolean hasValue() {
+      return withValue && version.valueBytes() > 0;
+    }
+
+    @Override
+    public long length() {
+      return StreamedMessage.fieldLength(KEY, version.key().length)
+          + length(CREATED, version.createRevision())
+          + length(MODIFIED, version.modRevision())
+          + length(VERSION, version.version())
+          + (hasValue() ? StreamedMessage.fieldLength(VALUE, version.valueBytes()) : 0)
+          + length(LEASE, version.lease());
+    }
+
+    private static int length(int field, long number) {
+      return number == 0 ? 0 : CodedOutputStream.computeInt64Size(field, number);
+    }
+
+    void writeTo(CodedOutputStream out) throws IOException {
+      out.writeByteArray(KEY, version.key());
+      write(out, CREATED, version.createRevision());
+      write(out, MODIFIED, version.modRevision());
+      write(out, VERSION, version.version());
+      if (hasValue()) {
+        out.writeByteArray(VALUE, keys.value(version));
+      }
+      write(out, LEASE, version.lease());
+    }
+
+    private static void write(CodedOutputStream out, int field, long number) throws IOException {
+      if (number != 0) {
+        out.writeInt64(field, number);
+      }
+    }
+  }
+}

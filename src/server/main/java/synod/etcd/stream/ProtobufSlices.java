@@ -1,0 +1,130 @@
+package synod.etcd.stream;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.GrpcFormat;
+import synod.server.read.Slices;
+
+/**
+ * Encodes a message for gRPC. The message's length precedes it, so a first pass computes the length
+ * from metadata. The second pass reads each value once and copies it into a slice of the exact
+ * size.
+ */
+final class ProtobufSlices implements Slices<byte[]> {
+  static final int PREFIX_BYTES = 5;
+
+  /** The largest length that gRPC's prefix can express. */
+  private static final long MAX_MESSAGE_BYTES = 0xffff_ffffL;
+
+  /** The number of tokens that are measured before other responses get the thread. */
+  private static final int MEASURED_PER_STEP = 16_384;
+
+  private final StreamedMessage message;
+  private final LengthPass lengthPass;
+  private final Walk walk;
+  private final List<Walk.Token> planned = new ArrayList<>();
+  private long plannedBytes;
+  private long written;
+
+  ProtobufSlices(StreamedMessage message) {
+    this.message = message;
+    lengthPass = new LengthPass(message);
+    walk = new Walk(message);
+  }
+
+  /** Encodes a whole message, with its prefix. */
+  static byte[] encode(StreamedMessage message) {
+    ProtobufSlices slices = new ProtobufSlices(message);
+    while (!slices.walk.isDone()) {
+      slices.planToken();
+    }
+    return slices.read();
+  }
+
+  @Override
+  public long plan() {
+    if (!lengthPass.advance(MEASURED_PER_STEP)) {
+      return UNPLANNED;
+    }
+    if (message.length() > MAX_MESSAGE_BYTES) {
+      throw EtcdError.of(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
+          "a gRPC message can't have " + message.length() + " bytes; use a limit or RangeStream");
+    }
+    // A slice is never empty: closing tokens have no bytes, and join the slice that is full.
+    while (!walk.isDone() && (!isFull() || written + plannedBytes == total())) {
+      planToken();
+    }
+    return plannedBytes;
+  }
+
+  private boolean isFull() {
+    return plannedBytes >= TARGET_BYTES || planned.size() >= MAX_ENTRIES;
+  }
+
+  private long total() {
+    return PREFIX_BYTES + message.length();
+  }
+
+  private void planToken() {
+    Walk.Token token = walk.next();
+    if (token.kind() == Walk.Kind.CLOSE) {
+      return;
+    }
+    planned.add(token);
+    long length = token.element().length();
+    plannedBytes +=
+        token.field() == null
+            ? PREFIX_BYTES + length
+            : StreamedMessage.fieldLength(token.field().getNumber(), length);
+    if (token.element() instanceof StreamedMessage opened) {
+      // Its streamed fields follow as tokens of their own.
+      plannedBytes -= length - opened.fixed.getSerializedSize();
+    }
+  }
+
+  @Override
+  public boolean isLast() {
+    return walk.isDone();
+  }
+
+  @Override
+  public byte[] read() {
+    byte[] slice = new byte[Math.toIntExact(plannedBytes)];
+    CodedOutputStream out = CodedOutputStream.newInstance(slice);
+    try {
+      for (Walk.Token token : planned) {
+        write(token, out);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    out.checkNoSpaceLeft();
+    planned.clear();
+    written += plannedBytes;
+    plannedBytes = 0;
+    return slice;
+  }
+
+  private static void write(Walk.Token token, CodedOutputStream out) throws IOException {
+    Element element = token.element();
+    if (token.field() == null) {
+      out.writeRawBytes(GrpcFormat.prefix(element.length()));
+    } else {
+      out.writeTag(token.field().getNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt64NoTag(element.length());
+    }
+    if (element instanceof StreamedMessage opened) {
+      opened.fixed.writeTo(out);
+    } else if (element instanceof Element.Stored stored) {
+      stored.writeTo(out);
+    } else {
+      out.writeRawBytes(((Element.Bytes) element).bytes());
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package synod.etcd.stream;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import synod.etcd.rpc.Answers;
+import synod.server.read.Slices;
+
+/**
+ * The description of a message that need not fit into memory: its small fields as an ordinary
+ * message, and its streamed fields as sources of {@link Element}s. For example, a range response is
+ *
+ * <pre>{@code
+ * StreamedMessage.of(headerAndCount)
+ *     .with(KVS_FIELD_NUMBER, scan, version -> new Element.Stored(keys, version, true))
+ * }</pre>
+ *
+ * A source is iterated twice for gRPC, first for the message's length, and must give the same
+ * elements each time. Used by one thread at a time.
+ */
+public final class StreamedMessage implements Element {
+  private static final long UNMEASURED = -1;
+
+  final Message fixed;
+  final List<Field> fields = new ArrayList<>(1);
+  private long length = UNMEASURED;
+
+  record Field(FieldDescriptor descriptor, Iterable<Element> elements) {}
+
+  private StreamedMessage(Message fixed) {
+    this.fixed = fixed;
+  }
+
+  /** A message with these fields, none of which may be added as a streamed field. */
+  public static StreamedMessage of(Message fixed) {
+    return new StreamedMessage(fixed);
+  }
+
+  /** Adds a field with one element. Fields must be added in the order of their numbers. */
+  public StreamedMessage with(int field, Element element) {
+    return with(field, List.of(element), Function.identity());
+  }
+
+  /** Adds a repeated field, or an optional field if the source has at most one item. */
+  public <E> StreamedMessage with(
+      int field, Iterable<E> source, Function<? super E, ? extends Element> element) {
+    Iterable<Element> elements =
+        () ->
+            new Iterator<>() {
+              private final Iterator<E> items = source.iterator();
+
+              @Override
+              public boolean hasNext() {
+                return items.hasNext();
+              }
+
+              @Override
+              public Element next() {
+                return element.apply(items.next());
+              }
+            };
+    fields.add(new Field(fixed.getDescriptorForType().findFieldByNumber(field), elements));
+    return this;
+  }
+
+  /** The message as a response of this call, in the call's format. */
+  public Slices<byte[]> slices(Answers.Encoding encoding) {
+    return encoding == Answers.Encoding.GRPC
+        ? new ProtobufSlices(this)
+        : new JsonSlices(this, encoding == Answers.Encoding.JSON_LINE);
+  }
+
+  /** The message as an object, in one slice. Only for messages with a bounded number of keys. */
+  @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
+  public <M extends Message> Slices<M> whole(M example) {
+    return Slices.single(
+        2 * length(),
+        () -> {
+          byte[] bytes = ProtobufSlices.encode(this);
+          try {
+            return (M)
+                example
+                    .getParserForType()
+                    .parseFrom(
+                        bytes,
+                        ProtobufSlices.PREFIX_BYTES,
+                        bytes.length - ProtobufSlices.PREFIX_BYTES);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  /** Measures the message in one go, unless its length is known. */
+  @Override
+  public long length() {
+    if (length == UNMEASURED) {
+      new LengthPass(this).advance(Long.MAX_VALUE);
+    }
+    return length;
+  }
+
+  void measured(long bytes) {
+    length = bytes;
+  }
+
+  /** The length of a length-delimited field, including its tag and its length prefix. */
+  static long fieldLength(int field, long length) {
+    return CodedOutputStream.computeTagSize(field)
+        + CodedOutputStream.computeUInt64SizeNoTag(length)
+        + length;
+  }
+}

@@ -1,0 +1,78 @@
+package synod.etcd.stream;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+
+/** Visits a {@link StreamedMessage} depth first, and can be suspended after any token. */
+final class Walk {
+  enum Kind {
+    /** The start of a message. */
+    OPEN,
+    /** An element that is not a {@link StreamedMessage}. */
+    LEAF,
+    /** The end of a message. */
+    CLOSE
+  }
+
+  /**
+   * @param field the field that contains the element; null for the outermost message
+   */
+  record Token(Kind kind, FieldDescriptor field, Element element) {}
+
+  /** An open message, and the position in its streamed fields. */
+  private static final class Frame {
+    final FieldDescriptor container;
+    final StreamedMessage message;
+    int fieldsBegun;
+    FieldDescriptor field;
+    Iterator<Element> elements = Collections.emptyIterator();
+
+    Frame(FieldDescriptor container, StreamedMessage message) {
+      this.container = container;
+      this.message = message;
+    }
+  }
+
+  private final Deque<Frame> open = new ArrayDeque<>(4);
+
+  /** The outermost message, until it has been opened. */
+  private StreamedMessage root;
+
+  Walk(StreamedMessage root) {
+    this.root = root;
+  }
+
+  boolean isDone() {
+    return root == null && open.isEmpty();
+  }
+
+  Token next() {
+    if (root != null) {
+      StreamedMessage first = root;
+      root = null;
+      return open(null, first);
+    }
+    Frame frame = open.peek();
+    while (!frame.elements.hasNext()) {
+      if (frame.fieldsBegun == frame.message.fields.size()) {
+        open.pop();
+        return new Token(Kind.CLOSE, frame.container, frame.message);
+      }
+      StreamedMessage.Field field = frame.message.fields.get(frame.fieldsBegun++);
+      frame.field = field.descriptor();
+      frame.elements = field.elements().iterator();
+    }
+    Element element = frame.elements.next();
+    return element instanceof StreamedMessage message
+        ? open(frame.field, message)
+        : new Token(Kind.LEAF, frame.field, element);
+  }
+
+  private Token open(FieldDescriptor field, StreamedMessage message) {
+    open.push(new Frame(field, message));
+    return new Token(Kind.OPEN, field, message);
+  }
+}

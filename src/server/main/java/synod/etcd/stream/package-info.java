@@ -1,0 +1,6 @@
+/**
+ * Encodes etcd messages of any length from a view, as protobuf or as JSON.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.etcd.stream;

@@ -1,0 +1,119 @@
+package synod.http.kv;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.ResponseStream;
+import synod.server.MemoryBudget;
+import synod.server.Receiver;
+
+/**
+ * A JSON response that arrives in slices. A single slice becomes an ordinary body; several slices
+ * are streamed, each after the client has read the previous one. Confined to the event loop.
+ */
+final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
+
+  private final String client;
+  private final HttpResponse head;
+  private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+
+  /** The piece that the exchange gets next, or is waiting for. */
+  private CompletableFuture<Piece> coming = new CompletableFuture<>();
+
+  /** Completes when the exchange asks for another piece. */
+  private CompletableFuture<Void> wanted;
+
+  private boolean hasBegun;
+  private boolean hasAll;
+  private boolean isOver;
+  private long progressAt;
+
+  /**
+   * @param head the status and the headers, complete by the time of the first slice
+   */
+  SlicedResponse(HttpRequest request, HttpResponse head) {
+    client = request.client();
+    this.head = head;
+  }
+
+  /**
+   * Returns the response.
+   *
+   * @param sending the transfer of the slices to this receiver
+   */
+  CompletionStage<HttpResponse> of(CompletionStage<Void> sending) {
+    sending.exceptionally(
+        failure -> {
+          if (!response.completeExceptionally(failure) && !coming.completeExceptionally(failure)) {
+            coming = CompletableFuture.failedFuture(failure);
+          }
+          return null;
+        });
+    return response;
+  }
+
+  @Override
+  public CompletionStage<Void> take(byte[] slice, MemoryBudget.Reservation memory, boolean isLast) {
+    if (isLast && !response.isDone()) {
+      response.complete(head.withEntity(HttpResponse.JSON, slice).holding(memory));
+      return DONE;
+    }
+    hasAll = isLast;
+    progressAt = System.nanoTime();
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    wanted = ready;
+    coming.complete(new Piece(slice, memory));
+    if (!response.isDone()) {
+      response.complete(head.withStream(HttpResponse.JSON, HttpResponse.UNKNOWN, this));
+    }
+    return isLast ? DONE : ready;
+  }
+
+  @Override
+  public CompletionStage<Piece> next() {
+    if (!hasBegun || coming.isCompletedExceptionally()) {
+      hasBegun = true;
+      return coming;
+    }
+    if (hasAll) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Piece> next = new CompletableFuture<>();
+    coming = next;
+    wanted.complete(null);
+    return next;
+  }
+
+  /** An evicted slice is not read again: the connection is closed. */
+  @Override
+  public CompletionStage<Piece> again() {
+    return CompletableFuture.failedFuture(new IllegalStateException("the client was too slow"));
+  }
+
+  @Override
+  public void close() {
+    isOver = true;
+    if (!hasBegun && !coming.isCompletedExceptionally() && coming.join().reservation() != null) {
+      coming.join().reservation().release();
+    }
+    coming.complete(null);
+    wanted.complete(null);
+  }
+
+  @Override
+  public boolean isOver() {
+    return isOver;
+  }
+
+  @Override
+  public String client() {
+    return client;
+  }
+
+  @Override
+  public long progressAt() {
+    return progressAt;
+  }
+}

@@ -1,0 +1,60 @@
+package synod.server;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import synod.server.read.ViewLostException;
+
+/**
+ * Keeps the last slice of a response, for a caller that needs it as an object. The memory of
+ * earlier slices is released.
+ */
+public final class Collector<T> implements Receiver<T> {
+  private final String client;
+  private final BooleanSupplier isOver;
+  private T last;
+  private MemoryBudget.Reservation reserved;
+
+  public Collector(String client, BooleanSupplier isOver) {
+    this.client = client;
+    this.isOver = isOver;
+  }
+
+  @Override
+  public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+    if (isLast) {
+      last = slice;
+      reserved = memory;
+    } else if (memory != null) {
+      memory.release();
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * The last slice.
+   *
+   * @throws ViewLostException if the client left before it was read
+   */
+  public T last() {
+    if (last == null) {
+      throw new ViewLostException("the client has disconnected");
+    }
+    return last;
+  }
+
+  /** The memory of the last slice, which the caller must release; null if the slice is small. */
+  public MemoryBudget.Reservation memory() {
+    return reserved;
+  }
+
+  @Override
+  public boolean isOver() {
+    return isOver.getAsBoolean();
+  }
+
+  @Override
+  public String client() {
+    return client;
+  }
+}

@@ -1,0 +1,365 @@
+package synod.server;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Transaction;
+import synod.model.request.Outcome;
+import synod.node.runtime.ReaderThreads;
+import synod.node.service.NotPermittedException;
+import synod.server.Transfer.State;
+import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
+import synod.storage.file.StorageFailure;
+import synod.store.ReadView;
+import synod.store.ReadViews;
+import synod.store.mvcc.KeySpace;
+
+/**
+ * Sends responses of any length, each from one pinned view. A response alternates between a reader
+ * thread, which reads one slice, and the event loop, which passes the slice to the client and
+ * reserves memory for the next one. A small response takes a single step, and short reads that
+ * arrive together share one task. Confined to the event loop.
+ *
+ * <p>A response that needs a second step needs one of the {@link PinnedViews places}. A read that
+ * finds none releases its view and starts again when there is one. The response to a write cannot
+ * start again, so the write waits for a place before it is submitted.
+ */
+public final class ViewReader {
+  /** Maximum size of a response that is read without reserving memory. */
+  public static final int SMALL_BYTES = 8 << 10;
+
+  /** The number of places for responses that keep a view. */
+  static final int PLACES = 256;
+
+  /** Time without progress after which a client loses its view if others wait for a place. */
+  private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
+
+  /** Time without progress after which a client loses its view, and limit on waiting for one. */
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
+
+  /** Time after which a response loses its view, even if its client is still reading. */
+  private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+  private static final Duration TICK = Duration.ofMillis(200);
+
+  private final EventLoop loop;
+  private final ReadViews views;
+  private final ReaderThreads threads;
+  private final MemoryBudget budget;
+  private final PinnedViews pinned = new PinnedViews(PLACES);
+  private final Set<Waiter> waiting = new LinkedHashSet<>();
+
+  /** Short reads whose next step will be one task, and the memory that they have reserved. */
+  private List<Transfer<?>> batch = new ArrayList<>();
+
+  private long batchBytes;
+  private boolean isTicking;
+  private boolean isAdmitting;
+
+  private record Waiter(String client, long since, CompletableFuture<Void> place) {}
+
+  public ViewReader(EventLoop loop, ReadViews views, ReaderThreads threads, MemoryBudget budget) {
+    this.loop = loop;
+    this.views = views;
+    this.threads = threads;
+    this.budget = budget;
+  }
+
+  /**
+   * Sends a response from the latest view.
+   *
+   * @param minSlot the slot that the view must contain: the gateway's answer to the read
+   * @param query what the client must be permitted to read, according to the view's users and roles
+   * @param open called on a reader thread
+   * @return completes when the receiver has taken the last slice or is over; fails with a {@link
+   *     ViewLostException}, a {@link NotPermittedException}, or what the slices throw
+   */
+  public <T> CompletionStage<Void> send(
+      long minSlot,
+      Principal client,
+      Query query,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
+    Function<ReadView, Slices<T>> checked =
+        view -> {
+          if (view.applied() < minSlot) {
+            throw new ViewLostException("this node's replica was reopened and is catching up");
+          }
+          NotPermittedException.require(view.access().judge(client, query));
+          return open.apply(view);
+        };
+    Transfer<T> transfer =
+        new Transfer<>(views::pin, ReaderThreads.isShort(query), checked, receiver);
+    start(transfer, views.pin());
+    return transfer.done;
+  }
+
+  /**
+   * Sends a response from a given view, which is closed afterwards.
+   *
+   * @param view null fails the response
+   * @param isShort whether the response reads only single keys
+   */
+  public <T> CompletionStage<Void> send(
+      ReadView view, boolean isShort, Function<ReadView, Slices<T>> open, Receiver<T> receiver) {
+    Transfer<T> transfer = new Transfer<>(null, isShort, open, receiver);
+    start(transfer, view);
+    return transfer.done;
+  }
+
+  /**
+   * Submits a transaction and sends its response. If the transaction may read, a reservation keeps
+   * compactions from taking what it read.
+   *
+   * @param result extracts the result from an outcome, and throws if there is none
+   * @param open describes the response. It gets no keys if the transaction read nothing, or if this
+   *     node's replica is not open
+   */
+  public <T> CompletionStage<Void> transact(
+      Transaction transaction,
+      Supplier<CompletionStage<Outcome>> submit,
+      Function<Outcome, Result.Transacted> result,
+      BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
+      Receiver<T> receiver) {
+    if (!transaction.mayRead()) {
+      return submit
+          .get()
+          .thenCompose(done -> sendNow(open.apply(result.apply(done), null), receiver));
+    }
+    return awaitPlace(receiver.client())
+        .thenCompose(
+            free -> {
+              ReadViews.Reservation reservation = views.reserve();
+              return submit
+                  .get()
+                  .thenApply(
+                      done -> {
+                        Result.Transacted applied = result.apply(done);
+                        List<Query.Range> reads = transaction.reads(applied);
+                        long slot = ((Outcome.Written) done).slot();
+                        ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
+                        return view == null
+                            ? sendNow(open.apply(applied, null), receiver)
+                            : send(
+                                view,
+                                reads.stream().allMatch(ReaderThreads::isShort),
+                                same -> open.apply(applied, same.keys()),
+                                receiver);
+                      })
+                  .whenComplete((sending, failure) -> reservation.close())
+                  .thenCompose(sending -> sending);
+            });
+  }
+
+  /** Sends a response that reads nothing from the store, without leaving the event loop. */
+  private static <T> CompletionStage<Void> sendNow(Slices<T> slices, Receiver<T> receiver) {
+    while (true) {
+      if (slices.plan() != Slices.UNPLANNED) {
+        boolean isLast = slices.isLast();
+        CompletionStage<Void> taken = receiver.take(slices.read(), null, isLast);
+        return isLast ? taken : taken.thenCompose(ready -> sendNow(slices, receiver));
+      }
+    }
+  }
+
+  private void start(Transfer<?> transfer, ReadView view) {
+    if (view == null) {
+      end(transfer, new ViewLostException("this node's replica is not open"));
+    } else {
+      transfer.use(view);
+      schedule(transfer);
+    }
+  }
+
+  // Steps
+
+  private void schedule(Transfer<?> transfer) {
+    transfer.state = State.READER;
+    if (!transfer.isShort) {
+      threads.longReads().execute(() -> step(List.of(transfer)));
+      return;
+    }
+    batch.add(transfer);
+    batchBytes += Math.max(0, transfer.needed);
+    if (batchBytes >= Slices.TARGET_BYTES) {
+      flush();
+    } else if (batch.size() == 1) {
+      loop.next(this::flush);
+    }
+  }
+
+  private void flush() {
+    List<Transfer<?>> transfers = batch;
+    if (!transfers.isEmpty()) {
+      batch = new ArrayList<>();
+      batchBytes = 0;
+      threads.shortReads().execute(() -> step(transfers));
+    }
+  }
+
+  /** Runs on a reader thread. */
+  private void step(List<Transfer<?>> transfers) {
+    transfers.forEach(Transfer::step);
+    loop.next(() -> transfers.forEach(this::stepped));
+  }
+
+  private void stepped(Transfer<?> transfer) {
+    if (transfer.failure != null || transfer.receiver.isOver()) {
+      end(transfer, transfer.failure);
+    } else if (transfer.isComplete) {
+      release(transfer);
+      transfer.deliver().whenComplete((taken, failure) -> end(transfer, failure));
+    } else if (!keepsView(transfer)) {
+      restartLater(transfer);
+    } else if (transfer.hasSlice) {
+      transfer.state = State.CLIENT;
+      transfer.deliver().whenComplete((taken, failure) -> proceed(transfer, failure));
+    } else {
+      proceed(transfer, null);
+    }
+  }
+
+  private void proceed(Transfer<?> transfer, Throwable failure) {
+    if (transfer.state == State.ENDED) {
+      return;
+    }
+    if (failure != null || transfer.receiver.isOver()) {
+      end(transfer, failure);
+    } else if (isOlder(transfer.startedAt, MAX_AGE)) {
+      end(transfer, new ViewLostException("the response took too long"));
+    } else if (transfer.needed == Slices.UNPLANNED) {
+      schedule(transfer);
+    } else {
+      transfer.state = State.MEMORY;
+      transfer.awaitedMemory = budget.reserve(transfer.needed);
+      transfer.awaitedMemory.thenAccept(
+          memory -> {
+            transfer.memory = memory;
+            schedule(transfer);
+          });
+    }
+  }
+
+  /** Must not be called during a step. */
+  private void end(Transfer<?> transfer, Throwable failure) {
+    if (transfer.state == State.MEMORY) {
+      transfer.awaitedMemory.cancel(false);
+    }
+    transfer.state = State.ENDED;
+    if (transfer.memory != null) {
+      transfer.memory.release();
+    }
+    release(transfer);
+    if (failure == null) {
+      transfer.done.complete(null);
+    } else {
+      transfer.done.completeExceptionally(
+          failure instanceof StorageFailure
+              ? new ViewLostException("this node's replica can't be read: " + failure.getMessage())
+              : failure);
+    }
+  }
+
+  // Places
+
+  private boolean keepsView(Transfer<?> transfer) {
+    if (transfer.pin != null
+        && !pinned.holds(transfer)
+        && !pinned.hasPlaceFor(transfer.receiver.client())) {
+      return false;
+    }
+    pinned.add(transfer);
+    keepTicking();
+    return true;
+  }
+
+  private void restartLater(Transfer<?> transfer) {
+    transfer.state = State.PLACE;
+    transfer.unpin();
+    Supplier<ReadView> pin = transfer.pin;
+    awaitPlace(transfer.receiver.client())
+        .whenComplete(
+            (free, failure) -> {
+              if (failure != null || transfer.receiver.isOver()) {
+                end(transfer, failure);
+              } else {
+                pinned.add(transfer);
+                start(transfer, pin.get());
+              }
+            });
+  }
+
+  private CompletionStage<Void> awaitPlace(String client) {
+    if (pinned.hasPlaceFor(client)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Waiter waiter = new Waiter(client, System.nanoTime(), new CompletableFuture<>());
+    waiting.add(waiter);
+    keepTicking();
+    return waiter.place();
+  }
+
+  private void release(Transfer<?> transfer) {
+    transfer.unpin();
+    if (pinned.remove(transfer) && !waiting.isEmpty() && !isAdmitting) {
+      isAdmitting = true;
+      loop.next(this::admit);
+    }
+  }
+
+  private void admit() {
+    isAdmitting = false;
+    for (Waiter waiter : List.copyOf(waiting)) {
+      if (pinned.hasPlaceFor(waiter.client())) {
+        waiting.remove(waiter);
+        waiter.place().complete(null);
+      } else if (isOlder(waiter.since(), STALLED_AFTER)) {
+        waiting.remove(waiter);
+        waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
+      }
+    }
+  }
+
+  private void keepTicking() {
+    if (!isTicking) {
+      isTicking = true;
+      loop.after(TICK, this::tick);
+    }
+  }
+
+  private void tick() {
+    Duration patience = waiting.isEmpty() ? STALLED_AFTER : EVICTABLE_AFTER;
+    for (Transfer<?> transfer : pinned.holders()) {
+      if (transfer.state == State.READER || transfer.state == State.ENDED) {
+        continue;
+      }
+      if (transfer.receiver.isOver()) {
+        end(transfer, null);
+      } else if (isOlder(transfer.startedAt, MAX_AGE)
+          || (transfer.state == State.CLIENT
+              && isOlder(transfer.receiver.progressAt(), patience))) {
+        end(transfer, new ViewLostException("the client read its response too slowly"));
+      }
+    }
+    admit();
+    isTicking = false;
+    if (!pinned.isEmpty() || !waiting.isEmpty()) {
+      keepTicking();
+    }
+  }
+
+  private static boolean isOlder(long nanoTime, Duration age) {
+    return System.nanoTime() - nanoTime > age.toNanos();
+  }
+}

@@ -1,0 +1,66 @@
+package synod.server.read;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/** One JSON document that is written in slices. Between slices it retains only small buffers. */
+public final class SlicedJson {
+  private final JsonGenerator generator;
+  private ByteArrayOutputStream slice;
+
+  /** Writes a part of a document. */
+  public interface Part {
+    void writeTo(JsonGenerator json) throws IOException;
+  }
+
+  public SlicedJson(JsonFactory factory) {
+    OutputStream current =
+        new OutputStream() {
+          @Override
+          public void write(int oneByte) {
+            slice.write(oneByte);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            slice.write(bytes, offset, length);
+          }
+        };
+    try {
+      generator = factory.createGenerator(current);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The length of this many bytes in base64. */
+  public static long base64Length(long bytes) {
+    return (bytes + 2) / 3 * 4;
+  }
+
+  /**
+   * Returns the bytes of the next part.
+   *
+   * @param expectedBytes an estimate of their number
+   */
+  public byte[] slice(long expectedBytes, boolean isLast, Part part) {
+    slice = new ByteArrayOutputStream(Math.toIntExact(expectedBytes));
+    try {
+      part.writeTo(generator);
+      if (isLast) {
+        generator.close();
+      } else {
+        generator.flush();
+      }
+      return slice.toByteArray();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      slice = null;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package synod.server.read;
+
+import java.util.function.Supplier;
+
+/**
+ * A response that is read from one view, in slices. Each slice is first planned from metadata, so
+ * that its memory can be reserved before any value is read. The methods are called on reader
+ * threads, one at a time, and may block on the disk.
+ *
+ * @param <T> the type of a slice
+ */
+public interface Slices<T> {
+  /** A slice ends with the first entry that takes it to this size. */
+  int TARGET_BYTES = 256 << 10;
+
+  /** Maximum number of entries in a slice. */
+  int MAX_ENTRIES = 512;
+
+  /** Returned by {@link #plan} to let other responses use the thread before it continues. */
+  long UNPLANNED = -1;
+
+  /**
+   * Decides what the next slice contains.
+   *
+   * @return the bytes of memory that {@link #read} needs, or {@link #UNPLANNED}
+   */
+  long plan();
+
+  /** Whether the planned slice is the last one. */
+  boolean isLast();
+
+  /** Reads the planned slice. */
+  T read();
+
+  /** A response of one slice that needs this much memory. */
+  static <T> Slices<T> single(long bytes, Supplier<T> read) {
+    return new Slices<>() {
+      @Override
+      public long plan() {
+        return bytes;
+      }
+
+      @Override
+      public boolean isLast() {
+        return true;
+      }
+
+      @Override
+      public T read() {
+        return read.get();
+      }
+    };
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * The types with which the client APIs describe a response that is read from a view in slices.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.server.read;

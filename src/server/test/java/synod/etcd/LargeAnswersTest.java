@@ -1,0 +1,303 @@
+package synod.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.etcd.messages.CompactionRequest;
+import synod.etcd.messages.CompactionResponse;
+import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.LeaseGrantRequest;
+import synod.etcd.messages.LeaseGrantResponse;
+import synod.etcd.messages.LeaseTimeToLiveRequest;
+import synod.etcd.messages.LeaseTimeToLiveResponse;
+import synod.etcd.messages.RangeRequest;
+import synod.etcd.messages.RangeResponse;
+import synod.etcd.messages.RangeStreamResponse;
+import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.TxnResponse;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.http.HttpEndpoint;
+import synod.http.io.Json;
+import synod.node.Synod;
+import synod.node.config.Ports;
+
+/** Responses of many slices, from a real node. */
+class LargeAnswersTest {
+  private static final int KEYS = 600;
+  private static final int VALUE_BYTES = 10_000;
+
+  @TempDir private static Path directory;
+  private static int port;
+  private static Synod node;
+  private static ManagedChannel channel;
+
+  @BeforeAll
+  static void start() {
+    Ports ports = Ports.free(1).get(0);
+    port = ports.etcd();
+    node =
+        Synod.start(
+            "n1", EtcdServerTest.config(directory, ports), new HttpEndpoint(EtcdServer::start));
+    assertThat(node.awaitReady()).isTrue();
+    channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", port)
+            .usePlaintext()
+            .flowControlWindow(64 << 10)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .build();
+    fill("shared/", 'a', 0);
+  }
+
+  @AfterAll
+  static void stop() {
+    channel.shutdownNow();
+    node.close();
+  }
+
+  @Test
+  void aRangeOfAnyLengthIsReturnedInAnyOrder() {
+    RangeResponse descending = range(all("shared/").setSortOrder(RangeRequest.SortOrder.DESCEND));
+    assertThat(descending.getKvsList())
+        .extracting(KeyValue::getKey)
+        .isEqualTo(IntStream.range(0, KEYS).mapToObj(i -> key("shared/", KEYS - 1 - i)).toList());
+
+    RangeResponse limited =
+        range(all("shared/").setSortTarget(RangeRequest.SortTarget.MOD).setLimit(KEYS - 1));
+    assertThat(limited.getKvsCount()).isEqualTo(KEYS - 1);
+    assertThat(limited.getMore()).isTrue();
+    assertThat(limited.getCount()).isEqualTo(KEYS);
+  }
+
+  @Test
+  void theMessagesOfARangeStreamMergeIntoTheRange() {
+    RangeResponse.Builder merged = RangeResponse.newBuilder();
+    int messages = 0;
+    for (Iterator<RangeStreamResponse> stream = stream("shared/"); stream.hasNext(); messages++) {
+      assertThat(merged.hasHeader()).as("a header before the last message").isFalse();
+      merged.mergeFrom(stream.next().getRangeResponse());
+    }
+    assertThat(messages).isGreaterThan(1);
+    assertThat(merged.build().equals(range(all("shared/")))).isTrue();
+  }
+
+  @Test
+  void aWatchFromAListsRevisionMissesNothing() {
+    fill("watched/", 'a', 0);
+    Iterator<RangeStreamResponse> stream = stream("watched/");
+    RangeResponse.Builder list = stream.next().getRangeResponse().toBuilder();
+    TxnRequest.Builder change = TxnRequest.newBuilder();
+    change.addSuccessBuilder().getRequestPutBuilder().setKey(key("watched/", KEYS - 1));
+    long changed = transact(change).getHeader().getRevision();
+    stream.forEachRemaining(message -> list.mergeFrom(message.getRangeResponse()));
+
+    WatchRequest.Builder watch = WatchRequest.newBuilder();
+    watch
+        .getCreateRequestBuilder()
+        .setKey(key("watched/", KEYS - 1))
+        .setStartRevision(list.getHeader().getRevision() + 1);
+    Iterator<WatchResponse> events =
+        responses("Watch/Watch", watch.build(), WatchResponse.getDefaultInstance());
+
+    assertAllHave('a', list.getKvsList());
+    assertThat(events.next().getCreated()).isTrue();
+    assertThat(events.next().getEvents(0).getKv().getModRevision()).isEqualTo(changed);
+  }
+
+  @Test
+  void aSlowListKeepsItsRevisionAndItsDataBesideWritesAndACompaction() {
+    long revision = fill("slow/", 'a', 0);
+    Iterator<RangeStreamResponse> stream = stream("slow/");
+    RangeResponse.Builder merged = stream.next().getRangeResponse().toBuilder();
+
+    long overwritten = fill("slow/", 'b', 0);
+    compact(overwritten);
+    // Later entries sweep what the compaction has freed.
+    fill("slow/", 'c', 0);
+
+    stream.forEachRemaining(message -> merged.mergeFrom(message.getRangeResponse()));
+    assertThat(merged.getHeader().getRevision()).isEqualTo(revision);
+    assertAllHave('a', merged.getKvsList());
+  }
+
+  @Test
+  void aTransactionReturnsItsRangesAndPreviousValuesWhateverTheirLength() {
+    fill("txn/", 'a', 0);
+    RangeRequest list = all("txn/").build();
+    DeleteRangeRequest.Builder delete =
+        DeleteRangeRequest.newBuilder()
+            .setKey(list.getKey())
+            .setRangeEnd(list.getRangeEnd())
+            .setPrevKv(true);
+
+    TxnResponse done =
+        transact(
+            TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(list))
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(list)));
+
+    assertAllHave('a', done.getResponses(0).getResponseRange().getKvsList());
+    assertAllHave('a', done.getResponses(1).getResponseDeleteRange().getPrevKvsList());
+    assertThat(done.getResponses(2).getResponseRange().getKvsList()).isEmpty();
+  }
+
+  @Test
+  void jsonResponsesHaveAnyLength() throws Exception {
+    String range =
+        "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(b64("shared/"), b64("shared0"));
+    JsonNode list = json(post("/v3/kv/range", range));
+    assertThat(list.get("kvs")).hasSize(KEYS);
+    assertThat(list.get("count").asInt()).isEqualTo(KEYS);
+    assertThat(list.at("/kvs/599/value").binaryValue()).hasSize(VALUE_BYTES);
+  }
+
+  @Test
+  void aTransactionOverHttpKeepsItsPreviousValuesBesideACompaction() throws Exception {
+    fill("http/", 'a', 0);
+    InputStream unread =
+        post("/v1/txn", "{\"then\":[{\"op\":\"delete\",\"prefix\":\"http/\",\"prev\":true}]}");
+    compact(fill("http/", 'b', 0));
+    fill("http/", 'c', 0);
+
+    JsonNode result = json(unread).at("/results/0");
+    assertThat(result.get("previous")).hasSize(KEYS);
+    assertThat(result.at("/previous/599/value64").binaryValue()[0]).isEqualTo((byte) 'a');
+    assertThat(result.get("more").asBoolean()).isFalse();
+  }
+
+  @Test
+  void aLeaseListsAllItsKeys() {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+    long id = call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance()).getID();
+    fill("leased/", 'a', id);
+
+    LeaseTimeToLiveRequest ask =
+        LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
+    assertThat(
+            call("Lease/LeaseTimeToLive", ask, LeaseTimeToLiveResponse.getDefaultInstance())
+                .getKeysList())
+        .isEqualTo(IntStream.range(0, KEYS).mapToObj(i -> key("leased/", i)).toList());
+  }
+
+  private static void assertAllHave(char letter, List<KeyValue> entries) {
+    assertThat(entries.stream().filter(entry -> entry.getValue().equals(value(letter))).count())
+        .isEqualTo(KEYS);
+  }
+
+  /** Puts all keys with a prefix, and returns the last revision. */
+  private static long fill(String prefix, char letter, long lease) {
+    long revision = 0;
+    for (int first = 0; first < KEYS; first += 100) {
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int i = first; i < first + 100; i++) {
+        puts.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(key(prefix, i))
+            .setValue(value(letter))
+            .setLease(lease);
+      }
+      revision = transact(puts).getHeader().getRevision();
+    }
+    return revision;
+  }
+
+  private static ByteString key(String prefix, int index) {
+    return ByteString.copyFromUtf8("%s%04d".formatted(prefix, index));
+  }
+
+  private static ByteString value(char letter) {
+    return ByteString.copyFromUtf8(String.valueOf(letter).repeat(VALUE_BYTES));
+  }
+
+  private static RangeRequest.Builder all(String prefix) {
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(prefix))
+        .setRangeEnd(ByteString.copyFromUtf8(prefix.replace('/', '0')));
+  }
+
+  private static RangeResponse range(RangeRequest.Builder request) {
+    return call("KV/Range", request.build(), RangeResponse.getDefaultInstance());
+  }
+
+  private static TxnResponse transact(TxnRequest.Builder request) {
+    return call("KV/Txn", request.build(), TxnResponse.getDefaultInstance());
+  }
+
+  private static void compact(long revision) {
+    CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
+    call("KV/Compact", request, CompactionResponse.getDefaultInstance());
+  }
+
+  private static Iterator<RangeStreamResponse> stream(String prefix) {
+    return responses(
+        "KV/RangeStream", all(prefix).build(), RangeStreamResponse.getDefaultInstance());
+  }
+
+  private static <A extends Message> A call(String name, Message request, A example) {
+    Iterator<A> responses = responses(name, request, example);
+    A only = responses.next();
+    assertThat(responses.hasNext()).isFalse();
+    return only;
+  }
+
+  private static <A extends Message> Iterator<A> responses(
+      String name, Message request, A example) {
+    MethodDescriptor<Message, A> method =
+        MethodDescriptor.<Message, A>newBuilder()
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName("etcdserverpb." + name)
+            .setRequestMarshaller(ProtoUtils.marshaller(request.getDefaultInstanceForType()))
+            .setResponseMarshaller(ProtoUtils.marshaller(example))
+            .build();
+    return ClientCalls.blockingServerStreamingCall(
+        channel, method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+  }
+
+  private static InputStream post(String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .version(HttpClient.Version.HTTP_1_1)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<InputStream> response =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
+    assertThat(response.statusCode()).isEqualTo(200);
+    return response.body();
+  }
+
+  private static JsonNode json(InputStream body) throws IOException {
+    return Json.mapper().readTree(body);
+  }
+
+  private static String b64(String text) {
+    return Base64.getEncoder().encodeToString(ByteString.copyFromUtf8(text).toByteArray());
+  }
+}

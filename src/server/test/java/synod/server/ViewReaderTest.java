@@ -1,0 +1,151 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import synod.model.FormatVersion;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.node.runtime.ReaderThreads;
+import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
+import synod.store.KvStateMachine;
+import synod.store.ReadViews;
+import synod.store.backend.MemoryStore;
+
+/** The scheduling of reads, and the limits on the views that they pin. */
+class ViewReaderTest {
+  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Query GET = new Query.Get(new byte[] {1});
+
+  private final EventLoop loop = new EventLoop();
+  private final ReadViews views = new ReadViews();
+  private final AtomicInteger tasks = new AtomicInteger();
+  private final Executor threads =
+      task -> {
+        tasks.incrementAndGet();
+        task.run();
+      };
+  private final ViewReader reader =
+      new ViewReader(
+          loop, views, new ReaderThreads(threads, threads), new MemoryBudget(loop, 1 << 20));
+
+  ViewReaderTest() {
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
+  }
+
+  @AfterEach
+  void stop() {
+    loop.close();
+  }
+
+  @Test
+  void shortReadsThatArriveTogetherShareOneTask() {
+    List<CompletableFuture<Void>> reads =
+        onLoop(() -> Stream.generate(() -> read(0, "a", 100)).limit(64).toList());
+
+    reads.forEach(read -> assertThat(read).succeedsWithin(SOON));
+    assertThat(tasks).hasValue(1);
+  }
+
+  @Test
+  void aViewFromBeforeTheReadIndexIsNotRead() {
+    assertThat(onLoop(() -> read(1, "a", 100)))
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withCauseInstanceOf(ViewLostException.class);
+  }
+
+  @Test
+  void aClientThatStopsReadingGetsHalfOfTheViewsAndLosesThemWhenItWantsMore() {
+    List<CompletableFuture<Void>> stalled = new ArrayList<>();
+    AtomicInteger begun = new AtomicInteger();
+    onLoop(
+        () -> {
+          for (int i = 0; i < ViewReader.PLACES; i++) {
+            stalled.add(stall("a", begun));
+          }
+          return null;
+        });
+
+    CompletableFuture<Integer> begunMeanwhile =
+        onLoop(() -> read(0, "b", 100_000).thenApply(done -> begun.get()));
+
+    assertThat(begunMeanwhile).succeedsWithin(SOON);
+    assertThat(begunMeanwhile.join()).isLessThanOrEqualTo(ViewReader.PLACES / 2);
+    assertThat(stalled.get(0))
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withCauseInstanceOf(ViewLostException.class);
+  }
+
+  private <T> T onLoop(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, loop).join();
+  }
+
+  private CompletableFuture<Void> read(long slot, String client, long bytes) {
+    Collector<String> receiver = new Collector<>(client, () -> false);
+    return reader
+        .send(slot, Principal.NODE, GET, view -> Slices.single(bytes, () -> "value"), receiver)
+        .toCompletableFuture();
+  }
+
+  /** Starts an endless response whose client reads nothing. */
+  private CompletableFuture<Void> stall(String client, AtomicInteger begun) {
+    Slices<String> endless =
+        new Slices<>() {
+          @Override
+          public long plan() {
+            return 1;
+          }
+
+          @Override
+          public boolean isLast() {
+            return false;
+          }
+
+          @Override
+          public String read() {
+            return "slice";
+          }
+        };
+    Receiver<String> receiver =
+        new Receiver<>() {
+          private long takenAt;
+
+          @Override
+          public CompletionStage<Void> take(
+              String slice, MemoryBudget.Reservation memory, boolean isLast) {
+            takenAt = System.nanoTime();
+            begun.incrementAndGet();
+            return new CompletableFuture<>();
+          }
+
+          @Override
+          public boolean isOver() {
+            return false;
+          }
+
+          @Override
+          public String client() {
+            return client;
+          }
+
+          @Override
+          public long progressAt() {
+            return takenAt;
+          }
+        };
+    return reader.send(0, Principal.NODE, GET, view -> endless, receiver).toCompletableFuture();
+  }
+}
