@@ -50,6 +50,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private final Path directory;
   private final int segmentBytes;
   private final AcknowledgedMark mark;
+  private final SpareFiles spares;
   private SegmentWriter writer;
 
   // Read by any thread. Each field is updated only after the corresponding write is durable.
@@ -64,6 +65,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private AcceptorStorage(Path directory, int segmentBytes) throws IOException {
     this.directory = directory;
     this.segmentBytes = segmentBytes;
+    spares = new SpareFiles(directory);
     mark = AcknowledgedMark.openOrCreate(directory);
     try {
       segments = findSegments();
@@ -104,10 +106,10 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     List<LogSegment> found = new ArrayList<>();
     long next = mark.fileNumber();
     for (Path file : sortedFiles()) {
-      LogSegment segment = LogSegment.open(file);
-      if (segment.number() < next && found.isEmpty()) {
-        Files.delete(file);
+      if (LogSegment.number(file) < next && found.isEmpty()) {
+        Files.delete(file); // Not opened: its reuse may have overwritten a part of its header.
       } else {
+        LogSegment segment = LogSegment.open(file);
         requireFile(next == 0 || segment.number() == next, next);
         found.add(segment);
         next = segment.number() + 1;
@@ -151,7 +153,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     if (found.rest() == LogSegment.Rest.UNFINISHED) {
       LOG.info("{}: cutting off the unfinished end at byte {}", last.file(), found.end());
     }
-    writer = SegmentWriter.resume(last, found);
+    writer = SegmentWriter.resume(last, found, segmentBytes);
   }
 
   private void apply(List<DurableRecord> records) {
@@ -214,7 +216,9 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     List<List<DurableRecord>> frames =
         records.isEmpty() ? List.of(state.records()) : List.of(state.records(), records);
     try {
-      writer = SegmentWriter.create(directory, number, firstFrame, frames, segmentBytes);
+      Path file = LogSegment.file(directory, number);
+      boolean fills = previous == null || previous.hasSmallFrames();
+      writer = SegmentWriter.create(file, spares, firstFrame, frames, segmentBytes, fills);
     } catch (IOException e) {
       throw new TransientStorageFailure(
           "can't make another file for the log " + directory + ": " + e.getMessage(), e);
@@ -242,7 +246,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     return from;
   }
 
-  /** Deletes the leading files that are no longer needed, except the last file. */
+  /** Gives up the leading files that are no longer needed, except the last file. */
   private void deleteTrimmed(long votesFrom) {
     List<LogSegment> held = segments;
     int needed = 0;
@@ -255,16 +259,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       // Otherwise a power failure could leave a mark that still requires the deleted files.
       mark.sync();
     }
-    for (LogSegment trimmed : held.subList(0, needed)) {
-      try {
-        Files.delete(trimmed.file());
-      } catch (IOException e) {
-        LOG.warn(
-            "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
-            trimmed.file(),
-            e.toString());
-      }
-    }
+    held.subList(0, needed).forEach(trimmed -> spares.recycle(trimmed.file()));
   }
 
   @Override
@@ -356,14 +351,25 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       }
       List<LogSegment> held = segments;
       try (EntryReader reader = new EntryReader(held)) {
-        return reading.from(reader);
+        T result = reading.from(reader);
+        if (!isTrimmed(held)) {
+          return result;
+        }
       } catch (IOException e) {
-        // The error is real unless a concurrent trim has deleted a file.
-        if (held == segments) {
+        if (!isTrimmed(held)) {
           throw TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e);
+        }
+      } catch (RuntimeException e) {
+        if (!isTrimmed(held)) {
+          throw e;
         }
       }
     }
+  }
+
+  /** Whether one of these files may have been deleted or overwritten while it was being read. */
+  private boolean isTrimmed(List<LogSegment> held) {
+    return held.get(0).number() != segments.get(0).number();
   }
 
   @Override

@@ -22,8 +22,8 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * One file of an acceptor's log: a header, one frame per write, and then zeros. The file is
- * preallocated, so a write changes only the data that it adds and syncs faster.
+ * One file of an acceptor's log: a header, one frame per write, and then either nothing, zeros, or
+ * what a previous use of the file has left (see {@link SegmentWriter}).
  *
  * <p>The header consists of {@link #FORMAT}, a random mark, the number of the first frame and a
  * checksum, 8 bytes each. A frame consists of the file's mark (8 bytes), the frame's number (8),
@@ -34,6 +34,9 @@ import synod.storage.file.StorageRefusedException;
  * written. An unreadable frame that is followed by a later frame was therefore acknowledged and is
  * corrupt; otherwise it may be an incomplete write. A client's value cannot be mistaken for a later
  * frame, because the mark is random.
+ *
+ * <p>Invariant: every use of a file has a new mark, which is durable before the file gets its name.
+ * The frames of a previous use are therefore neither frames nor signs of damage.
  *
  * <p>Any thread may read. {@link SegmentWriter} does the writing.
  */
@@ -126,6 +129,10 @@ final class LogSegment {
 
   /** The file's position in the log. */
   long number() {
+    return number(file);
+  }
+
+  static long number(Path file) {
     return Long.parseLong(file.getFileName().toString().substring(0, 16));
   }
 
@@ -194,9 +201,9 @@ final class LogSegment {
 
   /** What follows the last intact frame in a file. */
   enum Rest {
-    /** Nothing but zeros. */
+    /** No trace of a frame with this file's mark. */
     FREE,
-    /** A torn write: bytes that aren't a frame, and no later frame. */
+    /** The beginning of a torn write, and no later frame. */
     UNFINISHED,
     /** A later frame. */
     LATER_FRAME
@@ -214,8 +221,9 @@ final class LogSegment {
     long length = Files.size(file);
     int end = FILE_HEADER;
     long next = firstFrame;
+    Frame frame;
     try (DataInputStream in = stream(end)) {
-      for (Frame frame = frame(in, length - end);
+      for (frame = frame(in, length - end);
           frame != null && frame.number() == next;
           frame = frame(in, length - end)) {
         List<DurableRecord> records = RecordCodec.decode(frame.records());
@@ -226,7 +234,8 @@ final class LogSegment {
       }
     }
     index = new SoftReference<>(made);
-    return new Contents(made, end, next, rest(end, next));
+    boolean skips = frame != null && frame.number() > next;
+    return new Contents(made, end, next, skips ? Rest.LATER_FRAME : rest(end, next));
   }
 
   RandomAccessFile open() throws IOException {
@@ -291,16 +300,20 @@ final class LogSegment {
     return isIntact ? new Frame(fields.getLong(8), records) : null;
   }
 
-  /** Every frame begins at a multiple of 8 bytes, so its mark and number do. */
+  /**
+   * Every frame begins at a multiple of 8 bytes, so its mark and number do. The number at {@code
+   * end} proves nothing: a torn write may leave a new mark in front of any old bytes.
+   */
   private Rest rest(int end, long next) throws IOException {
     boolean isFree = true;
     try (DataInputStream in = stream(end)) {
+      isFree = in.readLong() != mark;
       for (long before = 0; ; ) {
         long number = in.readLong();
         if (before == mark && number > next) {
           return Rest.LATER_FRAME;
         }
-        isFree &= number == 0;
+        isFree &= number != mark;
         before = number;
       }
     } catch (EOFException e) {

@@ -12,65 +12,88 @@ import java.security.SecureRandom;
 import java.util.List;
 import synod.paxos.DurableRecord;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.TransientStorageFailure;
 
-/** Writes the last file of an acceptor's log. For one thread at a time. */
+/**
+ * Writes the last file of a log. For one thread at a time.
+ *
+ * <p>A sync is faster if the file's blocks are already allocated, so a new file is a {@link
+ * SpareFiles spare file} if possible. Without one, it is filled with zeros while writes are small.
+ * Under heavy load it grows with its frames instead, so that each byte is written only once.
+ */
 final class SegmentWriter implements Closeable {
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** The average size of frames up to which a faster sync is worth writing each byte twice. */
+  static final int SMALL_FRAME_BYTES = 16 << 10;
+
+  /** Direct, because the channel would copy a heap buffer again. */
+  private static final ThreadLocal<ByteBuffer> BUFFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(256 << 10));
 
   private final LogSegment segment;
   private final FileChannel channel;
   private final SlotIndex index;
-  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
   /** Where the next frame begins, and its number. */
   private int end;
 
   private long nextFrame;
 
-  /** The file's size. Nothing is written beyond it. */
-  private long capacity;
+  /** No frame is appended beyond this offset. */
+  private final int capacity;
+
+  /** The file's size when it was opened for appends. A write beyond it needs free disk space. */
+  private long allocated;
 
   private SegmentWriter(
-      LogSegment segment, FileChannel channel, SlotIndex index, int end, long nextFrame) {
+      LogSegment segment,
+      FileChannel channel,
+      SlotIndex index,
+      int end,
+      long nextFrame,
+      int capacity) {
     this.segment = segment;
     this.channel = channel;
     this.index = index;
     this.end = end;
     this.nextFrame = nextFrame;
+    this.capacity = capacity;
   }
 
   /**
    * Creates a new file. If this fails, the log is unchanged and the call may be repeated.
    *
    * @param frames the initial frames, which are durable on return
-   * @param bytes the file's size, unless the frames need more
+   * @param bytes the file's capacity, unless the frames need more
+   * @param fills whether to allocate all of the capacity now
    */
   static SegmentWriter create(
-      Path directory, long number, long firstFrame, List<List<DurableRecord>> frames, int bytes)
+      Path file,
+      SpareFiles spares,
+      long firstFrame,
+      List<List<DurableRecord>> frames,
+      int bytes,
+      boolean fills)
       throws IOException {
-    Path file = LogSegment.file(directory, number);
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+    spares.moveTo(temporary);
     FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE);
+        FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       LogSegment segment = new LogSegment(file, RANDOM.nextLong(), firstFrame);
       SegmentWriter writer =
           new SegmentWriter(
-              segment, channel, segment.beginIndex(), LogSegment.FILE_HEADER, firstFrame);
-      writer.buffer.put(segment.header());
-      writer.writeBuffer(0);
+              segment, channel, segment.beginIndex(), LogSegment.FILE_HEADER, firstFrame, bytes);
+      writer.drain(BUFFER.get().clear().put(segment.header()), 0);
       for (List<DurableRecord> frame : frames) {
         int place = writer.end;
         writer.write(RecordCodec.encode(frame));
         segment.add(writer.index, place, frame);
       }
-      writer.allocate(bytes);
+      writer.fillAndSync(channel.size(), fills ? bytes : 0);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.syncDirectory(directory);
+      DurableFiles.syncDirectory(file.toAbsolutePath().getParent());
       return writer;
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -83,17 +106,13 @@ final class SegmentWriter implements Closeable {
    * Resumes writing after a file's last intact frame, overwriting any incomplete write. The
    * existing frames are durable on return.
    */
-  static SegmentWriter resume(LogSegment segment, LogSegment.Contents found) throws IOException {
+  static SegmentWriter resume(LogSegment segment, LogSegment.Contents found, int bytes)
+      throws IOException {
     FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.WRITE);
     try {
       SegmentWriter writer =
-          new SegmentWriter(segment, channel, found.index(), found.end(), found.nextFrame());
-      if (found.rest() == LogSegment.Rest.FREE) {
-        writer.capacity = channel.size();
-        channel.force(true);
-      } else {
-        writer.allocate(channel.size());
-      }
+          new SegmentWriter(segment, channel, found.index(), found.end(), found.nextFrame(), bytes);
+      writer.fillAndSync(found.end(), found.rest() == LogSegment.Rest.FREE ? 0 : channel.size());
       return writer;
     } catch (IOException e) {
       channel.close();
@@ -101,16 +120,20 @@ final class SegmentWriter implements Closeable {
     }
   }
 
-  /** Pads the file with zeros and syncs it. */
-  private void allocate(long bytes) throws IOException {
-    byte[] zeros = new byte[buffer.capacity()];
-    long at = end;
-    while (at < bytes) {
-      buffer.put(zeros, 0, (int) Math.min(zeros.length, bytes - at));
-      at = writeBuffer(at);
+  /** Writes zeros to a range of the file, which may be empty, and syncs the file. */
+  private void fillAndSync(long from, long to) throws IOException {
+    ByteBuffer buffer = BUFFER.get().clear();
+    byte[] zeros = new byte[(int) Math.max(0, Math.min(buffer.capacity(), to - from))];
+    for (long at = from; at < to; ) {
+      at = drain(buffer.put(zeros, 0, (int) Math.min(zeros.length, to - at)), at);
     }
     channel.force(true);
-    capacity = at;
+    allocated = channel.size();
+  }
+
+  /** Whether this file's frames are so small that their syncs cost more than their bytes. */
+  boolean hasSmallFrames() {
+    return end <= (nextFrame - segment.firstFrame()) * SMALL_FRAME_BYTES;
   }
 
   LogSegment segment() {
@@ -126,21 +149,34 @@ final class SegmentWriter implements Closeable {
    * Appends a frame, which is durable and visible to reads on return.
    *
    * @return false if it does not fit, in which case nothing is written
+   * @throws TransientStorageFailure if the file can't grow; the log is unchanged in that case
    */
   boolean append(List<DurableRecord> records) throws IOException {
     List<byte[]> pieces = RecordCodec.encode(records);
-    if (end + LogSegment.FRAME_HEADER + RecordCodec.size(pieces) > capacity) {
+    long frameEnd = (long) end + LogSegment.FRAME_HEADER + RecordCodec.size(pieces);
+    if (frameEnd > capacity) {
       return false;
     }
     int place = end;
-    write(pieces);
+    try {
+      write(pieces);
+    } catch (IOException e) {
+      if (frameEnd <= allocated) {
+        throw e;
+      }
+      // The disk is probably full. Only a failed sync would make the earlier frames uncertain.
+      channel.truncate(place);
+      allocated = place;
+      throw new TransientStorageFailure(
+          "can't extend " + segment.file() + ": " + e.getMessage(), e);
+    }
     channel.force(false);
     segment.add(index, place, records);
     return true;
   }
 
   private void write(List<byte[]> pieces) throws IOException {
-    buffer.put(segment.frameHeader(nextFrame, pieces));
+    ByteBuffer buffer = BUFFER.get().clear().put(segment.frameHeader(nextFrame, pieces));
     long at = end;
     for (byte[] piece : pieces) {
       for (int from = 0; from < piece.length; ) {
@@ -148,18 +184,20 @@ final class SegmentWriter implements Closeable {
         buffer.put(piece, from, length);
         from += length;
         if (!buffer.hasRemaining()) {
-          at = writeBuffer(at);
+          at = drain(buffer, at);
         }
       }
     }
-    end = Math.toIntExact(writeBuffer(at));
+    end = Math.toIntExact(drain(buffer, at));
     nextFrame++;
   }
 
   /**
+   * Writes and clears the buffer.
+   *
    * @return the file offset after the written bytes
    */
-  private long writeBuffer(long from) throws IOException {
+  private long drain(ByteBuffer buffer, long from) throws IOException {
     long at = from;
     buffer.flip();
     while (buffer.hasRemaining()) {

@@ -1,0 +1,58 @@
+package synod.storage.log;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Trimmed files of a log, kept to be overwritten. Their blocks are already allocated, so a sync
+ * writes only data. Their content is never read, and losing them is harmless. For one thread at a
+ * time.
+ */
+final class SpareFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(SpareFiles.class);
+
+  /** The maximum number of spare files. */
+  static final int MAX = 4;
+
+  private final Path directory;
+
+  SpareFiles(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Keeps a file that the log no longer needs, or deletes it if there are enough spare files. */
+  void recycle(Path file) {
+    try {
+      for (int i = 0; i < MAX; i++) {
+        if (!Files.exists(spare(i))) {
+          Files.move(file, spare(i), StandardCopyOption.ATOMIC_MOVE);
+          return;
+        }
+      }
+      Files.delete(file);
+    } catch (IOException e) {
+      LOG.warn(
+          "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
+          file,
+          e.toString());
+    }
+  }
+
+  /** Renames a spare file to the target, if there is a spare file. */
+  void moveTo(Path target) throws IOException {
+    for (int i = 0; i < MAX; i++) {
+      if (Files.exists(spare(i))) {
+        Files.move(spare(i), target, StandardCopyOption.ATOMIC_MOVE);
+        return;
+      }
+    }
+  }
+
+  private Path spare(int number) {
+    return directory.resolve(number + ".spare");
+  }
+}
