@@ -133,7 +133,7 @@ groups:
           runbook_url: docs/operations.md#synodunknownoutcomes
 
       - alert: SynodQuotaNear
-        expr: sum by (instance) (synod_disk_used_bytes) > 0.8 * sum by (instance) (synod_disk_quota_bytes > 0)
+        expr: sum by (instance) (synod_data_bytes) > 0.8 * sum by (instance) (synod_disk_quota_bytes > 0)
         for: 5m
         labels: { severity: warning }
         annotations:

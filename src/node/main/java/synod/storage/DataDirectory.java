@@ -36,6 +36,9 @@ import synod.storage.snapshot.IncomingSnapshot;
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
+  /** The name of the directory that holds the checkpoints. */
+  public static final String CHECKPOINTS = "checkpoints";
+
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
   /** The name of the directory that holds the log. */
@@ -204,7 +207,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   public Checkpoints openCheckpoints(Duration hold) {
     NativeLibrary.load(path);
-    return new Checkpoints(path.resolve("checkpoints"), identity, hold, System::nanoTime);
+    return new Checkpoints(path.resolve(CHECKPOINTS), identity, hold, System::nanoTime);
   }
 
   /** Opens the storage for a snapshot fetched from this node's cluster, once per process. */

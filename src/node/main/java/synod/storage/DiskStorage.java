@@ -90,11 +90,7 @@ public final class DiskStorage implements NodeStorage {
                 }
               });
       learnerLog = new LearnerLog(acceptor.chosen(), acceptor, writer::write);
-      space =
-          DiskSpace.of(
-              config.dataDirectory(),
-              config.limits().lowSpaceBytes(),
-              config.limits().quotaBytes());
+      space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
       if (state != null) {
         state.close();

@@ -2,9 +2,6 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -12,57 +9,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.Command;
-import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /** While a node is over its disk quota, all nodes refuse puts, and nothing else. */
 class QuotaClusterTest {
-  private static final long QUOTA = 256L << 20;
-
   @TempDir private Path directory;
 
+  /** Deletes alone must trigger compaction. */
   @Tag("long")
   @Test
-  void putsAreRefusedAtAllNodesWhileOneIsOverItsQuota() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.storage.quota = " + QUOTA).startAll()) {
-      cluster.put("n1", "a", "1");
-      Path filler = cluster.dataDirectory("n2").resolve("filler");
-      fill(filler);
-      for (String name : new String[] {"n1", "n2", "n3"}) {
-        TestCluster.await(() -> isRefused(cluster, name), name + " refuses puts");
-      }
-
-      assertThat(cluster.get("n1", "a")).isEqualTo("1");
-      assertThat(cluster.ask("n3", new Operation.Write(delete("a"))))
-          .isInstanceOfSatisfying(
-              Outcome.Written.class,
-              written -> assertThat(written.result()).isInstanceOf(Result.Applied.class));
-      TestCluster.await(() -> cluster.status("n2").ready(), "n2 serves what isn't a put");
-      assertThat(((Outcome.Refused) cluster.put("n1", "b", "2")).detail())
-          .contains("the disk quota of n2 is used up");
-
-      Files.delete(filler);
-      for (String name : new String[] {"n1", "n2", "n3"}) {
-        TestCluster.await(
-            () -> cluster.put(name, "b", "2") instanceof Outcome.Written, name + " takes puts");
-      }
-    }
-  }
-
-  /** Deletes alone must trigger log trimming, compaction and the merging of tables. */
-  @Tag("long")
-  @Test
-  void putsAreAcceptedAgainAfterDeletesAlone() throws Exception {
+  void putsAreRefusedAtAllNodesAndAcceptedAgainAfterDeletesAlone() throws Exception {
     String value = "v".repeat(1_000_000);
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.storage.quota = 128 MiB").startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
+      cluster.configure("n2", "synod.storage.quota = 40 MiB");
+      cluster.startAll();
       int written = 0;
       while (cluster.put("n1", "k" + written, value) instanceof Outcome.Written) {
         written++;
         assertThat(written).as("puts without a refusal").isLessThan(300);
       }
+      for (String name : new String[] {"n1", "n2", "n3"}) {
+        TestCluster.await(() -> isRefused(cluster, name), name + " refuses puts");
+      }
+      assertThat(((Outcome.Refused) cluster.put("n1", "b", "2")).detail())
+          .contains("the disk quota of n2 is used up");
+      assertThat(cluster.get("n1", "k0")).isEqualTo(value);
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves what isn't a put");
       for (int i = 0; i <= written; i++) {
         assertThat(cluster.ask("n2", new Operation.Write(delete("k" + i))))
@@ -76,13 +48,6 @@ class QuotaClusterTest {
       }
       assertThat(cluster.get("n1", "small")).isEqualTo("x");
       assertThat(cluster.get("n1", "k0")).isNull();
-    }
-  }
-
-  /** Makes a sparse file: it takes no disk space, but counts toward the quota. */
-  private static void fill(Path file) throws IOException {
-    try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
-      sparse.setLength(QUOTA + 1);
     }
   }
 

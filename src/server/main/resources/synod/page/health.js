@@ -18,7 +18,7 @@ export function alarms(model) {
       found.push(`The disk of ${node} is nearly full, so its acceptor takes no new values. Make room there.`);
     }
     if (status.overQuota.includes(node)) {
-      found.push(`${node} uses more than its disk quota, so that all puts are refused. Delete keys, or raise synod.storage.quota.`);
+      found.push(`${node} has used up its quota or its disk, so all puts are refused. Delete keys, free disk space, or raise synod.storage.quota.`);
     }
     if (status.differing.length > 0) {
       found.push(`The replica of ${node} differs from that of ${list(status.differing)}. Look which of them stopped, and have it fetch the state anew.`);

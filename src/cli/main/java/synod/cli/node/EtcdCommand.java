@@ -39,7 +39,7 @@ public final class EtcdCommand implements Runnable {
         --initial-cluster NAME=URL,...      all members with their peer URLs (this one)
         --initial-cluster-token TOKEN       the cluster's name (etcd-cluster)
         --initial-cluster-state existing    for a member that "etcdctl member add" has added
-        --quota-backend-bytes BYTES         limit on its disk space, 128 MiB at least (none)
+        --quota-backend-bytes BYTES         limit on its data, 1 MiB at least (none)
         --max-request-bytes BYTES           maximum size of a request, 32 MiB at most (1572864)
         --max-txn-ops N                     maximum operations in a transaction (128)
         --auto-compaction-mode MODE         periodic or revision (periodic)

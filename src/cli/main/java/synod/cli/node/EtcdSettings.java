@@ -35,8 +35,8 @@ final class EtcdSettings {
   /** The longest duration that the configuration accepts. Clients log in again after expiry. */
   private static final long MAX_TOKEN_SECONDS = 3_600;
 
-  /** Even an empty data directory would exceed a smaller quota. */
-  private static final long MIN_QUOTA_BYTES = 128 << 20;
+  /** A single value could exceed a smaller quota. */
+  private static final long MIN_QUOTA_BYTES = 1 << 20;
 
   /** The subdirectory of --data-dir in which etcd stores its data. */
   private static final String DATA_OF_ETCD = "member";

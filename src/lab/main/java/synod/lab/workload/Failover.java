@@ -25,6 +25,7 @@ public final class Failover {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
   private static final int UNAVAILABLE = 503;
   private static final int OUTCOME_UNKNOWN = 504;
+  private static final int NO_SPACE = 507;
 
   private final Http http;
   private final Timeouts timeouts;
@@ -115,7 +116,9 @@ public final class Failover {
       long sent = System.nanoTime();
       try {
         HttpAnswer response = attempt.at(node);
-        if (response.status() != UNAVAILABLE && response.status() != OUTCOME_UNKNOWN) {
+        if (response.status() != UNAVAILABLE
+            && response.status() != OUTCOME_UNKNOWN
+            && response.status() != NO_SPACE) {
           return new Answer(node, response, sent, System.nanoTime(), lost);
         }
         lost |= response.status() == OUTCOME_UNKNOWN;

@@ -65,6 +65,7 @@ final class LearnerStatus {
         && node.formatVersion() == seen.programVersion()
         && machine.compacted() == seen.compacted()
         && machine.historyBytes() == seen.historyBytes()
+        && machine.dataBytes() == seen.dataBytes()
         && machine.isSweeping() == seen.sweeping()
         && differing.equals(seen.differing())) {
       return;
@@ -77,6 +78,7 @@ final class LearnerStatus {
                     machine.version(),
                     machine.compacted(),
                     machine.historyBytes(),
+                    machine.dataBytes(),
                     machine.isSweeping(),
                     differing,
                     view.announced()));

@@ -42,8 +42,8 @@ import synod.paxos.Role;
  *   <li>The leader's node raises the format version ({@link VersionPoll}), compacts the history
  *       ({@link SpaceMaintenance}), and advances the log's time while there are leases but no
  *       writes.
- *   <li>A node that exceeds its disk quota notifies all other nodes, so that their gateways refuse
- *       puts and all nodes reclaim disk space.
+ *   <li>Every node reclaims the disk space of removed data. A node that is short of space notifies
+ *       the other nodes, so that their gateways can refuse puts.
  *   <li>Nodes with a gateway inform nodes without one whether users are enabled.
  * </ul>
  */
@@ -70,8 +70,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   record Version(String fingerprint, String from, int version)
       implements Message, CborSerializable {}
 
-  /** The sender's disk quota is exhausted. Repeated while the condition lasts. */
-  public record OverQuota(String fingerprint, String from) implements Message, CborSerializable {}
+  /** The sender's data exceeds its quota, or its disk is nearly full. Repeated while that lasts. */
+  public record ShortOfSpace(String fingerprint, String from, boolean overQuota, boolean nearlyFull)
+      implements Message, CborSerializable {}
 
   /** A removed node asks for a {@link UsersState}. */
   public record AskUsersState(String fingerprint, String from)
@@ -137,7 +138,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
     versions = new VersionPoll(node);
     heaps = new HeapReports(node, participation);
-    space = new SpaceMaintenance(node, roles.learner());
+    space =
+        new SpaceMaintenance(
+            node, roles.learner(), () -> participation.members().configuration().quorums());
     busyUntil = node.now();
     reportAt = node.now();
     reports =
@@ -176,7 +179,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
         .onMessage(HeapReports.Report.class, this::onHeapReport)
-        .onMessage(OverQuota.class, this::onOverQuota)
+        .onMessage(ShortOfSpace.class, this::onShortOfSpace)
         .onMessage(AskUsersState.class, this::onAskUsersState)
         .onMessage(UsersState.class, this::onUsersState)
         .onMessage(Report.class, this::onReport)
@@ -192,19 +195,18 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
     space.followRetention(replica);
-    space.reclaimIfDue(replica);
+    space.check(replica).ifPresent(peers::sendToOthers);
     if (isCoordinator && !isBusy) {
       space.compaction(replica).ifPresent(this::send);
+    }
+    if (space.reclaimIfDue(replica) && node.config().has(Role.GATEWAY) && node.now() >= busyUntil) {
+      send(new Command.Tick());
     }
     long untilTick = logTime.get().untilDue(node.now());
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
-    if (node.status().diskUse().overQuota()) {
-      peers.sendToOthers(new OverQuota(node.config().fingerprint(), node.name()));
-    }
     shareAccess();
-    space.publishOverQuota();
     peers.sendToOthers(heaps.own());
     versions.finish();
     if (isCoordinator && replica.clusterVersion() < node.formatVersion()) {
@@ -331,11 +333,11 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return this;
   }
 
-  // Disk quotas
+  // Disk space
 
-  private Behavior<Message> onOverQuota(OverQuota report) {
+  private Behavior<Message> onShortOfSpace(ShortOfSpace report) {
     if (report.fingerprint().equals(node.config().fingerprint())) {
-      space.reportedOverQuota(report.from());
+      space.reported(report);
     }
     return this;
   }
@@ -366,9 +368,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         shareAccess();
       } else if (reply.id() == lastId) {
         busyUntil = node.now();
-        ReplicaView replica = node.status().replica();
-        if (space.isReclaiming() && replica.sweeping() && isCoordinator()) {
-          space.compaction(replica).ifPresent(this::send);
+        if (reply.outcome() instanceof Outcome.Written && isCoordinator()) {
+          space.sweep(node.status().replica()).ifPresent(this::send);
         }
       }
     }

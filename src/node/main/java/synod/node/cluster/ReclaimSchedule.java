@@ -3,53 +3,57 @@ package synod.node.cluster;
 import java.time.Duration;
 
 /**
- * Decides when a node reclaims the disk space of deleted keys while a quota is used up. That takes
- * a few rounds after each change of the store: tables are merged, then snapshots of the merged
- * tables replace older snapshots, which still hold the old ones. After that there is nothing to
- * reclaim until the store changes again.
+ * Decides when a node reclaims the disk space of data that compaction has removed. The state's
+ * files are merged first. Old snapshots still hold the previous files and keep the log from being
+ * trimmed, so new snapshots then replace them.
  */
 final class ReclaimSchedule {
-  /** The pause between rounds, so that the disk has time for other work. */
+  /** The pause between steps, so that the disk has time for other work. */
   static final Duration INTERVAL = Duration.ofSeconds(3);
 
-  /**
-   * One round to flush memory to a table, one to merge that table, two for snapshots, and one in
-   * reserve.
-   */
-  static final int ROUNDS = 5;
+  /** Less space is not worth reclaiming, unless the disk is nearly full. */
+  static final long MIN_BYTES = 16 << 20;
 
-  private Object lastState;
-  private int roundsLeft;
+  /** The number of snapshots that replace all earlier ones. */
+  private static final int SNAPSHOTS = 2;
+
+  enum Step {
+    NONE,
+    MERGE,
+    SNAPSHOT
+  }
+
+  /** The largest size of the data since the last merge. */
+  private long peakBytes;
+
+  private int snapshotsLeft;
   private long nextAt = Long.MIN_VALUE / 2;
 
   /**
-   * Must be called periodically.
+   * Must be called periodically. A merge is due when the data has shrunk to less than half, so that
+   * it never rewrites more than it frees.
    *
-   * @param isNeeded whether any node's quota is used up
-   * @param state any value that changes when the store or its history changes
+   * @param dataBytes the size of the keys, values and history
+   * @param sweeping whether compacted changes remain to be deleted
+   * @param snapshotBytes the disk space that only snapshots use
+   * @param nearlyFull whether the disk is nearly full
    * @param now in nanoseconds
-   * @return whether a round is due now
    */
-  boolean isDue(boolean isNeeded, Object state, long now) {
-    if (!isNeeded) {
-      roundsLeft = 0;
-      lastState = null;
-      return false;
+  Step next(long dataBytes, boolean sweeping, long snapshotBytes, boolean nearlyFull, long now) {
+    peakBytes = Math.max(peakBytes, dataBytes);
+    if (now < nextAt) {
+      return Step.NONE;
     }
-    if (!state.equals(lastState)) {
-      lastState = state;
-      roundsLeft = ROUNDS;
+    Step step = Step.NONE;
+    if (!sweeping && peakBytes - dataBytes > (nearlyFull ? 0 : Math.max(MIN_BYTES, dataBytes))) {
+      peakBytes = dataBytes;
+      snapshotsLeft = SNAPSHOTS;
+      step = Step.MERGE;
+    } else if (snapshotsLeft > 0 || snapshotBytes > MIN_BYTES + (nearlyFull ? 0 : dataBytes / 2)) {
+      snapshotsLeft = Math.max(0, snapshotsLeft - 1);
+      step = Step.SNAPSHOT;
     }
-    if (roundsLeft == 0 || now < nextAt) {
-      return false;
-    }
-    roundsLeft--;
-    nextAt = now + INTERVAL.toNanos();
-    return true;
-  }
-
-  /** Whether rounds are still to come. */
-  boolean isAtWork() {
-    return roundsLeft > 0;
+    nextAt = step == Step.NONE ? now : now + INTERVAL.toNanos();
+    return step;
   }
 }

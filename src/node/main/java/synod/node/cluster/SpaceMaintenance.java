@@ -1,81 +1,83 @@
 package synod.node.cluster;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Supplier;
 import synod.model.Command;
+import synod.node.cluster.HousekeepingActor.ShortOfSpace;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.node.status.NodeEvent;
 import synod.node.status.ReplicaView;
+import synod.paxos.Quorums;
+import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
-import synod.storage.rocksdb.StateStorage;
 
 /**
- * Limits disk use: tracks which nodes have exceeded their quota, reclaims space while any has, and
+ * Limits disk use: has puts refused while space is short, reclaims the space of removed data, and
  * decides when to compact the history. Not thread-safe.
  */
 final class SpaceMaintenance {
-  /** How long a node's report stays valid; long enough to cover several lost reports. */
-  private static final Duration REPORT_VALIDITY = HousekeepingActor.INTERVAL.multipliedBy(5);
-
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
+  private final Supplier<Quorums> quorums;
+  private final Shortages shortages = new Shortages();
   private final ReclaimSchedule reclaiming = new ReclaimSchedule();
   private final AutoCompaction autoCompaction;
 
   /** The revision up to which {@link #autoCompaction} wants the history compacted. */
   private long compactionDue;
 
-  /** The other nodes that have exceeded their quota, with the expiry times of their reports. */
-  private final Map<String, Long> reports = new TreeMap<>();
+  /** Whether this replica's data has exceeded the quota, and is not yet a tenth below it. */
+  private boolean overQuota;
 
-  SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner) {
+  SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner, Supplier<Quorums> quorums) {
     this.node = node;
     this.learner = learner;
     autoCompaction = new AutoCompaction(node.config().housekeeping().retention(), node.now());
+    this.quorums = quorums;
   }
 
-  /** Records that another node has exceeded its quota. */
-  void reportedOverQuota(String from) {
-    reports.put(from, node.now() + REPORT_VALIDITY.toNanos());
-    publishOverQuota();
+  /** Checks this node's space. Returns the report for the other nodes if space is short. */
+  Optional<ShortOfSpace> check(ReplicaView replica) {
+    long quota = node.config().limits().quotaBytes();
+    overQuota = quota > 0 && replica.dataBytes() > (overQuota ? quota - quota / 10 : quota);
+    boolean nearlyFull = node.status().diskUse().nearlyFull();
+    ShortOfSpace report =
+        new ShortOfSpace(node.config().fingerprint(), node.name(), overQuota, nearlyFull);
+    reported(report);
+    return overQuota || nearlyFull ? Optional.of(report) : Optional.empty();
   }
 
-  /** Updates the status, by which the gateway decides whether to refuse puts. */
-  void publishOverQuota() {
-    long now = node.now();
-    reports.values().removeIf(expiry -> expiry - now <= 0);
-    SortedSet<String> names = new TreeSet<>(reports.keySet());
-    if (node.status().diskUse().overQuota()) {
-      names.add(node.name());
-    }
+  /** Records a report and updates the status, by which the gateway refuses puts. */
+  void reported(ShortOfSpace report) {
+    shortages.report(report.from(), report.overQuota(), report.nearlyFull(), node.now());
+    SortedSet<String> names = shortages.refusingPuts(quorums.get(), node.now());
     if (!names.equals(node.status().overQuota())) {
       node.status().overQuota(names);
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), names));
     }
   }
 
-  /** Disk space is freed only when the log is trimmed, which needs snapshots on enough nodes. */
-  void reclaimIfDue(ReplicaView replica) {
-    List<Long> held =
-        List.of(node.status().view().revision(), replica.compacted(), replica.historyBytes());
-    if (reclaiming.isDue(!node.status().overQuota().isEmpty(), held, node.now())) {
-      DiskUse use = node.status().diskUse();
-      long state = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, 0L);
-      boolean fits = !use.low() && use.freeBytes() > state;
-      learner.tell(new LearnerMessage.ReclaimSpace(use.overQuota() && fits));
+  /**
+   * Has the learner merge its files or take a snapshot, if that is due.
+   *
+   * @return whether it was due; the next snapshot then needs a new entry in the log
+   */
+  boolean reclaimIfDue(ReplicaView replica) {
+    DiskUse use = node.status().diskUse();
+    long snapshotBytes = use.usedBytes().getOrDefault(DataDirectory.CHECKPOINTS, 0L);
+    ReclaimSchedule.Step step =
+        reclaiming.next(
+            replica.dataBytes(), replica.sweeping(), snapshotBytes, use.nearlyFull(), node.now());
+    if (step == ReclaimSchedule.Step.NONE) {
+      return false;
     }
-  }
-
-  boolean isReclaiming() {
-    return reclaiming.isAtWork();
+    boolean fits = !use.low() && use.freeBytes() > replica.dataBytes();
+    learner.tell(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
+    return true;
   }
 
   /** Advances the schedule of compactions, which runs on every node. */
@@ -95,7 +97,8 @@ final class SpaceMaintenance {
     long revisions = node.status().view().revision() - replica.compacted();
     boolean isLong =
         revisions > limits.historyRevisions() || replica.historyBytes() > limits.historyBytes();
-    boolean needsSpace = limits.retention().yieldsWhenFull() && isReclaiming();
+    boolean needsSpace =
+        limits.retention().yieldsWhenFull() && !node.status().overQuota().isEmpty();
     if (!replica.sweeping() && revisions > 1 && (isLong || needsSpace)) {
       // Keep half of what the limits allow, so that compactions are infrequent.
       double share =
@@ -103,9 +106,11 @@ final class SpaceMaintenance {
       long kept = (long) (Math.min(limits.historyRevisions(), revisions * share) / 2);
       return Optional.of(new Command.Compact(replica.compacted() + revisions - kept));
     }
-    // Each entry deletes a few of the compacted changes, and gives the next snapshot its slot.
-    return isReclaiming()
-        ? Optional.of(new Command.Compact(replica.compacted()))
-        : Optional.empty();
+    return sweep(replica);
+  }
+
+  /** Returns a command whose entry deletes more of the compacted changes, if any remain. */
+  Optional<Command> sweep(ReplicaView replica) {
+    return replica.sweeping() ? Optional.of(new Command.Tick()) : Optional.empty();
   }
 }

@@ -49,8 +49,8 @@ public final class ConfigReader {
   /** Maximum size of a message, excluding the fragment that it carries. */
   private static final long FRAME_OVERHEAD = 16 << 10;
 
-  /** Even an empty data directory would exceed a smaller quota. */
-  private static final long MIN_QUOTA_BYTES = 128 << 20;
+  /** A single value could exceed a smaller quota. */
+  private static final long MIN_QUOTA_BYTES = 1 << 20;
 
   /** Process supervisors don't wait much longer than this for a process to exit. */
   private static final Duration DRAIN_TIME_MAX = Duration.ofMinutes(1);

@@ -265,7 +265,8 @@ public final class NodeStatus {
   private final RevisionWaiters waiters = new RevisionWaiters(() -> view().revision());
 
   private ReplicaView replica =
-      new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, false, Set.of(), Map.of());
+      new ReplicaView(
+          FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, Set.of(), Map.of());
 
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
   private volatile MemberStates memberStates;

@@ -11,6 +11,7 @@ import java.util.Set;
  * @param clusterVersion the cluster's format version, as of the last applied entry
  * @param compacted the last compacted revision
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
+ * @param dataBytes the size of the keys, values and history, which the quota limits
  * @param sweeping whether compacted changes remain to be deleted
  * @param differing nodes whose state differed from this replica's at the last comparison
  * @param announced the versions that nodes report supporting. The leader's node collects them while
@@ -21,6 +22,7 @@ public record ReplicaView(
     int clusterVersion,
     long compacted,
     long historyBytes,
+    long dataBytes,
     boolean sweeping,
     Set<String> differing,
     Map<String, Integer> announced) {
@@ -30,6 +32,7 @@ public record ReplicaView(
         clusterVersion,
         compacted,
         historyBytes,
+        dataBytes,
         sweeping,
         differing,
         Map.copyOf(versions));

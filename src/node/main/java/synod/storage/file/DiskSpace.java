@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SortedMap;
 
 /**
  * Monitors the disk space of a data directory, so that writes can be refused before the disk is
- * full. Space becomes low below a threshold and stays low until it is 10% above it. Likewise, a
- * directory stays over its quota until it is 10% below it. Not thread-safe.
+ * full. Space is low below a threshold, and the disk is nearly full below twice that threshold.
+ * Each condition lasts until free space is 10% above its threshold. Not thread-safe.
  */
 public final class DiskSpace {
   /** Bytes that this process may still write. */
@@ -20,30 +19,27 @@ public final class DiskSpace {
   private final Path directory;
   private final Usable usable;
   private final long lowBytes;
-  private final long quotaBytes;
   private boolean low;
-  private boolean overQuota;
+  private boolean nearlyFull;
 
   /**
    * @param lowBytes the usable space below which space is low; 0 to disable
-   * @param quotaBytes limit on the directory's size; 0 for none
    * @throws StorageRefusedException if the file system does not report its free space
    */
-  public static DiskSpace of(Path directory, long lowBytes, long quotaBytes) {
+  public static DiskSpace of(Path directory, long lowBytes) {
     try {
       FileStore store = Files.getFileStore(directory);
-      return new DiskSpace(directory, store::getUsableSpace, lowBytes, quotaBytes);
+      return new DiskSpace(directory, store::getUsableSpace, lowBytes);
     } catch (IOException e) {
       throw new StorageRefusedException(
           "data directory " + directory + ": its file system can't be asked for free space", e);
     }
   }
 
-  DiskSpace(Path directory, Usable usable, long lowBytes, long quotaBytes) {
+  DiskSpace(Path directory, Usable usable, long lowBytes) {
     this.directory = directory;
     this.usable = usable;
     this.lowBytes = lowBytes;
-    this.quotaBytes = quotaBytes;
   }
 
   /**
@@ -58,11 +54,12 @@ public final class DiskSpace {
     } catch (IOException e) {
       throw new StorageFailure("can't find out how much space is free", e);
     }
-    low = free < (low ? lowBytes + lowBytes / 10 : lowBytes);
-    SortedMap<String, Long> used = DirectorySize.byPart(directory);
-    long usedInAll = used.values().stream().mapToLong(Long::longValue).sum();
-    overQuota =
-        quotaBytes > 0 && usedInAll > (overQuota ? quotaBytes - quotaBytes / 10 : quotaBytes);
-    return new DiskUse(low, overQuota, free, used);
+    low = isLow(free, low);
+    nearlyFull = isLow(free / 2, nearlyFull);
+    return new DiskUse(low, nearlyFull, free, DirectorySize.byPart(directory));
+  }
+
+  private boolean isLow(long free, boolean wasLow) {
+    return free - (wasLow ? lowBytes / 10 : 0) < lowBytes;
   }
 }

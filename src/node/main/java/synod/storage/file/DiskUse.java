@@ -8,12 +8,12 @@ import java.util.TreeMap;
  * The disk space of a data directory at one moment.
  *
  * @param low whether free space is so low that writes must be refused
- * @param overQuota whether the directory's size exceeds its quota
+ * @param nearlyFull whether free space is so low that it should be kept for deletes
  * @param freeBytes the space that this process may still use
  * @param usedBytes the size of the directory's files by subdirectory
  */
 public record DiskUse(
-    boolean low, boolean overQuota, long freeBytes, SortedMap<String, Long> usedBytes) {
+    boolean low, boolean nearlyFull, long freeBytes, SortedMap<String, Long> usedBytes) {
   /** Before the first measurement. */
   public static final DiskUse UNKNOWN = new DiskUse(false, false, 0, Collections.emptySortedMap());
 

@@ -122,19 +122,21 @@ final class SpaceReclaimer implements AutoCloseable {
   }
 
   private void collect() {
-    while (hasMuchGarbage() && !handle.hasBackgroundError()) {
+    while (shouldCollect() && !handle.hasBackgroundError()) {
       setCollecting(true);
       LockSupport.parkNanos(POLL_NANOS);
     }
     setCollecting(false);
   }
 
-  private boolean hasMuchGarbage() {
+  private boolean shouldCollect() {
     long garbage = valuesProperty("live-blob-file-garbage-size");
     long all = valuesProperty("live-blob-file-size") + valuesProperty("live-sst-files-size");
-    // RocksDB collects the older half of the blob files, so it needs at least two.
+    // RocksDB collects the older half of the blob files, so it needs at least two. Checkpoints may
+    // keep the old files, so the disk must have room for a copy of the live values.
     return garbage > Math.max(MIN_GARBAGE_BYTES, MAX_GARBAGE * all)
-        && valuesProperty("num-blob-files") > 1;
+        && valuesProperty("num-blob-files") > 1
+        && handle.directory.toFile().getUsableSpace() > all - garbage;
   }
 
   private long valuesProperty(String name) {

@@ -37,7 +37,7 @@ public final class AkkaFuzzTargets implements AutoCloseable {
           HousekeepingActor.AskVersion.class,
           HousekeepingActor.Version.class,
           HeapReports.Report.class,
-          HousekeepingActor.OverQuota.class,
+          HousekeepingActor.ShortOfSpace.class,
           HousekeepingActor.AskUsersState.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */

@@ -1,56 +1,49 @@
 package synod.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.node.cluster.ReclaimSchedule.Step.MERGE;
+import static synod.node.cluster.ReclaimSchedule.Step.NONE;
+import static synod.node.cluster.ReclaimSchedule.Step.SNAPSHOT;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.node.cluster.ReclaimSchedule.Step;
 
-/** When a node over its quota reclaims disk space. */
 class ReclaimScheduleTest {
   private static final long INTERVAL = ReclaimSchedule.INTERVAL.toNanos();
+  private static final long MIB = 1 << 20;
 
   private final ReclaimSchedule schedule = new ReclaimSchedule();
   private long now = -5;
 
-  private boolean isDue(boolean isNeeded, long revision) {
-    now += INTERVAL;
-    return schedule.isDue(isNeeded, revision, now);
-  }
-
-  private int rounds(long revision) {
-    int rounds = 0;
-    for (int i = 0; i < 100; i++) {
-      rounds += isDue(true, revision) ? 1 : 0;
-    }
-    return rounds;
+  /** The steps of the next five intervals. Sizes are in MiB. */
+  private List<Step> steps(long data, boolean sweeping, long snapshots, boolean nearlyFull) {
+    return Stream.generate(
+            () -> schedule.next(data * MIB, sweeping, snapshots * MIB, nearlyFull, now += INTERVAL))
+        .limit(5)
+        .toList();
   }
 
   @Test
-  void nothingIsReclaimedWithoutNeed() {
-    assertThat(isDue(false, 1)).isFalse();
-    assertThat(isDue(false, 2)).isFalse();
-    assertThat(schedule.isAtWork()).isFalse();
+  void filesAreMergedOnceHalfOfTheDataIsSweptAndThenSnapshotsAreReplaced() {
+    assertThat(steps(200, false, 0, false)).containsOnly(NONE);
+    assertThat(steps(100, false, 0, false)).containsOnly(NONE);
+    assertThat(steps(50, true, 0, false)).containsOnly(NONE);
+    assertThat(steps(20, false, 0, false)).containsExactly(MERGE, SNAPSHOT, SNAPSHOT, NONE, NONE);
+    assertThat(steps(5, false, 0, false)).containsOnly(NONE);
   }
 
   @Test
-  void eachChangeTakesAFewRoundsAndNoMore() {
-    assertThat(rounds(7)).isEqualTo(ReclaimSchedule.ROUNDS);
-    assertThat(schedule.isAtWork()).isFalse();
-    assertThat(rounds(8)).isEqualTo(ReclaimSchedule.ROUNDS);
+  void onANearlyFullDiskEveryDeletionCounts() {
+    assertThat(steps(200, false, 0, true)).containsOnly(NONE);
+    assertThat(steps(199, false, 0, true)).startsWith(MERGE).endsWith(NONE);
   }
 
   @Test
-  void roundsAreSeparatedByAPause() {
-    assertThat(isDue(true, 1)).isTrue();
-    assertThat(schedule.isDue(true, 2, now + INTERVAL - 1)).isFalse();
-    assertThat(schedule.isAtWork()).isTrue();
-    assertThat(schedule.isDue(true, 2, now + INTERVAL)).isTrue();
-  }
-
-  @Test
-  void itStopsWhenTheQuotaIsMetAndStartsAgainWhenItIsExceeded() {
-    assertThat(isDue(true, 1)).isTrue();
-    assertThat(isDue(false, 1)).isFalse();
-    assertThat(schedule.isAtWork()).isFalse();
-    assertThat(rounds(1)).isEqualTo(ReclaimSchedule.ROUNDS);
+  void snapshotsAreReplacedWithPausesWhileTheyHoldMuchSpace() {
+    assertThat(steps(100, false, 60, false)).containsOnly(NONE);
+    assertThat(steps(100, false, 70, false)).containsOnly(SNAPSHOT);
+    assertThat(schedule.next(0, false, 70 * MIB, false, now + INTERVAL - 1)).isEqualTo(NONE);
   }
 }

@@ -149,7 +149,7 @@ class ConfigReaderTest {
         "synod.limits.max-requests-in-flight = -1 | synod.limits.max-requests-in-flight: -1 must lie",
         "synod.limits.part-bytes = 250 KiB | synod.limits.part-bytes: 256000 must be at least 16 KiB below akka",
         "synod.limits.low-space-bytes = -1 | synod.limits.low-space-bytes: -1 is not a size",
-        "synod.storage.quota = 5 MiB | synod.storage.quota: `5 MiB` must lie between 134217728 and",
+        "synod.storage.quota = 5 KiB | synod.storage.quota: `5 KiB` must lie between 1048576 and",
         "synod.storage.quota = much | synod.storage.quota: `much` is not a size",
         "synod.storage.quota = null | synod.storage.quota: is missing: must be a size, as in 2 GiB, or off",
         // Chaos

@@ -155,7 +155,7 @@ class MessageSerializationTest {
             new FormationActor.Answer("f", "n2", 1, Standing.MEMBER, "cluster", "ab", disks),
             new HousekeepingActor.AskUsersState("f", "n1"),
             new HousekeepingActor.UsersState("f", 3, true),
-            new HousekeepingActor.OverQuota("f", "n1"))
+            new HousekeepingActor.ShortOfSpace("f", "n1", true, false))
         .forEach(sent -> assertSame(transported(sent), sent));
   }
 

@@ -16,7 +16,7 @@ class DiskSpaceTest {
 
   @Test
   void isLowBelowTheMarkUntilATenthAboveIt() {
-    DiskSpace space = new DiskSpace(directory, () -> usable, 1000, 0);
+    DiskSpace space = new DiskSpace(directory, () -> usable, 1000);
     assertThat(lowAt(space, 1000)).isFalse();
     assertThat(lowAt(space, 999)).isTrue();
     assertThat(lowAt(space, 1000)).isTrue();
@@ -29,9 +29,9 @@ class DiskSpaceTest {
 
   @Test
   void asksTheFileSystemOfTheDirectory() {
-    assertThat(DiskSpace.of(directory, Long.MAX_VALUE / 2, 0).measure().low()).isTrue();
-    assertThat(DiskSpace.of(directory, 0, 0).measure().low()).isFalse();
-    assertThatThrownBy(() -> DiskSpace.of(directory.resolve("missing"), 1, 0))
+    assertThat(DiskSpace.of(directory, Long.MAX_VALUE / 2).measure().low()).isTrue();
+    assertThat(DiskSpace.of(directory, 0).measure().low()).isFalse();
+    assertThatThrownBy(() -> DiskSpace.of(directory.resolve("missing"), 1))
         .isInstanceOf(StorageRefusedException.class);
   }
 
@@ -43,8 +43,7 @@ class DiskSpaceTest {
             () -> {
               throw new IOException("gone");
             },
-            1,
-            0);
+            1);
     assertThatThrownBy(space::measure)
         .isInstanceOf(StorageFailure.class)
         .hasRootCauseMessage("gone");
@@ -59,26 +58,24 @@ class DiskSpaceTest {
     Files.createLink(below.resolve("1.sst"), state.resolve("1.sst"));
     Files.write(below.resolve("2.sst"), new byte[30]);
 
-    DiskUse use = DiskSpace.of(directory, 0, 0).measure();
+    DiskUse use = DiskSpace.of(directory, 0).measure();
 
     assertThat(use.usedBytes())
         .containsOnly(entry("other", 7L), entry("state", 100L), entry("checkpoints", 30L));
   }
 
   @Test
-  void isOverItsQuotaUntilATenthBelowIt() throws IOException {
-    DiskSpace space = DiskSpace.of(directory, 0, 1000);
-    assertThat(overQuotaWith(space, 1000)).isFalse();
-    assertThat(overQuotaWith(space, 1001)).isTrue();
-    assertThat(overQuotaWith(space, 901)).isTrue();
-    assertThat(overQuotaWith(space, 900)).isFalse();
-    assertThat(overQuotaWith(space, 1000)).isFalse();
-    assertThat(overQuotaWith(DiskSpace.of(directory, 0, 0), 5000)).isFalse();
+  void isNearlyFullBelowTwiceTheMarkUntilATenthAboveThat() {
+    DiskSpace space = new DiskSpace(directory, () -> usable, 1000);
+    assertThat(nearlyFullAt(space, 2000)).isFalse();
+    assertThat(nearlyFullAt(space, 1999)).isTrue();
+    assertThat(nearlyFullAt(space, 2199)).isTrue();
+    assertThat(nearlyFullAt(space, 2200)).isFalse();
   }
 
-  private boolean overQuotaWith(DiskSpace space, int bytes) throws IOException {
-    Files.write(directory.resolve("file"), new byte[bytes]);
-    return space.measure().overQuota();
+  private boolean nearlyFullAt(DiskSpace space, long bytes) {
+    usable = bytes;
+    return space.measure().nearlyFull();
   }
 
   private boolean lowAt(DiskSpace space, long bytes) {

@@ -63,8 +63,7 @@ public final class MaintenanceService {
 
   public CompletionStage<StatusResponse> status(StatusRequest request, Answers<?> call) {
     NodeStatus.View view = services.status().view();
-    long bytes =
-        services.status().diskUse().usedBytes().values().stream().mapToLong(Long::longValue).sum();
+    long bytes = services.status().replica().dataBytes();
     return completedFuture(
         StatusResponse.newBuilder()
             .setHeader(ids.header(view.revision()))

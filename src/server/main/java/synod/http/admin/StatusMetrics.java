@@ -48,7 +48,7 @@ final class StatusMetrics {
     health();
     members();
     queues();
-    disk(config.limits().quotaBytes());
+    disk(config.self().name(), config.limits().quotaBytes());
     of(
         "synod.certificate.valid.seconds",
         "How long the node's certificate is still valid; not a number without TLS",
@@ -160,7 +160,7 @@ final class StatusMetrics {
         NodeLoad::writesQueued);
   }
 
-  private void disk(long quotaBytes) {
+  private void disk(String self, long quotaBytes) {
     load(
         "synod.log.slots",
         "Number of slots from the first to the last in the acceptor's log",
@@ -172,18 +172,23 @@ final class StatusMetrics {
         status::diskUse,
         use -> use.freeBytes());
     of(
+        "synod.data.bytes",
+        "Size of the keys, values and history",
+        status::replica,
+        replica -> replica.dataBytes());
+    of(
         "synod.disk.quota.bytes",
-        "Maximum size of the data directory; 0 for no limit",
+        "Maximum size of the data; 0 for no limit",
         () -> quotaBytes,
         quota -> quota);
     of(
         "synod.quota.exceeded",
-        "1 while the data directory exceeds its quota",
-        status::diskUse,
-        use -> flag(use.overQuota()));
+        "1 while puts are refused because of this node's quota or disk",
+        status::overQuota,
+        nodes -> flag(nodes.contains(self)));
     of(
         "synod.puts.refused.for",
-        "Nodes whose exceeded quota makes this gateway refuse puts",
+        "Nodes whose quota or disk makes this gateway refuse puts",
         status::overQuota,
         nodes -> nodes.size());
   }

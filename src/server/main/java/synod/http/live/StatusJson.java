@@ -100,11 +100,12 @@ public record StatusJson(
    *
    * @param used the bytes used by each part of the directory
    * @param free bytes that can still be written to the disk
-   * @param quota the maximum total size; null for no limit
+   * @param data the size of the keys, values and history
+   * @param quota the maximum size of the data; null for no limit
    */
-  record Disk(SortedMap<String, Long> used, long free, Long quota) {
-    static Disk of(DiskUse use, long quota) {
-      return new Disk(use.usedBytes(), use.freeBytes(), quota == 0 ? null : (Long) quota);
+  record Disk(SortedMap<String, Long> used, long free, long data, Long quota) {
+    static Disk of(DiskUse use, long data, long quota) {
+      return new Disk(use.usedBytes(), use.freeBytes(), data, quota == 0 ? null : (Long) quota);
     }
   }
 
@@ -201,7 +202,7 @@ public record StatusJson(
         view.leadership().elections(),
         view.lowSpace(),
         status.overQuota(),
-        Disk.of(status.diskUse(), config.limits().quotaBytes()),
+        Disk.of(status.diskUse(), status.replica().dataBytes(), config.limits().quotaBytes()),
         config
             .security()
             .certificateExpiry()
