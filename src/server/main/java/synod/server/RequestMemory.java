@@ -25,6 +25,11 @@ public final class RequestMemory {
   /** A client may hold at most this multiple of the bytes that remain free. */
   private static final int HELD_PER_FREE = 3;
 
+  /**
+   * A client's reservations beyond this size would only queue up for the log, and grow the heap.
+   */
+  private static final long MAX_RESERVED_BY_CLIENT = 16 << 20;
+
   private final long size;
   private final Map<String, Long> heldBy = new HashMap<>();
   private long held;
@@ -148,7 +153,8 @@ public final class RequestMemory {
 
     private boolean tryReserve() {
       long own = reservedBy.getOrDefault(client, 0L);
-      if ((own > 0 && 2 * (own + wanted) > size - reserved - wanted)
+      long share = Math.min(MAX_RESERVED_BY_CLIENT, (size - reserved - wanted) / 2);
+      if ((own > 0 && own + wanted > share)
           || !RequestMemory.this.hold(client, Math.max(0, wanted - used))) {
         return false;
       }

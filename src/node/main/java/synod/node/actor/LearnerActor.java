@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
-import synod.node.config.ClusterId;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
@@ -37,7 +36,6 @@ import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
-import synod.store.Renumbering;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 
@@ -122,7 +120,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
 
   /** Opens the state machine, replays the log into it, and creates a core that continues there. */
   private void begin() {
-    machine = open();
+    machine = StateLoader.open(node, participation);
     log.replay(machine.applied(), this::replay);
     showState();
     if (hasNewEpoch()) {
@@ -156,23 +154,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private void writeIfDue() {
     if (machine.wantsWrite()) {
       machine.write();
-    }
-  }
-
-  /** Opens the state machine. Stops the role permanently if its state is unreadable or damaged. */
-  private KvStateMachine open() {
-    DamageMark.read(node.storage().state())
-        .ifPresent(
-            reason -> {
-              throw new InvariantViolation(
-                  "this replica must not serve: " + reason + " (found before the last start)");
-            });
-    try {
-      Renumbering.carryOut(
-          node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
-      return StateLoader.load(node);
-    } catch (CodecException e) {
-      throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
     }
   }
 

@@ -1,5 +1,6 @@
 package synod.etcd.rpc;
 
+import com.google.protobuf.Message;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,6 +18,7 @@ final class CallMemory {
   private final HttpServerRequest wire;
   private final RequestMemory pool;
   private final RequestMemory.Account account;
+  private final Input input = new Input();
   private boolean hasReserved;
 
   CallMemory(OpenCalls calls, RpcCall<?, ?> call, HttpServerRequest wire, RequestMemory pool) {
@@ -25,6 +27,10 @@ final class CallMemory {
     this.wire = wire;
     this.pool = pool;
     account = pool.account(wire.remoteAddress().hostAddress());
+  }
+
+  Input input() {
+    return input;
   }
 
   RequestMemory pool() {
@@ -57,9 +63,9 @@ final class CallMemory {
    * Makes the client of a large request wait until there is memory for all of it.
    *
    * @param length the announced length of the request
-   * @param bytes the memory that it will need
+   * @param example a message of the request's type
    */
-  void reserveIfLarge(int length, long bytes, Runnable whenGranted) {
+  void reserveIfLarge(int length, Message example, Runnable whenGranted) {
     if (hasReserved || length <= RequestMemory.LARGE_BYTES) {
       return;
     }
@@ -67,10 +73,11 @@ final class CallMemory {
     Backpressure backpressure = new Backpressure(wire);
     backpressure.pause();
     account.reserve(
-        bytes,
+        ParseBudget.expected(example, length),
         isGranted -> {
           backpressure.resume(isGranted ? length : 0);
           if (isGranted) {
+            input.growTo(length);
             whenGranted.run();
           } else {
             call.fail(EtcdError.TOO_MANY_REQUESTS);
@@ -115,7 +122,7 @@ final class CallMemory {
     }
 
     /** Makes room for this many bytes in total. */
-    void growTo(int capacity) {
+    private void growTo(int capacity) {
       if (start + capacity > bytes.length) {
         hold(capacity - bytes.length);
         bytes = Arrays.copyOfRange(bytes, start, start + capacity);

@@ -80,7 +80,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     answers = new ResponseQueue(calls, this, response, format, method.isStream());
     client = wire.remoteAddress().hostAddress();
     memory = new CallMemory(calls, this, wire, calls.memory(stream));
-    arrived = memory.new Input();
+    arrived = memory.input();
     requests = method.service().apply(this);
     response.exceptionHandler(failure -> over());
     response.closeHandler(closed -> over());
@@ -123,22 +123,13 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
         arrived.append(bytes);
         read();
         if (stream.isKnown() && isFirst && !isOver && !method.isStream()) {
-          reserve(format.announced(arrived.view(), wire));
+          int length = format.announced(arrived.view(), wire);
+          memory.reserveIfLarge(length, method.example(), answers::markProgress);
         }
       } catch (EtcdError noRoom) {
         fail(noRoom);
       }
     }
-  }
-
-  private void reserve(int length) {
-    memory.reserveIfLarge(
-        length,
-        ParseBudget.expected(method.example(), length),
-        () -> {
-          answers.markProgress();
-          arrived.growTo(length);
-        });
   }
 
   RequestMemory pool() {
