@@ -36,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import synod.node.config.HeapBudget;
 
 /**
  * Limits the memory that Netty and Vert.x hold for the connections of all ports: unfinished headers
@@ -44,11 +45,11 @@ import java.util.Set;
  * connection that holds the most is closed. Confined to the event loop.
  */
 public final class Sockets extends NioTransport {
-  /** Maximum total for all connections. Bytes on the heap count {@link #HEAP} times. */
-  private static final long MAX_BYTES = 40 << 20;
-
   /** Weight of heap bytes, because the heap is scarcer than off-heap memory. */
   private static final int HEAP = 4;
+
+  /** Maximum total for all connections. Bytes on the heap count {@link #HEAP} times. */
+  private static final long MAX_BYTES = HEAP * HeapBudget.SOCKETS.of(HeapBudget.MINIMUM_HEAP);
 
   /** An authenticated connection may hold this many times more memory before it is closed. */
   private static final int PRIVILEGE = 32;

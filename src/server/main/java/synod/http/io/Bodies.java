@@ -62,6 +62,11 @@ public final class Bodies {
     return limits;
   }
 
+  /** The size of the largest value to expect. Other nodes may have a higher limit than this one. */
+  public int largestValue() {
+    return Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES);
+  }
+
   /** Reads the body and passes it on. Its memory stays reserved until the response is complete. */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,

@@ -84,9 +84,7 @@ public final class BatchHandler {
 
     // The client sends more than 256 KiB only if a single request is larger.
     RequestLimits limits = shared.limits();
-    int largest =
-        Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES)
-            + limits.maxSteps() * ClientCodec.STEP_BYTES;
+    int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
     return bodies.read(
         request,
         largest,
@@ -308,7 +306,7 @@ public final class BatchHandler {
       if (operation instanceof Operation.Write) {
         return writes.reserving(
             request,
-            RequestLimits.DEFAULT_BYTES,
+            bodies.largestValue(),
             timeout,
             () ->
                 shared
@@ -319,9 +317,7 @@ public final class BatchHandler {
       return reads.large(
           request,
           operation,
-          query(operation) instanceof Query.Get
-              ? RequestLimits.DEFAULT_BYTES
-              : ListHandler.PAGE_MEMORY,
+          query(operation) instanceof Query.Get ? bodies.largestValue() : ListHandler.PAGE_MEMORY,
           timeout,
           outcome -> response(each, outcome).now());
     }

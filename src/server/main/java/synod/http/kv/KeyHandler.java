@@ -19,7 +19,6 @@ import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Query;
-import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.request.Outcome;
@@ -120,9 +119,7 @@ public final class KeyHandler {
                 .thenApply(done -> written(done, prev));
     // Memory for the previous value is reserved first, so that the response can't fail for lack of
     // it.
-    return prev
-        ? writes.reserving(request, RequestLimits.DEFAULT_BYTES, timeout, write)
-        : write.get();
+    return prev ? writes.reserving(request, bodies.largestValue(), timeout, write) : write.get();
   }
 
   private static HttpResponse found(HttpRequest request, Query.KeyAnswer answer, Outcome outcome) {
