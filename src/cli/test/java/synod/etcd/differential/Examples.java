@@ -112,15 +112,12 @@ final class Examples {
   /** Needs 10 MB of values with the prefix "large/". The stores differ afterwards. */
   void atTheEnd() {
     String large = "key: 'large/' range_end: 'large0'";
-    differs(
-        "large-responses", server -> server.post(RANGE, RANGE.request(large)), "/code", "", "8");
+    agrees(server -> server.post(RANGE, RANGE.request(large)), "/code", "");
     long deleted = ServerPair.revision(servers.call(DELETE, large));
-    differs(
-        "large-prev-kv",
+    agrees(
         watch(large + " prev_kv: true start_revision: " + deleted, 2),
         "/events/19/prev_kv/version",
-        "1",
-        "");
+        "1");
     servers.call(TXN, puts(List.of("many/1", "many/2", "many/3")));
     servers.call(TXN, puts(List.of("many/1", "many/2")));
     differs(
@@ -133,12 +130,14 @@ final class Examples {
       servers.call(
           TXN, puts(IntStream.range(first, first + 128).mapToObj(i -> "many/" + i).toList()));
     }
-    differs(
-        "delete-limit",
-        call(DELETE, "key: 'many/' range_end: 'many0'"),
-        "/code",
-        "",
-        "RESOURCE_EXHAUSTED");
+    agrees(call(DELETE, "key: 'many/' range_end: 'many0'"), "/code", "");
+  }
+
+  /** Checks that both servers give this value for one field. */
+  private void agrees(Function<ComparedServer, JsonNode> request, String field, String value) {
+    for (ComparedServer server : List.of(servers.etcd, servers.synod)) {
+      assertThat(request.apply(server).at(field).asText()).as(field).isEqualTo(value);
+    }
   }
 
   private static String puts(List<String> keys) {
