@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,8 +48,16 @@ public final class Watch implements AutoCloseable {
   private final Listener listener;
   private final CompletableFuture<Void> ended = new Pending<>();
 
-  /** The first unread revision. Updates never run concurrently. */
+  // Reads and deliveries never run concurrently, and each happens before the next.
+
+  /** The first revision that has not been delivered. */
   private volatile long next;
+
+  /** The position in that revision up to which it has been read. */
+  private volatile int position;
+
+  /** The changes that were read from that revision. They are delivered once it is complete. */
+  private final List<KeyChange> begun = new ArrayList<>();
 
   Watch(SynodClient client, byte[] prefix, Listener listener) {
     this.client = client;
@@ -85,8 +94,9 @@ public final class Watch implements AutoCloseable {
       return;
     }
     long from = next;
+    Query query = new Query.ListChanges(prefix, from, position, KvLimits.MAX_LIST_LIMIT);
     client.execute(
-        new Operation.StaleRead(new Query.ListChanges(prefix, from, KvLimits.MAX_LIST_LIMIT), from),
+        new Operation.StaleRead(query, from),
         null,
         outcome -> {
           if (!(outcome instanceof Outcome.Answered answered)) {
@@ -97,9 +107,25 @@ public final class Watch implements AutoCloseable {
           if (from <= page.compacted()) {
             end(new CompactedException(from, page.compacted()));
           } else {
-            deliver(page.changes(), page.next(), page.revision());
+            take(page);
           }
         });
+  }
+
+  private void take(Query.ChangesAnswer page) {
+    position = page.position();
+    begun.addAll(page.changes());
+    if (page.next() == next && position > 0) {
+      callbacks.execute(this::read);
+      return;
+    }
+    int complete = begun.size();
+    while (complete > 0 && begun.get(complete - 1).revision() == page.next()) {
+      complete--;
+    }
+    List<KeyChange> changes = List.copyOf(begun.subList(0, complete));
+    begun.subList(0, complete).clear();
+    deliver(changes, page.next(), page.revision());
   }
 
   /**

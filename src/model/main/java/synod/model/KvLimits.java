@@ -165,6 +165,7 @@ public final class KvLimits {
     }
     if (query instanceof Query.ListChanges list) {
       return outside("the revision", list.from(), 1, Long.MAX_VALUE)
+          .or(() -> outside("the position", list.position(), 0, Integer.MAX_VALUE))
           .or(() -> outside("the limit", list.limit(), 1, MAX_LIST_LIMIT));
     }
     if (query instanceof Query.Range range) {

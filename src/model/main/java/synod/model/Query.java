@@ -1,8 +1,6 @@
 package synod.model;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -67,18 +65,22 @@ public sealed interface Query {
    *
    * @param prefix empty for all keys
    * @param from the first revision to include, at least 1
-   * @param limit the maximum number of changes, from 1 to {@link KvLimits#MAX_LIST_LIMIT}; a
-   *     revision is never split
-   * @param withPrevious whether to return each key's previous version; used only within a node and
-   *     not encoded
+   * @param position the number of changes to skip in revision {@code from}, counting all keys
+   * @param limit the maximum number of changes, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
    */
-  record ListChanges(byte[] prefix, long from, int limit, boolean withPrevious) implements Query {
+  record ListChanges(byte[] prefix, long from, int position, int limit) implements Query {
     public ListChanges {
       Objects.requireNonNull(prefix, "prefix");
     }
 
+    /** Lists the changes from the start of a revision. */
     public ListChanges(byte[] prefix, long from, int limit) {
-      this(prefix, from, limit, false);
+      this(prefix, from, 0, limit);
+    }
+
+    /** The query for the page after this one. */
+    public ListChanges after(ChangesAnswer page) {
+      return new ListChanges(prefix, page.next(), page.position(), limit);
     }
   }
 
@@ -196,28 +198,25 @@ public sealed interface Query {
   record Unreadable(long oldest, long revision) implements Answer {}
 
   /**
-   * @param changes all matching changes from the requested revision up to, but excluding, {@code
-   *     next}
-   * @param previous if requested, the key's previous version for each change; an element is null if
-   *     there was none or if the answer would be too large
-   * @param next the revision to continue from
+   * A page of changes. It may end inside a revision.
+   *
+   * @param changes all matching changes from the requested position up to, but excluding, {@code
+   *     position} in revision {@code next}
+   * @param next the revision to continue from; all earlier revisions are complete
+   * @param position the position in that revision to continue from; the same on every node
    * @param compacted the latest compacted revision; if the requested revision is not above it,
    *     {@code changes} is empty
    */
   record ChangesAnswer(
-      List<KeyChange> changes,
-      List<@Nullable KeyValue> previous,
-      long next,
-      long compacted,
-      long revision)
+      List<KeyChange> changes, long next, int position, long compacted, long revision)
       implements Answer {
     public ChangesAnswer {
       changes = List.copyOf(changes);
-      previous = Collections.unmodifiableList(new ArrayList<>(previous));
     }
 
+    /** A page that ends between two revisions. */
     public ChangesAnswer(List<KeyChange> changes, long next, long compacted, long revision) {
-      this(changes, List.of(), next, compacted, revision);
+      this(changes, next, 0, compacted, revision);
     }
   }
 

@@ -79,15 +79,11 @@ final class Methods {
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
-    Watches watches =
-        new Watches(
-            new ReplicaChanges(resources),
-            resources.answers(),
-            resources.watches(),
-            options.progressInterval());
+    ReplicaChanges changes = new ReplicaChanges(resources);
+    Watches watches = new Watches(changes, resources.watches(), options.progressInterval());
     Function<Answers<WatchResponse>, Requests<WatchRequest>> watching =
         answers ->
-            new WatchCall(watches, resources.answers(), ids::header, status::access, answers);
+            new WatchCall(watches, resources.answers(), ids::header, changes::access, answers);
 
     MethodTable table = new MethodTable();
     addKeys(table, keys);

@@ -98,14 +98,6 @@ public final class MemoryBudget {
       lastProgress = progressAt;
     }
 
-    /** Moves some of the bytes to a new reservation. Must be called on the event loop. */
-    public Reservation split(long moved) {
-      long taken = Math.min(moved, bytes);
-      bytes -= taken;
-      inUse -= taken;
-      return add(taken);
-    }
-
     /** Releases the memory; further calls do nothing. */
     public void release() {
       loop.execute(

@@ -213,6 +213,31 @@ class ClientHttpTest {
   }
 
   @Test
+  void aRevisionOfSeveralPagesIsDeliveredInOneCall() throws Exception {
+    Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
+    List<Pending<WriteResult>> puts = new ArrayList<>();
+    for (int i = 0; i < 2_500; i++) {
+      puts.add(client.put("pages/" + i, "", WriteOptions.DEFAULT.withLease(lease)));
+    }
+    puts.forEach(Pending::await);
+    long from = revision(client.put("pages/first", "").await());
+    node.send("DELETE", "/v1/leases/" + lease.name(), "");
+    BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
+
+    try (Watch watch =
+        client.watch(
+            "pages/", from, (changes, upTo) -> reported.add(new Notification(changes, upTo)))) {
+      Notification first = reported.poll(10, TimeUnit.SECONDS);
+      assertThat(first.changes()).hasSize(1);
+      assertThat(first.revision()).isEqualTo(from);
+      assertThat(reported.poll(10, TimeUnit.SECONDS).changes())
+          .hasSize(2_500)
+          .allMatch(change -> change.revision() == from + 1);
+      assertThat(watch.ended().toCompletableFuture()).isNotDone();
+    }
+  }
+
+  @Test
   void aCallbackThatWaitsOnTheClientsThreadFailsAtOnceAndSaysWhatToDo() {
     long next = client.get("a").await().revision() + 1;
     CompletableFuture<Long> waiting =

@@ -483,7 +483,8 @@ class CodecTest {
         blobs().map(Query.Revisions::new),
         Combinators.combine(selections(), longs(), Arbitraries.integers()).as(Query.Range::new),
         Combinators.combine(blobs(), blobs(), Arbitraries.integers()).as(Query.ListKeys::new),
-        Combinators.combine(blobs(), longs(), Arbitraries.integers()).as(Query.ListChanges::new),
+        Combinators.combine(blobs(), longs(), Arbitraries.integers(), Arbitraries.integers())
+            .as(Query.ListChanges::new),
         Combinators.combine(names(), sessionIds().injectNull(0.5), Arbitraries.integers())
             .as(Query.ListSessions::new),
         Combinators.combine(longs(), blobs(), Arbitraries.integers()).as(Query.GetLease::new),

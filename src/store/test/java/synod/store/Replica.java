@@ -161,11 +161,11 @@ public final class Replica {
   /** All available changes from a revision on, read in pages of at most this many. */
   public List<KeyChange> changes(String prefix, long from, int limit) {
     List<KeyChange> all = new ArrayList<>();
-    long next = from;
-    while (next <= machine.revision()) {
-      Query.ChangesAnswer page = page(prefix, next, limit);
+    Query.ListChanges query = new Query.ListChanges(bytes(prefix), from, limit);
+    while (query.from() <= machine.revision()) {
+      Query.ChangesAnswer page = (Query.ChangesAnswer) machine.read(query);
       all.addAll(page.changes());
-      next = page.next();
+      query = query.after(page);
     }
     return all;
   }

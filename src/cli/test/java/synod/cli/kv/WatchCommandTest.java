@@ -75,7 +75,7 @@ class WatchCommandTest {
   }
 
   private static Outcome page(long next, long compacted, KeyChange... changes) {
-    return answered(new Query.ChangesAnswer(List.of(changes), List.of(), next, compacted, LATEST));
+    return answered(new Query.ChangesAnswer(List.of(changes), next, compacted, LATEST));
   }
 
   private static KeyChange put(long revision) {

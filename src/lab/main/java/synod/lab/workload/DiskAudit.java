@@ -120,13 +120,14 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
 
   private static int missing(KvStateMachine machine, Acknowledged acknowledged) {
     Acknowledged.Missing missing = acknowledged.missing();
-    long from = 1;
-    while (from <= machine.revision()) {
-      Query.ChangesAnswer page =
-          (Query.ChangesAnswer)
-              machine.read(new Query.ListChanges(new byte[0], from, CHANGES_AT_ONCE));
+    Query.ListChanges query = new Query.ListChanges(new byte[0], 1, CHANGES_AT_ONCE);
+    while (query.from() <= machine.revision()) {
+      Query.ChangesAnswer page = (Query.ChangesAnswer) machine.read(query);
       page.changes().forEach(missing::found);
-      from = Math.max(page.next(), page.compacted() + 1);
+      query =
+          query.from() > page.compacted()
+              ? query.after(page)
+              : new Query.ListChanges(new byte[0], page.compacted() + 1, CHANGES_AT_ONCE);
     }
     return missing.size();
   }

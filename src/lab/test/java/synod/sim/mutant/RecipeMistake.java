@@ -34,7 +34,8 @@ public enum RecipeMistake {
         && answered.answer() instanceof Query.ChangesAnswer page) {
       List<KeyChange> puts = page.changes().stream().filter(change -> !change.isDelete()).toList();
       return new Outcome.Answered(
-          new Query.ChangesAnswer(puts, List.of(), page.next(), page.compacted(), page.revision()),
+          new Query.ChangesAnswer(
+              puts, page.next(), page.position(), page.compacted(), page.revision()),
           answered.appliedSlot());
     }
     return outcome;

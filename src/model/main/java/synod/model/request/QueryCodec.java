@@ -40,7 +40,8 @@ public final class QueryCodec {
     } else if (query instanceof Query.ListKeys list) {
       to.oneByte(LIST_KEYS).bytes(list.prefix()).bytes(list.after()).varint(list.limit());
     } else if (query instanceof Query.ListChanges list) {
-      to.oneByte(LIST_CHANGES).bytes(list.prefix()).varint(list.from()).varint(list.limit());
+      to.oneByte(LIST_CHANGES).bytes(list.prefix()).varint(list.from());
+      to.varint(list.position()).varint(list.limit());
     } else if (query instanceof Query.ListSessions list) {
       to.oneByte(LIST_SESSIONS).string(list.client());
       to.optional(list.after(), FieldCodec::writeSessionId).varint(list.limit());
@@ -64,7 +65,8 @@ public final class QueryCodec {
       case GET -> new Query.Get(from.bytes());
       case LIST_KEYS -> new Query.ListKeys(from.bytes(), from.bytes(), FieldCodec.readInt(from));
       case LIST_CHANGES ->
-          new Query.ListChanges(from.bytes(), from.varint(), FieldCodec.readInt(from));
+          new Query.ListChanges(
+              from.bytes(), from.varint(), FieldCodec.readInt(from), FieldCodec.readInt(from));
       case LIST_SESSIONS ->
           new Query.ListSessions(
               from.string(), from.optional(FieldCodec::readSessionId), FieldCodec.readInt(from));
@@ -86,7 +88,10 @@ public final class QueryCodec {
       to.bool(page.more()).varint(page.revision());
     } else if (answer instanceof Query.ChangesAnswer page) {
       to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
-      to.varint(page.next()).varint(page.compacted()).varint(page.revision());
+      to.varint(page.next())
+          .varint(page.position())
+          .varint(page.compacted())
+          .varint(page.revision());
     } else if (answer instanceof Query.SessionsAnswer page) {
       to.oneByte(SESSIONS).list(page.sessions(), QueryCodec::writeOpenSession);
       to.bool(page.more()).varint(page.revision());
@@ -117,7 +122,11 @@ public final class QueryCodec {
           new Query.PageAnswer(from.list(FieldCodec::readKeyValue), from.bool(), from.varint());
       case CHANGES ->
           new Query.ChangesAnswer(
-              from.list(QueryCodec::readChange), from.varint(), from.varint(), from.varint());
+              from.list(QueryCodec::readChange),
+              from.varint(),
+              FieldCodec.readInt(from),
+              from.varint(),
+              from.varint());
       case SESSIONS ->
           new Query.SessionsAnswer(
               from.list(QueryCodec::readOpenSession), from.bool(), from.varint());

@@ -37,6 +37,8 @@ final class QueueWatch implements Answers<WatchResponse> {
   }
 
   CompletionStage<Void> start(WatchCreateRequest.Builder request) {
+    // A large revision arrives as messages only if it may be fragmented.
+    request.setFragment(true);
     return watch.take(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
 

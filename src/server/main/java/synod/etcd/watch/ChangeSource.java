@@ -2,16 +2,33 @@ package synod.etcd.watch;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import synod.model.Query;
+import synod.server.Collector;
+import synod.server.Receiver;
+import synod.server.read.Slices;
+import synod.store.mvcc.KeySpace;
 
 /** Gives watches access to the local replica's changes. All stages complete on the event loop. */
 interface ChangeSource {
   /**
-   * @return fails if the replica is currently unreadable
+   * Reads slices from one view of the replica, on reader threads.
+   *
+   * @param isShort whether the read takes about as long as that of a single key
+   * @return completes when the receiver has taken the last slice or is over; fails if the replica
+   *     is currently unreadable
    */
-  CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query);
+  <T> CompletionStage<Void> send(
+      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver);
 
-  /** Reads the current and compacted revisions. Fails like {@link #read}. */
+  /** Like {@link #send}, for one result whose memory is not reserved. */
+  default <T> CompletionStage<T> read(boolean isShort, Function<KeySpace, T> read) {
+    Collector<T> result = new Collector<>("", () -> false);
+    return send(isShort, keys -> Slices.single(0, () -> read.apply(keys)), result)
+        .thenApply(done -> result.last());
+  }
+
+  /** Reads the current and compacted revisions. Fails like {@link #send}. */
   CompletionStage<Query.RevisionsAnswer> revisions();
 
   /** Completes when the replica has reached this revision. */

@@ -3,14 +3,10 @@ package synod.etcd.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
-import synod.etcd.kv.Conversion;
 import synod.etcd.messages.Event;
-import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.CommonFields;
-import synod.model.KeyChange;
-import synod.model.Query;
 
 /**
  * The events for the watches that share a filter, in order. It contains either all of a revision's
@@ -28,68 +24,7 @@ final class Events {
 
   private CommonFields<WatchResponse> answer;
 
-  /** A change whose event messages are built once and shared by all watches. */
-  static final class Change {
-    private final KeyChange change;
-
-    /** The version that the change replaced. Null if there was none, or no watch asks for it. */
-    private final synod.model.KeyValue previous;
-
-    private Event plain;
-    private Event withPrevious;
-
-    private Change(KeyChange change, synod.model.KeyValue previous) {
-      this.change = change;
-      this.previous = previous;
-    }
-
-    static Change of(Query.ChangesAnswer page, int index) {
-      return new Change(
-          page.changes().get(index), page.previous().isEmpty() ? null : page.previous().get(index));
-    }
-
-    long revision() {
-      return change.revision();
-    }
-
-    byte[] key() {
-      return change.key();
-    }
-
-    Event.EventType type() {
-      return change.isDelete() ? Event.EventType.DELETE : Event.EventType.PUT;
-    }
-
-    private Event event(boolean hasPrevious) {
-      if (plain == null) {
-        KeyValue.Builder after =
-            KeyValue.newBuilder()
-                .setKey(Conversion.shared(change.key()))
-                .setModRevision(change.revision());
-        if (!change.isDelete()) {
-          after
-              .setValue(Conversion.shared(change.value()))
-              .setCreateRevision(change.createRevision())
-              .setVersion(change.version())
-              .setLease(change.lease());
-        }
-        plain = Event.newBuilder().setType(type()).setKv(after).build();
-      }
-      if (!hasPrevious || previous == null) {
-        return plain;
-      }
-      if (withPrevious == null) {
-        withPrevious = plain.toBuilder().setPrevKv(Conversion.keyValue(previous)).build();
-      }
-      return withPrevious;
-    }
-  }
-
-  void add(Change change, WatchFilter filter) {
-    add(change.event(filter.previous()));
-  }
-
-  private void add(Event event) {
+  void add(Event event) {
     list.add(event);
     bytes += size(event);
   }
@@ -150,7 +85,7 @@ final class Events {
     return list.get(list.size() - 1).getKv().getModRevision();
   }
 
-  static long size(Event event) {
+  private static long size(Event event) {
     return OVERHEAD_BYTES + event.getSerializedSize();
   }
 

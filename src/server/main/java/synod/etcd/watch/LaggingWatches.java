@@ -1,15 +1,13 @@
 package synod.etcd.watch;
 
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
-import synod.model.KeyRange;
-import synod.model.KvLimits;
-import synod.model.Query;
-import synod.model.RequestLimits;
+import synod.server.Collector;
 import synod.server.MemoryBudget;
+import synod.store.mvcc.Change;
 
 /**
  * Brings lagging watches up to date. They take turns reading one page of the history, and share the
@@ -17,101 +15,137 @@ import synod.server.MemoryBudget;
  * large responses. Confined to the event loop.
  */
 final class LaggingWatches {
-  /** Memory for a page of changes with their previous versions, and for the resulting response. */
-  private static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
+  /** Maximum number of concurrent reads of short spans. */
+  private static final int MAX_LOAD = 128;
 
-  /** Maximum number of concurrent catch-up reads. Other large responses need memory too. */
-  private static final int MAX_CATCHING_UP = 2;
+  /** Any other read counts as this many, because its metadata alone can fill a page. */
+  private static final int SCAN_LOAD = MAX_LOAD / 2;
 
   private final Watches watches;
   private final ChangeSource source;
-  private final MemoryBudget memory;
 
-  /** Lagging watches that wait for their turn to read one page of the history. */
+  /** Lagging watches that wait for their turn to read one page of the history, oldest first. */
   private final Set<Watcher> behind = new LinkedHashSet<>();
 
-  private int catchingUp;
+  /** The same watches by their filters. */
+  private final Map<WatchFilter, Set<Watcher>> byFilter = new HashMap<>();
 
-  LaggingWatches(Watches watches, ChangeSource source, MemoryBudget memory) {
+  private int load;
+  private boolean isStartingReads;
+
+  LaggingWatches(Watches watches, ChangeSource source) {
     this.watches = watches;
     this.source = source;
-    this.memory = memory;
   }
 
   void remove(Watcher watcher) {
-    behind.remove(watcher);
+    if (behind.remove(watcher)) {
+      Set<Watcher> alike = byFilter.get(watcher.filter());
+      alike.remove(watcher);
+      if (alike.isEmpty()) {
+        byFilter.remove(watcher.filter());
+      }
+    }
   }
 
   void add(Watcher watcher) {
-    behind.add(watcher);
-    readForNext();
-  }
-
-  private void readForNext() {
-    while (catchingUp < MAX_CATCHING_UP && !behind.isEmpty()) {
-      Watcher watcher = behind.iterator().next();
-      behind.remove(watcher);
-      if (watcher.call().isBackedUp()) {
-        watcher.call().whenDrained().thenRun(() -> watches.proceed(watcher));
-      } else if (!watcher.isClosed()) {
-        catchingUp++;
-        memory.reserve(PAGE_MEMORY).thenAccept(reserved -> readFor(watcher, reserved));
-      }
+    if (!watcher.isClosed()) {
+      behind.add(watcher);
+      byFilter.computeIfAbsent(watcher.filter(), first -> new LinkedHashSet<>(2)).add(watcher);
+      startReads();
     }
   }
 
-  private void readFor(Watcher watcher, MemoryBudget.Reservation reserved) {
+  private void startReads() {
+    if (isStartingReads) {
+      return; // A read has failed at once.
+    }
+    isStartingReads = true;
+    while (load < MAX_LOAD && !behind.isEmpty()) {
+      Watcher watcher = behind.iterator().next();
+      remove(watcher);
+      if (watcher.call().isBackedUp()) {
+        proceedWhenDrained(watcher);
+      } else {
+        read(watcher);
+      }
+    }
+    isStartingReads = false;
+  }
+
+  private void proceedWhenDrained(Watcher watcher) {
+    watcher.call().whenDrained().thenRun(() -> watches.proceed(watcher));
+  }
+
+  private void read(Watcher watcher) {
+    WatchFilter filter = watcher.filter();
+    long from = watcher.next();
+    Span span = watcher.span();
+    boolean isShort = span != null && span.isShort();
+    int added = isShort ? 1 : SCAN_LOAD;
+    load += added;
+    Collector<Page> result = new Collector<>(watcher.call().client(), watcher::isClosed);
     source
-        .read(
-            new Query.ListChanges(
-                commonPrefix(watcher.range()),
-                watcher.next(),
-                KvLimits.MAX_LIST_LIMIT,
-                watcher.filter().previous()))
+        .send(isShort, keys -> new Page(keys, from, span, each -> select(each, filter)), result)
         .whenComplete(
-            (page, failure) -> {
-              catchingUp--;
+            (done, failure) -> {
               if (failure != null) {
-                reserved.release();
-                source.after(Watches.RETRY, () -> watches.proceed(watcher));
-              } else if (watcher.isClosed()) {
-                reserved.release();
-              } else {
-                take(watcher, page, reserved);
+                retry(watcher);
+              } else if (!watcher.isClosed()) {
+                take(watcher, result.last(), result.memory());
               }
-              readForNext();
+              load -= added;
+              startReads();
             });
   }
 
-  private void take(Watcher watcher, Query.ChangesAnswer page, MemoryBudget.Reservation reserved) {
-    watches.observe(page);
-    if (watcher.next() <= page.compacted()) {
-      reserved.release();
-      watcher.call().endCompacted(watcher, page.compacted());
+  private void retry(Watcher watcher) {
+    source.after(Watches.RETRY, () -> watches.proceed(watcher));
+  }
+
+  private static LoadedChange select(Change change, WatchFilter filter) {
+    LoadedChange.Need need = filter.need(change.version());
+    return need == LoadedChange.Need.NOTHING ? null : new LoadedChange(change, need);
+  }
+
+  /**
+   * @param reserved null for a small page
+   */
+  private void take(Watcher watcher, Page page, MemoryBudget.Reservation reserved) {
+    watches.observe(page.revision());
+    WatchCall call = watcher.call();
+    Events events = new Events();
+    page.changes().forEach(change -> events.add(change.event(watcher.filter().need())));
+    if (!events.isEmpty() && !call.isBackedUp()) {
+      watcher.advance(page.next());
+      call.catchUp(watcher, events, page.next() - 1, reserved)
+          .thenRun(() -> watches.proceed(watcher));
+      share(watcher.filter(), events, page);
       return;
     }
-    Events events = new Events();
-    for (int i = 0; i < page.changes().size(); i++) {
-      Events.Change change = Events.Change.of(page, i);
-      if (watcher.range().contains(change.key())
-          && change.revision() >= watcher.next()
-          && watcher.filter().wants(change.type())) {
-        events.add(change, watcher.filter());
-      }
-    }
-    long from = watcher.next();
-    watcher.advance(page.next());
-    if (events.isEmpty()) {
+    if (reserved != null) {
       reserved.release();
-      watches.proceed(watcher);
-    } else {
-      reserved.resize(2 * events.bytes());
-      watcher
-          .call()
-          .catchUp(watcher, events, page.next() - 1, reserved)
-          .thenRun(() -> watches.proceed(watcher));
     }
-    share(watcher.filter(), events, from, page.next());
+    if (page.from() <= page.compacted()) {
+      call.endCompacted(watcher, page.compacted());
+    } else if (call.isBackedUp()) {
+      proceedWhenDrained(watcher);
+    } else if (page.isAtLargeRevision()) {
+      call.sendLarge(watcher, source)
+          .thenAccept(
+              isSent -> {
+                if (isSent) {
+                  watcher.advance(page.from() + 1);
+                  watches.proceed(watcher);
+                } else {
+                  retry(watcher);
+                }
+              });
+    } else {
+      watcher.advance(page.next());
+      watches.proceed(watcher);
+      share(watcher.filter(), events, page);
+    }
   }
 
   /**
@@ -119,37 +153,25 @@ final class LaggingWatches {
    * After a pause, all watches of a prefix lag, and if each read separately they would catch up
    * more slowly than new changes arrive.
    *
-   * @param events all events that match the filter, from revision {@code from} (inclusive) to
-   *     {@code to} (exclusive)
+   * @param events all events of the page's revisions that match the filter
    */
-  private void share(WatchFilter filter, Events events, long from, long to) {
-    Predicate<Watcher> needsThem =
-        other -> other.next() >= from && other.next() < to && other.filter().equals(filter);
-    List<Watcher> alike = behind.stream().filter(needsThem).toList();
-    behind.removeIf(needsThem);
+  private void share(WatchFilter filter, Events events, Page page) {
+    List<Watcher> alike =
+        byFilter.getOrDefault(filter, Set.of()).stream()
+            .filter(other -> other.next() >= page.from() && other.next() < page.next())
+            .toList();
+    alike.forEach(this::remove);
     for (Watcher other : alike) {
       if (other.isClosed()) {
         continue;
       }
-      if (events.isEmpty() || other.call().offer(List.of(other), events, to - 1).isEmpty()) {
-        other.advance(to);
+      if (events.isEmpty()
+          || other.call().offer(List.of(other), events, page.next() - 1).isEmpty()) {
+        other.advance(page.next());
         watches.proceed(other);
       } else {
-        behind.add(other);
+        add(other);
       }
     }
-  }
-
-  /** The longest prefix shared by all keys in the range. */
-  private static byte[] commonPrefix(KeyRange range) {
-    byte[] key = range.key();
-    if (range.isOneKey()) {
-      return key;
-    }
-    if (range.isOpen()) {
-      return Watches.ALL_KEYS;
-    }
-    int length = Arrays.mismatch(key, range.end());
-    return length < 0 ? key : Arrays.copyOf(key, length);
   }
 }

@@ -2,34 +2,55 @@ package synod.etcd.watch;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import synod.etcd.kv.Outcomes;
+import synod.model.AccessControl;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
+import synod.server.Receiver;
 import synod.server.SharedResources;
+import synod.server.read.Slices;
+import synod.store.ReadView;
+import synod.store.mvcc.KeySpace;
 
-/** Reads changes through the node's gateway. */
+/** Reads changes from the views of the node's replica. */
 public record ReplicaChanges(SharedResources resources) implements ChangeSource {
+  private static final Query SHORT = new Query.Revisions();
+  private static final Query LONG = new Query.ListChanges(new byte[0], 1, 1);
+
   @Override
-  public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
-    return ask(query).thenApply(Query.ChangesAnswer.class::cast);
+  public <T> CompletionStage<Void> send(
+      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+    // Watches share reads. Their permissions are checked when events are sent.
+    return resources
+        .reader()
+        .send(0, Principal.NODE, isShort ? SHORT : LONG, view -> open.apply(view.keys()), receiver);
   }
 
   @Override
   public CompletionStage<Query.RevisionsAnswer> revisions() {
-    return ask(new Query.Revisions()).thenApply(Query.RevisionsAnswer.class::cast);
-  }
-
-  private CompletionStage<Query.Answer> ask(Query query) {
     return resources
         .gateway()
         .submit(
-            // The read is shared by all watches. Permissions are checked when events are sent.
             Principal.NODE,
-            new Operation.StaleRead(query, 0),
+            new Operation.StaleRead(new Query.Revisions(), 0),
             null,
             resources.services().config().timing().requestTimeout())
-        .thenApply(Outcomes::answer);
+        .thenApply(outcome -> (Query.RevisionsAnswer) Outcomes.answer(outcome));
+  }
+
+  /**
+   * Returns users and roles that are at least as recent as every change that has been read. The
+   * node's status alone would not do, because the learner updates it after publishing a view.
+   */
+  public AccessControl access() {
+    AccessControl reported = resources.services().status().access();
+    try (ReadView view = resources.services().views().pin()) {
+      return view != null && view.access().revision() > reported.revision()
+          ? view.access()
+          : reported;
+    }
   }
 
   @Override

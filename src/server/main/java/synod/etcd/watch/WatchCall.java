@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import synod.etcd.messages.Event;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
@@ -25,30 +25,14 @@ public final class WatchCall implements Requests<WatchRequest> {
   /** The watch ID of a response that concerns no watch, or all watches of the call. */
   static final long ALL = -1;
 
-  /** Maximum total size of the queued events that have no reserved memory. */
-  private static final int SMALL = 8 << 10;
-
-  /** Maximum size of a response for clients that can reassemble fragments. */
-  private static final int FRAGMENT_BYTES = 3 * 512 * 1024;
-
-  /** When a client's unread large events exceed this size, sending pauses until it reads them. */
-  private static final int MAX_BACKLOG_BYTES = 1 << 20;
-
   private final Watches watches;
   private final MemoryBudget memory;
   private final LongFunction<ResponseHeader> headers;
   private final Supplier<AccessControl> access;
   private final Answers<WatchResponse> answers;
+  private final Outbox outbox;
   private final Map<Long, Watcher> watchers = new HashMap<>();
   private long lastId = -1;
-
-  /** Size of the queued events that have no reserved memory. */
-  private long waiting;
-
-  /** Size of the queued events that have reserved memory. */
-  private long backlog;
-
-  private CompletionStage<Void> drained = DONE;
 
   /**
    * @param headers builds the header for a revision
@@ -65,6 +49,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     this.headers = headers;
     this.access = access;
     this.answers = answers;
+    outbox = new Outbox(answers);
   }
 
   Collection<Watcher> watchers() {
@@ -77,12 +62,12 @@ public final class WatchCall implements Requests<WatchRequest> {
 
   /** Whether the client reads too slowly. Its watches then keep only their positions. */
   boolean isBackedUp() {
-    return backlog > MAX_BACKLOG_BYTES && !drained.toCompletableFuture().isDone();
+    return outbox.isBackedUp();
   }
 
-  /** Completes when the large events queued so far have been written or dropped. */
+  /** Completes when the events queued so far have been written or dropped. */
   CompletionStage<Void> whenDrained() {
-    return drained;
+    return outbox.whenDrained();
   }
 
   // Requests
@@ -206,6 +191,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   public void close() {
     watchers.values().forEach(watches::remove);
     watchers.clear();
+    outbox.close();
   }
 
   // Responses
@@ -226,8 +212,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     List<Watcher> together = new ArrayList<>(alike.size());
     List<Watcher> slow = new ArrayList<>();
     for (Watcher watcher : alike) {
-      if (watcher.next() <= events.firstRevision() && hasRoom(events.bytes())) {
-        waiting += events.bytes();
+      if (watcher.next() <= events.firstRevision() && outbox.admitSmall(events.bytes())) {
         together.add(watcher);
       } else if (!offer(watcher, events.from(watcher.next()), revision)) {
         slow.add(watcher);
@@ -241,8 +226,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     if (events.isEmpty()) {
       return true;
     }
-    if (hasRoom(events.bytes())) {
-      waiting += events.bytes();
+    if (outbox.admitSmall(events.bytes())) {
       sendSmall(List.of(watcher), events);
       return true;
     }
@@ -254,13 +238,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return true;
   }
 
-  private boolean hasRoom(long bytes) {
-    return waiting + bytes <= SMALL;
-  }
-
-  /**
-   * Sends events to each of these watches. The caller has already added them to {@code waiting}.
-   */
+  /** Sends events, which the outbox has admitted, to each of these watches. */
   private void sendSmall(List<Watcher> alike, Events events) {
     if (alike.isEmpty()) {
       return;
@@ -270,11 +248,7 @@ public final class WatchCall implements Requests<WatchRequest> {
       watcher.setActive(true);
       ids.add(watcher.idAlone());
     }
-    // Clients that keep up may rely on one response per revision, as etcd sends.
-    for (Events one : events.byRevision()) {
-      long bytes = one.bytes() * alike.size();
-      answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
-    }
+    outbox.sendSmall(ids, events, headers);
   }
 
   /**
@@ -287,10 +261,32 @@ public final class WatchCall implements Requests<WatchRequest> {
     EtcdError reason = whyForbidden(watcher.range());
     if (reason != null) {
       endForbidden(watcher, reason);
-      reserved.release();
+      if (reserved != null) {
+        reserved.release();
+      }
       return DONE;
     }
     return send(watcher, events, revision, reserved);
+  }
+
+  /**
+   * Sends a watch's next revision, which does not fit into a page.
+   *
+   * @return whether the revision was sent
+   */
+  CompletionStage<Boolean> sendLarge(Watcher watcher, ChangeSource source) {
+    EtcdError reason = whyForbidden(watcher.range());
+    if (reason != null) {
+      endForbidden(watcher, reason);
+      return CompletableFuture.completedFuture(false);
+    }
+    watcher.setActive(true);
+    Span span = watcher.span() == null ? Span.whole(watcher.next()) : watcher.span();
+    WatchResponse fields = answer(watcher.id(), span.revision()).build();
+    return outbox.sendLarge(
+        source,
+        keys -> new LargeRevision(keys, span, watcher.filter(), fields),
+        watcher.allowsFragments());
   }
 
   /**
@@ -300,37 +296,19 @@ public final class WatchCall implements Requests<WatchRequest> {
   private CompletionStage<Void> send(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
     watcher.setActive(true);
-    List<Event> part = events.list();
-    if (watcher.allowsFragments() && events.bytes() > FRAGMENT_BYTES) {
-      part = new ArrayList<>();
-      long bytes = 0;
-      for (Event event : events.list()) {
-        if (!part.isEmpty() && bytes + Events.size(event) > FRAGMENT_BYTES) {
-          answers.send(
-              answer(watcher.id(), revision).addAllEvents(part).setFragment(true).build(),
-              reserved.split(2 * bytes));
-          part.clear();
-          bytes = 0;
-        }
-        part.add(event);
-        bytes += Events.size(event);
-      }
-    }
-    long sent = events.bytes();
-    backlog += sent;
-    drained =
-        answers
-            .send(answer(watcher.id(), revision).addAllEvents(part).build(), reserved)
-            .thenRun(() -> backlog -= sent);
-    return drained;
+    WatchResponse response = answer(watcher.id(), revision).addAllEvents(events.list()).build();
+    return outbox.send(response, events.bytes(), reserved);
   }
 
   /**
    * @param id a watch ID, or {@link #ALL}
    * @param revision the revision up to which all events have been sent
    */
-  CompletionStage<Void> sendProgress(long id, long revision) {
-    return send(answer(id, revision));
+  void sendProgress(long id, long revision) {
+    // Deferred notifications could pile up. The watch that is being served lags anyway.
+    if (!outbox.isSendingLarge()) {
+      send(answer(id, revision));
+    }
   }
 
   /**
@@ -354,6 +332,6 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   private CompletionStage<Void> send(WatchResponse.Builder answer) {
-    return answers.send(answer.build(), null);
+    return outbox.send(answer.build());
   }
 }

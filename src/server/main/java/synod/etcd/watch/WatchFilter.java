@@ -1,37 +1,58 @@
 package synod.etcd.watch;
 
-import com.google.protobuf.ByteString;
-import synod.etcd.messages.Event;
+import java.util.Arrays;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchCreateRequest.FilterType;
 import synod.model.KeyRange;
+import synod.store.mvcc.KeyVersion;
 
 /**
  * A watch's key range and filters. Watches with equal filters get the same events.
  *
- * @param end the range end, as in {@link KeyRange}
  * @param previous whether events include the previous version of the key
  */
-record WatchFilter(
-    ByteString key, ByteString end, boolean puts, boolean deletes, boolean previous) {
-  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
+record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previous) {
+  private static final byte[] FIRST_KEY = {0};
 
   /** A request without a key means all keys. */
   static WatchFilter of(WatchCreateRequest request) {
+    byte[] key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey().toByteArray();
     return new WatchFilter(
-        request.getKey().isEmpty() ? FIRST_KEY : request.getKey(),
-        request.getRangeEnd(),
+        new KeyRange(key, request.getRangeEnd().toByteArray()),
         !request.getFiltersList().contains(FilterType.NOPUT),
         !request.getFiltersList().contains(FilterType.NODELETE),
         request.getPrevKv());
   }
 
-  /** Creates a new range object on each call. */
-  KeyRange range() {
-    return new KeyRange(key.toByteArray(), end.toByteArray());
+  /** What the watch needs of the changes that match. */
+  LoadedChange.Need need() {
+    return previous ? LoadedChange.Need.PREVIOUS : LoadedChange.Need.VALUE;
   }
 
-  boolean wants(Event.EventType type) {
-    return type == Event.EventType.PUT ? puts : deletes;
+  /** What the watch needs of the change that made this version. */
+  LoadedChange.Need need(KeyVersion version) {
+    return (version.isDeleted() ? deletes : puts) && range.contains(version.key())
+        ? need()
+        : LoadedChange.Need.NOTHING;
+  }
+
+  /** The longest prefix shared by all keys in the range. */
+  byte[] commonPrefix() {
+    byte[] key = range.key();
+    if (range.isOneKey()) {
+      return key;
+    }
+    int length = range.isOpen() ? 0 : Arrays.mismatch(key, range.end());
+    if (length < 0) {
+      return key;
+    }
+    // For the range of a prefix, the end is the prefix with its last byte incremented.
+    boolean isOfPrefix =
+        !range.isOpen()
+            && length < key.length
+            && length == range.end().length - 1
+            && (byte) (key[length] + 1) == range.end()[length];
+    int shared = isOfPrefix ? length + 1 : length;
+    return shared == key.length ? key : Arrays.copyOf(key, shared);
   }
 }

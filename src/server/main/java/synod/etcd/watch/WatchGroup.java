@@ -7,24 +7,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import synod.model.KeyRange;
 
 /**
  * Up-to-date watches that have the same filter. A change is matched, and its event is built, once
- * for the whole group. Confined to the event loop.
+ * for the whole group. Confined to the event loop, except for its filter.
  */
 final class WatchGroup {
   private final WatchFilter filter;
-  private final KeyRange range;
+
+  /** The number of groups that were created before this one. */
+  private final long number;
+
   private final Map<WatchCall, Set<Watcher>> ofCalls = new LinkedHashMap<>(2);
 
-  WatchGroup(Watcher first) {
-    filter = first.filter();
-    range = first.range();
+  WatchGroup(WatchFilter filter, long number) {
+    this.filter = filter;
+    this.number = number;
   }
 
-  KeyRange range() {
-    return range;
+  long number() {
+    return number;
   }
 
   WatchFilter filter() {

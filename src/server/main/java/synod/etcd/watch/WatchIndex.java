@@ -1,31 +1,45 @@
 package synod.etcd.watch;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import synod.etcd.kv.Conversion;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import synod.store.mvcc.Change;
+import synod.store.mvcc.ChangeCursor;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
 
-/** The up-to-date watches, grouped by key and filter. Confined to the event loop. */
+/**
+ * The up-to-date watches, grouped by filter. Confined to the event loop, except that reader threads
+ * may look up the groups for a change. Such a lookup may miss groups that are added meanwhile.
+ */
 final class WatchIndex {
   private final Set<Watcher> all = new LinkedHashSet<>();
-  private final Map<ByteString, Map<WatchFilter, WatchGroup>> ofKeys = new HashMap<>();
-  private final Map<WatchFilter, WatchGroup> ofRanges = new LinkedHashMap<>();
+  private final Map<WatchFilter, WatchGroup> groups = new HashMap<>();
 
-  /** Number of watches that ask for previous versions. */
-  private int wantPrevious;
+  /** The groups by the common prefix of their keys. */
+  private final NavigableMap<byte[], List<WatchGroup>> byPrefix =
+      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+  private long created;
 
   void add(Watcher watcher) {
     all.add(watcher);
-    wantPrevious += watcher.filter().previous() ? 1 : 0;
-    groups(watcher)
-        .computeIfAbsent(watcher.filter(), first -> new WatchGroup(watcher))
-        .add(watcher);
+    groups.computeIfAbsent(watcher.filter(), this::create).add(watcher);
+  }
+
+  private WatchGroup create(WatchFilter filter) {
+    WatchGroup group = new WatchGroup(filter, created++);
+    byPrefix.computeIfAbsent(filter.commonPrefix(), key -> new CopyOnWriteArrayList<>()).add(group);
+    return group;
   }
 
   /** Returns false if the watch was not in the index. */
@@ -33,37 +47,76 @@ final class WatchIndex {
     if (!all.remove(watcher)) {
       return false;
     }
-    WatchFilter filter = watcher.filter();
-    wantPrevious -= filter.previous() ? 1 : 0;
-    Map<WatchFilter, WatchGroup> groups = groups(watcher);
-    WatchGroup group = groups.get(filter);
+    WatchGroup group = groups.get(watcher.filter());
     group.remove(watcher);
     if (group.isEmpty()) {
-      groups.remove(filter);
-    }
-    if (groups.isEmpty() && groups != ofRanges) {
-      ofKeys.remove(filter.key());
+      groups.remove(watcher.filter());
+      byte[] prefix = watcher.filter().commonPrefix();
+      List<WatchGroup> alike = byPrefix.get(prefix);
+      alike.remove(group);
+      if (alike.isEmpty()) {
+        byPrefix.remove(prefix);
+      }
     }
     return true;
   }
 
-  /** The map that holds, or will hold, the group of this watch. */
-  private Map<WatchFilter, WatchGroup> groups(Watcher watcher) {
-    return watcher.range().isOneKey()
-        ? ofKeys.computeIfAbsent(watcher.filter().key(), key -> new LinkedHashMap<>(2))
-        : ofRanges;
-  }
-
-  /** The groups whose range contains the key. */
-  List<WatchGroup> watching(byte[] key) {
-    List<WatchGroup> found =
-        new ArrayList<>(ofKeys.getOrDefault(Conversion.shared(key), Map.of()).values());
-    for (WatchGroup group : ofRanges.values()) {
-      if (group.range().contains(key)) {
-        found.add(group);
+  /** The groups that want the change that made this version. Thread-safe. */
+  List<WatchGroup> watching(KeyVersion version) {
+    List<WatchGroup> found = new ArrayList<>(2);
+    byte[] key = version.key();
+    // Visits the prefixes of the key, longest first, and skips the entries between them.
+    Map.Entry<byte[], List<WatchGroup>> entry = byPrefix.floorEntry(key);
+    while (entry != null) {
+      int shared = Arrays.mismatch(entry.getKey(), key);
+      if (shared >= 0 && shared < entry.getKey().length) {
+        entry = byPrefix.floorEntry(Arrays.copyOf(key, shared));
+        continue;
       }
+      for (WatchGroup group : entry.getValue()) {
+        if (group.filter().need(version) != LoadedChange.Need.NOTHING) {
+          found.add(group);
+        }
+      }
+      entry = byPrefix.lowerEntry(entry.getKey());
     }
     return found;
+  }
+
+  /** Marks a change with the most that any watch needs of it. Thread-safe. */
+  LoadedChange select(Change change) {
+    LoadedChange.Need most = LoadedChange.Need.NOTHING;
+    for (WatchGroup group : watching(change.version())) {
+      if (group.filter().need().compareTo(most) > 0) {
+        most = group.filter().need();
+      }
+    }
+    return new LoadedChange(change, most);
+  }
+
+  /** Finds where each group's changes are in a revision. Thread-safe; may block on the disk. */
+  Map<WatchGroup, Span> spans(KeySpace keys, long revision) {
+    Map<WatchGroup, Span> spans = new LinkedHashMap<>();
+    try (ChangeCursor cursor = keys.changes(revision, 0)) {
+      for (Change change = cursor.next();
+          change != null && change.version().modRevision() == revision;
+          change = cursor.next()) {
+        for (WatchGroup group : watching(change.version())) {
+          spans.merge(group, Span.of(change.version()), Span::through);
+        }
+      }
+    }
+    return spans;
+  }
+
+  /** The number that the next group will get. */
+  long nextNumber() {
+    return created;
+  }
+
+  /** The groups with this number or a higher one. */
+  List<WatchGroup> createdSince(long number) {
+    return groups.values().stream().filter(group -> group.number() >= number).toList();
   }
 
   List<Watcher> all() {
@@ -76,9 +129,5 @@ final class WatchIndex {
 
   boolean isEmpty() {
     return all.isEmpty();
-  }
-
-  boolean wantsPrevious() {
-    return wantPrevious > 0;
   }
 }

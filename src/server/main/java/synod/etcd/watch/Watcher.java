@@ -7,7 +7,7 @@ import synod.model.KeyRange;
 /** One watch of a client, with its filter and its position. Confined to the event loop. */
 final class Watcher {
   /** Heap size of a watch without its keys. */
-  private static final int OVERHEAD_BYTES = 850;
+  private static final int OVERHEAD_BYTES = 880;
 
   private final WatchResponse id;
   private final WatchCall call;
@@ -15,10 +15,12 @@ final class Watcher {
   private final boolean wantsProgress;
   private final boolean allowsFragments;
   private final WatchFilter filter;
-  private final KeyRange range;
 
   /** Invariant: every matching change below this revision has been sent. */
   private long next;
+
+  /** Where the matching changes of a large revision are; null if unknown. */
+  private Span span;
 
   /** Whether events were sent since the last periodic progress check. */
   private boolean isActive;
@@ -36,14 +38,11 @@ final class Watcher {
     allowsFragments = request.getFragment();
     this.next = next;
     filter = WatchFilter.of(request);
-    range = filter.range();
   }
 
-  /**
-   * The retained heap size. The keys count twice, because the filter and the range each hold them.
-   */
+  /** The retained heap size. The key counts twice, because the index may hold a prefix of it. */
   long bytes() {
-    return OVERHEAD_BYTES + 2L * (range.key().length + range.end().length);
+    return OVERHEAD_BYTES + 2L * range().key().length + range().end().length;
   }
 
   long id() {
@@ -66,7 +65,7 @@ final class Watcher {
   }
 
   KeyRange range() {
-    return range;
+    return filter.range();
   }
 
   long next() {
@@ -76,6 +75,15 @@ final class Watcher {
   /** Records that all changes below this revision have been sent. */
   void advance(long to) {
     next = Math.max(next, to);
+  }
+
+  void setSpan(Span span) {
+    this.span = span;
+  }
+
+  /** Where the matching changes of revision {@link #next} are; null if unknown. */
+  Span span() {
+    return span != null && span.revision() == next ? span : null;
   }
 
   boolean wantsProgress() {

@@ -2,27 +2,27 @@ package synod.etcd.watch;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import synod.etcd.messages.Event;
 import synod.etcd.rpc.Requests;
-import synod.model.KvLimits;
 import synod.model.Query;
-import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 
 /**
  * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
- * history. A watch that lags, because it starts in the past or its client reads slowly, is served
- * by {@link LaggingWatches} until it has caught up. Confined to the event loop.
+ * history, which loads only the values that they need. A watch that lags, because it starts in the
+ * past, its client reads slowly or it has reached a {@link LargeRevision}, is served by {@link
+ * LaggingWatches} until it has caught up. Confined to the event loop.
  */
 public final class Watches {
 
   /** Delay before a failed read of the replica is retried. */
   static final Duration RETRY = Duration.ofMillis(200);
-
-  static final byte[] ALL_KEYS = {};
 
   private final ChangeSource source;
 
@@ -49,11 +49,10 @@ public final class Watches {
    * @param progressInterval the interval between progress notifications for idle watches that
    *     request them
    */
-  public Watches(
-      ChangeSource source, MemoryBudget memory, RequestMemory retained, Duration progressInterval) {
+  public Watches(ChangeSource source, RequestMemory retained, Duration progressInterval) {
     this.source = source;
     this.retained = retained;
-    lagging = new LaggingWatches(this, source, memory);
+    lagging = new LaggingWatches(this, source);
     this.progressInterval = progressInterval;
     source.after(progressInterval, this::reportProgress);
   }
@@ -64,8 +63,8 @@ public final class Watches {
   }
 
   /** Records the revision that a read has reported. */
-  void observe(Query.Answer answer) {
-    revision = Math.max(revision, answer.revision());
+  void observe(long reported) {
+    revision = Math.max(revision, reported);
   }
 
   /** Reads the store's current and compacted revisions. */
@@ -74,7 +73,7 @@ public final class Watches {
         .revisions()
         .thenApply(
             answer -> {
-              observe(answer);
+              observe(answer.revision());
               return answer;
             });
   }
@@ -124,53 +123,90 @@ public final class Watches {
     isReading = true;
     source
         .reached(next)
-        .thenCompose(
-            there ->
-                source.read(
-                    new Query.ListChanges(
-                        ALL_KEYS, next, KvLimits.MAX_LIST_LIMIT, current.wantsPrevious())))
+        .thenCompose(there -> readPage(next))
         .whenComplete(
-            (page, failure) -> {
+            (delivered, failure) -> {
               isReading = false;
               if (failure != null) {
                 source.after(RETRY, this::read);
               } else {
-                deliver(page);
+                answerAsked();
                 read();
               }
             });
   }
 
-  private void deliver(Query.ChangesAnswer page) {
-    observe(page);
+  private CompletionStage<Void> readPage(long from) {
+    return source
+        .read(
+            true,
+            keys -> {
+              Page page = new Page(keys, from, null, current::select);
+              page.plan();
+              return page.read();
+            })
+        .thenCompose(this::deliver);
+  }
+
+  private CompletionStage<Void> deliver(Page page) {
+    observe(page.revision());
     long from = next;
-    next = Math.max(next, page.next());
     if (from <= page.compacted()) {
       // Each watch determines on its own whether it has missed changes.
       fallBehind(current.all(), from);
-      return;
+      return Requests.DONE;
     }
+    if (page.isAtLargeRevision()) {
+      return passLarge(page.from());
+    }
+    next = Math.max(next, page.next());
     Map<WatchGroup, Events> events = new LinkedHashMap<>();
-    for (int i = 0; i < page.changes().size(); i++) {
-      Events.Change change = Events.Change.of(page, i);
-      for (WatchGroup group : current.watching(change.key())) {
-        if (group.filter().wants(change.type())) {
-          events.computeIfAbsent(group, first -> new Events()).add(change, group.filter());
+    // A group that was created during the read may need values that were not loaded.
+    Set<WatchGroup> incomplete = new HashSet<>();
+    for (LoadedChange change : page.changes()) {
+      for (WatchGroup group : current.watching(change.version())) {
+        Events ofGroup = events.computeIfAbsent(group, first -> new Events());
+        Event event = change.event(group.filter().need());
+        if (event == null) {
+          incomplete.add(group);
+        } else {
+          ofGroup.add(event);
         }
       }
     }
     List<Watcher> slow = new ArrayList<>();
     events.forEach(
-        (group, each) -> {
-          // The group may have been created while the page was being read without previous
-          // versions.
-          boolean lacksPrevious = group.filter().previous() && page.previous().isEmpty();
-          group.forEachCall(
-              (call, alike) ->
-                  slow.addAll(lacksPrevious ? alike : call.offer(alike, each, page.next() - 1)));
-        });
+        (group, each) ->
+            group.forEachCall(
+                (call, alike) ->
+                    slow.addAll(
+                        incomplete.contains(group)
+                            ? alike
+                            : call.offer(alike, each, page.next() - 1))));
     fallBehind(slow, from);
-    answerAsked();
+    return Requests.DONE;
+  }
+
+  /** Moves past a large revision. The watches that it concerns read it as lagging watches. */
+  private CompletionStage<Void> passLarge(long large) {
+    long firstUnseen = current.nextNumber();
+    return source
+        .read(false, keys -> current.spans(keys, large))
+        .thenAccept(
+            spans -> {
+              current.createdSince(firstUnseen).forEach(late -> spans.put(late, Span.whole(large)));
+              List<Watcher> concerned = new ArrayList<>();
+              spans.forEach(
+                  (group, span) ->
+                      group.forEachCall(
+                          (call, alike) -> {
+                            alike.forEach(watcher -> watcher.setSpan(span));
+                            concerned.addAll(alike);
+                          }));
+              long from = next;
+              next = Math.max(next, large + 1);
+              fallBehind(concerned, from);
+            });
   }
 
   /**

@@ -48,9 +48,7 @@ public final class WatchHandler {
     maxProtected = ClientLimits.of(shared.services().config()).httpConnections() / 4;
     // Half the interval, so that every keep-alive has a recent revision to report.
     Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
-    watches =
-        new Watches(
-            new ReplicaChanges(shared), shared.answers(), shared.watches(), progressInterval);
+    watches = new Watches(new ReplicaChanges(shared), shared.watches(), progressInterval);
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {

@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import synod.concurrent.Causes;
 import synod.etcd.kv.Conversion;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
@@ -20,21 +22,25 @@ import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.Requests;
+import synod.etcd.watch.ReplicaChanges;
 import synod.etcd.watch.WatchCall;
 import synod.etcd.watch.Watches;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.Json;
-import synod.http.io.Problems;
 import synod.http.io.ResponseStream;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Principal;
 import synod.model.Query;
-import synod.model.request.Operation;
+import synod.server.Collector;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
+import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
+import synod.store.mvcc.ChangeCursor;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
 
 /**
  * One HTTP client's watch. It acts as a client of etcd's Watch service, and converts the responses
@@ -63,8 +69,14 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   /** The last event ID sent to the client; -1 before the first piece. */
   private long lastId = -1;
 
-  /** The first revision of the last piece, which ends at {@link #lastId}. */
-  private long pieceFrom;
+  /** The number of events of the revision after {@link #position} that were returned as pieces. */
+  private int begun;
+
+  /** The number of those events that the current watch will deliver again. */
+  private int repeated;
+
+  /** The last piece that had events. */
+  private Extent last;
 
   /** Completes when the connection has taken the last piece. */
   private CompletableFuture<Void> lastTaken = new CompletableFuture<>();
@@ -74,6 +86,15 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
 
   private boolean isKeepAliveDue;
   private boolean isOver;
+
+  /**
+   * Identifies the events of a piece.
+   *
+   * @param skipped the number of matching changes in {@code revision} that precede the piece
+   * @param endsRevision whether the last event is the last matching change of its revision
+   * @param bytes the length of the response that had the events
+   */
+  private record Extent(long revision, int skipped, int count, boolean endsRevision, long bytes) {}
 
   private record Queued(
       WatchResponse response, MemoryBudget.Reservation memory, CompletableFuture<Void> taken) {}
@@ -145,11 +166,28 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     if (response.getCanceled()) {
       return CompletableFuture.completedFuture(compacted(response));
     }
-    List<Event> events = response.getEventsList();
-    pieceFrom = events.get(0).getKv().getModRevision();
-    lastId = events.get(events.size() - 1).getKv().getModRevision();
-    position = lastId;
-    return encode(events.stream().map(WatchStream::change), next.memory);
+    int skipped = Math.min(repeated, response.getEventsCount());
+    repeated -= skipped;
+    List<Event> events = response.getEventsList().subList(skipped, response.getEventsCount());
+    if (events.isEmpty()) {
+      if (next.memory != null) {
+        next.memory.release();
+      }
+      return CompletableFuture.completedFuture(null)
+          .thenComposeAsync(none -> next(), shared.loop()::next);
+    }
+    long first = events.get(0).getKv().getModRevision();
+    boolean endsRevision = !response.getFragment();
+    last = new Extent(first, begun, events.size(), endsRevision, response.getSerializedSize());
+    if (endsRevision) {
+      lastId = events.get(events.size() - 1).getKv().getModRevision();
+      position = lastId;
+      begun = 0;
+    } else {
+      position = first - 1;
+      begun += events.size();
+    }
+    return encode(events, endsRevision, next.memory);
   }
 
   private static KeyChange change(Event event) {
@@ -166,25 +204,33 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
 
   /** Large pieces are slow to encode, so they are encoded off the event loop. */
   private CompletionStage<Piece> encode(
-      Stream<KeyChange> changes, MemoryBudget.Reservation memory) {
+      List<Event> events, boolean endsRevision, MemoryBudget.Reservation memory) {
+    Supplier<byte[]> encoded =
+        () -> text(events.stream().map(WatchStream::change).toList(), endsRevision);
     if (memory == null) {
-      return CompletableFuture.completedFuture(new Piece(text(changes), null));
+      return CompletableFuture.completedFuture(new Piece(encoded.get(), null));
     }
     memory.evictBy(null);
     return CompletableFuture.supplyAsync(
-        () -> {
-          byte[] text = text(changes);
-          memory.resize(text.length);
-          return new Piece(text, memory);
-        },
-        shared.services().system().executionContext());
+        () -> piece(encoded.get(), memory), shared.services().system().executionContext());
   }
 
-  private static byte[] text(Stream<KeyChange> changes) {
+  private static Piece piece(byte[] text, MemoryBudget.Reservation memory) {
+    if (memory != null) {
+      memory.resize(text.length);
+    }
+    return new Piece(text, memory);
+  }
+
+  /** Only the last event of a revision has an ID, so that a client resumes whole revisions. */
+  private static byte[] text(List<KeyChange> changes, boolean endsRevision) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
-    changes
-        .map(ChangeJson::of)
-        .forEach(json -> EventStreams.append(text, json.revision(), json.type(), Json.bytes(json)));
+    for (int i = 0; i < changes.size(); i++) {
+      ChangeJson json = ChangeJson.of(changes.get(i));
+      boolean isLast =
+          i + 1 < changes.size() ? changes.get(i + 1).revision() > json.revision() : endsRevision;
+      EventStreams.append(text, isLast ? json.revision() : null, json.type(), Json.bytes(json));
+    }
     return text.toByteArray();
   }
 
@@ -203,34 +249,32 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
    */
   @Override
   public CompletionStage<Piece> again() {
+    Extent extent = last;
+    Collector<byte[]> text = new Collector<>(client(), () -> false);
     return shared
-        .answers()
-        .reserve(ListHandler.PAGE_MEMORY)
-        .thenCompose(
-            memory ->
-                readAgain()
-                    .thenCompose(changes -> encode(changes.stream(), memory))
-                    .whenComplete(
-                        (piece, failure) -> {
-                          if (failure != null) {
-                            memory.release();
-                          }
-                        }));
+        .reader()
+        .send(
+            0,
+            principal(),
+            new Query.ListChanges(prefix, extent.revision, 1),
+            view -> Slices.single(3 * extent.bytes, () -> readAgain(view.keys(), extent)),
+            text)
+        .thenApply(done -> piece(text.last(), text.memory()));
   }
 
-  private CompletionStage<List<KeyChange>> readAgain() {
-    Query query = new Query.ListChanges(prefix, pieceFrom, KvLimits.MAX_LIST_LIMIT);
-    return shared
-        .gateway()
-        .submit(principal(), new Operation.StaleRead(query, 0), null, timeout())
-        .thenApply(
-            outcome -> {
-              Query.ChangesAnswer page = Problems.answer(outcome, Query.ChangesAnswer.class);
-              if (pieceFrom <= page.compacted() || page.next() <= lastId) {
-                throw new IllegalStateException("the evicted changes can't be read again");
-              }
-              return page.changes().stream().filter(change -> change.revision() <= lastId).toList();
-            });
+  private byte[] readAgain(KeySpace keys, Extent extent) {
+    KeyRange range = KeyRange.withPrefix(prefix);
+    List<KeyChange> changes = new ArrayList<>();
+    int matched = 0;
+    try (ChangeCursor cursor = keys.changes(extent.revision, 0)) {
+      while (changes.size() < extent.count) {
+        KeyVersion version = cursor.next().version();
+        if (range.contains(version.key()) && matched++ >= extent.skipped) {
+          changes.add(keys.keyChange(version));
+        }
+      }
+    }
+    return text(changes, extent.endsRevision);
   }
 
   @Override
@@ -250,13 +294,15 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
             .setKey(Conversion.shared(range.key()))
             .setRangeEnd(Conversion.shared(range.end()))
             .setStartRevision(position + 1)
-            .setProgressNotify(true);
+            .setProgressNotify(true)
+            .setFragment(true);
+    repeated = begun;
     call =
         new WatchCall(
             watches,
             shared.answers(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
-            shared.services().status()::access,
+            new ReplicaChanges(shared)::access,
             this);
     call.take(WatchRequest.newBuilder().setCreateRequest(create).build())
         .exceptionally(
@@ -313,10 +359,15 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     wakeUp.complete(null);
   }
 
-  /** Ends the stream. The client gets the reason when it reconnects. */
+  /** Ends the stream, unless the watch can continue. The client gets the reason on reconnecting. */
   @Override
   public void fail(Throwable failure) {
-    end();
+    if (Causes.root(failure) instanceof ViewLostException) {
+      cancelWatch();
+      wakeUp.complete(null);
+    } else {
+      end();
+    }
   }
 
   @Override

@@ -11,20 +11,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import synod.etcd.rpc.EtcdError;
 import synod.model.Command;
+import synod.model.FormatVersion;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.SessionId;
+import synod.server.Receiver;
+import synod.server.read.Slices;
 import synod.store.KvStateMachine;
+import synod.store.ReadView;
+import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
+import synod.store.mvcc.KeySpace;
 
 /** An in-memory replica that answers only when the test asks it to. */
 final class FakeChanges implements ChangeSource {
-  private final KvStateMachine machine = new KvStateMachine(new MemoryStore());
+  private final ReadViews views = new ReadViews();
+  private final KvStateMachine machine =
+      new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
   private final SessionId session;
   private final Deque<Runnable> pending = new ArrayDeque<>();
   private final Map<CompletableFuture<Void>, Long> awaited = new HashMap<>();
@@ -34,7 +43,13 @@ final class FakeChanges implements ChangeSource {
   /** Whether reads fail, as they do while a learner restarts. */
   boolean isAway;
 
+  /** Whether reads of changes wait, as they do while there is no memory for them. */
+  boolean holdsReads;
+
   int reads;
+
+  /** The most memory that any slice has needed. */
+  long largestSlice;
 
   /** The task that runs when the progress interval ends. */
   Runnable progressTimer;
@@ -88,15 +103,49 @@ final class FakeChanges implements ChangeSource {
     return next != null;
   }
 
+  /** Completes the latest pending request ahead of the others. */
+  void answerLast() {
+    pending.removeLast().run();
+  }
+
   void answerAll() {
     while (answerNext()) {
       // Continue until nothing is pending.
     }
   }
 
+  /** Reading a slice and passing it on are separate requests, as they are on separate threads. */
   @Override
-  public CompletionStage<Query.ChangesAnswer> read(Query.ListChanges query) {
-    return ask(query).thenApply(Query.ChangesAnswer.class::cast);
+  public <T> CompletionStage<Void> send(
+      boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+    reads++;
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    if (holdsReads) {
+      return done;
+    }
+    ReadView view = views.pin();
+    pending.add(() -> step(open.apply(view.keys()), receiver, done, true));
+    return done.whenComplete((nothing, failure) -> view.close());
+  }
+
+  private <T> void step(
+      Slices<T> slices, Receiver<T> receiver, CompletableFuture<Void> done, boolean isFirst) {
+    if (isAway && isFirst) {
+      done.completeExceptionally(new IllegalStateException("the replica is not open"));
+      return;
+    }
+    long bytes;
+    do {
+      bytes = slices.plan();
+    } while (bytes == Slices.UNPLANNED);
+    largestSlice = Math.max(largestSlice, bytes);
+    boolean isLast = slices.isLast();
+    T slice = slices.read();
+    Runnable next =
+        isLast
+            ? () -> done.complete(null)
+            : () -> pending.add(() -> step(slices, receiver, done, false));
+    pending.add(() -> receiver.take(slice, null, isLast).thenRun(next));
   }
 
   @Override

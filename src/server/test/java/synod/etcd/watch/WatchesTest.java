@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,7 @@ import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Requests;
 import synod.model.AccessControl;
 import synod.model.Command;
 import synod.model.KeyRange;
@@ -36,6 +40,7 @@ import synod.model.RequestLimits;
 import synod.model.Transaction;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.Receiver;
 import synod.server.RequestMemory;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
@@ -45,7 +50,7 @@ class WatchesTest {
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
   private final Watches watches =
-      new Watches(changes, memory, new RequestMemory(14 << 20), EtcdOptions.PROGRESS_INTERVAL);
+      new Watches(changes, new RequestMemory(14 << 20), EtcdOptions.PROGRESS_INTERVAL);
 
   @AfterAll
   static void stop() {
@@ -112,6 +117,31 @@ class WatchesTest {
     }
 
     @Override
+    public Receiver<byte[]> slices() {
+      ByteArrayOutputStream message = new ByteArrayOutputStream();
+      int before = received.size();
+      return new Receiver<>() {
+        @Override
+        public CompletionStage<Void> take(
+            byte[] slice, MemoryBudget.Reservation reserved, boolean isLast) {
+          assertThat(received).as("responses within another response").hasSize(before);
+          message.writeBytes(slice);
+          return isLast ? send(parse(message.toByteArray()), reserved) : Requests.DONE;
+        }
+
+        @Override
+        public boolean isOver() {
+          return false;
+        }
+
+        @Override
+        public String client() {
+          return address;
+        }
+      };
+    }
+
+    @Override
     public Principal principal() {
       return new Principal("ann", 1);
     }
@@ -144,6 +174,16 @@ class WatchesTest {
     @Override
     public Duration timeout() {
       return Duration.ofSeconds(1);
+    }
+  }
+
+  private static WatchResponse parse(byte[] message) {
+    ByteBuffer bytes = ByteBuffer.wrap(message, 1, message.length - 1);
+    assertThat(bytes.getInt()).isEqualTo(bytes.remaining());
+    try {
+      return WatchResponse.parseFrom(bytes);
+    } catch (IOException e) {
+      throw new AssertionError(e);
     }
   }
 
@@ -182,7 +222,7 @@ class WatchesTest {
     onLoop(
         () -> {
           changes.put("a", "0");
-          assertThat(memory.tryReserve(memory.size())).isNotNull();
+          changes.holdsReads = true;
           WeakReference<Client> last = null;
           for (int i = 0; i < 100; i++) {
             last = closedWhileBehind();
@@ -428,6 +468,106 @@ class WatchesTest {
                   WatchResponse::getEventsCount,
                   WatchResponse::getFragment)
               .containsExactly(tuple(0L, 1, true), tuple(0L, 1, false), tuple(1L, 2, false));
+        });
+  }
+
+  private void deleteRange(String from, String to) {
+    Transaction.Delete delete = new Transaction.Delete(new KeyRange(bytes(from), bytes(to)), false);
+    changes.apply(new Command.Transact(new Transaction(List.of(), List.of(delete), List.of())));
+  }
+
+  @Test
+  void aRevisionOfAnySizeIsOneUninterruptedResponseWithAllPreviousValues() {
+    onLoop(
+        () -> {
+          for (int i = 10; i < 50; i++) {
+            changes.put("k" + i, "x".repeat(200_000));
+          }
+          Client client = new Client();
+          client.watch(of("k", "l").setPrevKv(true));
+          client.watch(of("k20", ""));
+          client.watch(of("z", ""));
+          changes.answerAll();
+          deleteRange("k", "l");
+          changes.put("z", "1");
+          changes.put("k10", "2");
+          // Requests and events of other watches arrive at every step of the large response.
+          for (int step = 0; step < 100 && changes.answerNext(); step++) {
+            client.watch(of("other", ""));
+            changes.put("z", "1");
+          }
+          changes.answerAll();
+
+          WatchResponse large =
+              client.received.stream().filter(each -> each.getEventsCount() == 40).findAny().get();
+          assertThat(large.getEventsList())
+              .allMatch(e -> e.getPrevKv().getValue().size() == 200_000);
+          assertThat(client.events(0))
+              .hasSize(41)
+              .map(WatchesTest::text)
+              .endsWith("42 k49 deleted", "44 k10=2");
+          assertThat(client.events(1)).map(WatchesTest::text).containsExactly("42 k20 deleted");
+          assertThat(client.events(2)).hasSize(101);
+          assertThat(client.call.watchers()).hasSize(103);
+          assertThat(changes.largestSlice).isLessThan(1 << 20);
+        });
+  }
+
+  @Test
+  void aWatchThatJoinsAtAnyMomentGetsItsValues() {
+    for (int steps = 0; steps < 16; steps++) {
+      for (int size : new int[] {10, 1_000_000}) {
+        int before = steps;
+        onLoop(() -> new WatchesTest().joinAfter(before, "x".repeat(size)));
+      }
+    }
+  }
+
+  private void joinAfter(int steps, String value) {
+    changes.put("a", value);
+    Client client = new Client();
+    client.watch(of("a", "").addFilters(WatchCreateRequest.FilterType.NOPUT).setPrevKv(true));
+    changes.put("b", value);
+    changes.answerAll();
+    changes.apply(
+        new Command.Transact(
+            new Transaction(
+                List.of(),
+                List.of(
+                    new Transaction.Put(bytes("b"), bytes("new"), false),
+                    new Transaction.Delete(KeyRange.of(bytes("a")), false)),
+                List.of())));
+    for (int i = 0; i < steps; i++) {
+      changes.answerNext();
+    }
+    Client late = new Client();
+    late.watch(of("a", "c").setStartRevision(4).setPrevKv(true));
+    changes.answerLast();
+    changes.answerAll();
+
+    assertThat(late.events(0)).map(WatchesTest::text).containsExactly("4 b=new", "4 a deleted");
+    assertThat(late.events(0)).allMatch(e -> e.getPrevKv().getValue().size() == value.length());
+  }
+
+  @Test
+  void theIndexFindsExactlyTheRangesThatContainAKey() {
+    List<String> keys = List.of("a", "aa", "ab", "abb", "ac", "b", "ba", "c");
+    onLoop(
+        () -> {
+          Client client = new Client();
+          for (String key : keys) {
+            Stream.concat(Stream.of("", "\0"), keys.stream().filter(end -> end.compareTo(key) > 0))
+                .forEach(end -> client.watch(of(key, end)));
+          }
+          changes.answerAll();
+          keys.forEach(key -> changes.put(key, ""));
+          changes.answerAll();
+
+          for (Watcher watcher : client.call.watchers()) {
+            assertThat(client.events(watcher.id()))
+                .map(event -> event.getKv().getKey().toStringUtf8())
+                .isEqualTo(keys.stream().filter(k -> watcher.range().contains(bytes(k))).toList());
+          }
         });
   }
 

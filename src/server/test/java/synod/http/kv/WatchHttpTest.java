@@ -131,6 +131,24 @@ class WatchHttpTest {
   }
 
   @Test
+  void onlyTheLastEventOfALargeRevisionHasAnId() throws Exception {
+    String lease = json(send("POST", "/v1/leases?ttl=60s", "")).path("lease").asText();
+    for (int i = 0; i < 500; i++) {
+      send("PUT", "/v1/kv/large/" + i + "x".repeat(4_000) + "?lease=" + lease, "v");
+    }
+    try (BufferedReader events = watch("/v1/watch?prefix=large/")) {
+      long revision = Long.parseLong(next(events).id()) + 1;
+      send("DELETE", "/v1/leases/" + lease, "");
+
+      for (int i = 1; i <= 500; i++) {
+        Event event = next(events);
+        assertThat(event.data().path("revision").asLong()).isEqualTo(revision);
+        assertThat(event.id()).isEqualTo(i < 500 ? null : Long.toString(revision));
+      }
+    }
+  }
+
+  @Test
   void hundredsOfWatchesAllGetAChange() throws Exception {
     List<BufferedReader> all = new ArrayList<>();
     try {

@@ -109,57 +109,40 @@ public final class KeyQueries {
         part, of.limit(), of.order(), of.descending(), of.modified(), of.created(), of.content());
   }
 
-  /** Returns a page of changes that ends between two revisions. */
+  /** Returns a page of changes, which may end inside a revision. Its first change always fits. */
   public static Query.ChangesAnswer changes(KeySpace keys, Query.ListChanges query) {
     long from = Math.max(1, query.from());
+    List<KeyChange> changes = new ArrayList<>();
     if (from <= keys.compacted() || from > keys.revision()) {
-      return new Query.ChangesAnswer(List.of(), from, keys.compacted(), keys.revision());
+      return new Query.ChangesAnswer(
+          changes, from, query.position(), keys.compacted(), keys.revision());
     }
     KeyRange wanted = KeyRange.withPrefix(query.prefix());
     int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
-    List<KeyChange> changes = new ArrayList<>();
-    List<KeyValue> previous = new ArrayList<>();
-    long next = keys.revision() + 1;
     long bytes = 0;
     int scanned = 0;
-    try (ChangeCursor cursor = keys.changes(from, 0)) {
+    try (ChangeCursor cursor = keys.changes(from, Math.max(0, query.position()))) {
       for (Change change = cursor.next(); change != null; change = cursor.next()) {
         KeyVersion version = change.version();
-        KeyVersion old = query.withPrevious() ? change.previous() : null;
         boolean matches = wanted.contains(version.key());
-        if (matches) {
-          bytes += version.key().length + version.valueBytes();
-          bytes += old == null ? 0 : old.valueBytes();
-        }
+        bytes += matches ? version.key().length + version.valueBytes() : 0;
         boolean isFull =
             matches
                 && !changes.isEmpty()
-                && changes.get(changes.size() - 1).revision() < version.modRevision()
                 && (changes.size() >= limit || bytes > KvLimits.MAX_PAGE_BYTES);
-        if (isFull || (scanned++ >= MAX_SCANNED_CHANGES && version.position() == 0)) {
-          next = version.modRevision();
-          break;
+        if (isFull || scanned++ >= MAX_SCANNED_CHANGES) {
+          return new Query.ChangesAnswer(
+              changes,
+              version.modRevision(),
+              version.position(),
+              keys.compacted(),
+              keys.revision());
         }
         if (matches) {
-          changes.add(keyChange(keys, version));
-          if (query.withPrevious()) {
-            previous.add(old == null ? null : keys.keyValue(old));
-          }
+          changes.add(keys.keyChange(version));
         }
       }
     }
-    return new Query.ChangesAnswer(changes, previous, next, keys.compacted(), keys.revision());
-  }
-
-  private static KeyChange keyChange(KeySpace keys, KeyVersion made) {
-    return made.isDeleted()
-        ? new KeyChange(made.modRevision(), made.key(), null, 0, 0)
-        : new KeyChange(
-            made.modRevision(),
-            made.key(),
-            keys.value(made),
-            made.createRevision(),
-            made.version(),
-            made.lease());
+    return new Query.ChangesAnswer(changes, keys.revision() + 1, keys.compacted(), keys.revision());
   }
 }

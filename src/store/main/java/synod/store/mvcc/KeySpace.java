@@ -2,6 +2,7 @@ package synod.store.mvcc;
 
 import java.util.HexFormat;
 import java.util.Optional;
+import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Query;
 import synod.store.backend.StoreKeys;
@@ -80,6 +81,19 @@ public final class KeySpace {
   /** Reads the value of a version that was found in this key space, and adds its metadata. */
   public KeyValue keyValue(KeyVersion version) {
     return version.with(value(version));
+  }
+
+  /** Describes the change that made a version which was found in this key space. */
+  public KeyChange keyChange(KeyVersion made) {
+    return made.isDeleted()
+        ? new KeyChange(made.modRevision(), made.key(), null, 0, 0)
+        : new KeyChange(
+            made.modRevision(),
+            made.key(),
+            value(made),
+            made.createRevision(),
+            made.version(),
+            made.lease());
   }
 
   /**

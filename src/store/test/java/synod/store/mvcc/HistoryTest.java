@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.store.Replica.bytes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
 import synod.model.KeyChange;
+import synod.model.KeyValue;
 import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Result;
+import synod.store.ReadView;
 import synod.store.Replica;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
@@ -42,14 +45,20 @@ class HistoryTest {
   }
 
   @Test
-  void aChangeHasItsPreviousVersionOnRequest() {
+  void aChangeHasItsPreviousVersion() {
     client.put("a", "1");
     client.put("a", "x".repeat(2_000));
     client.delete("a");
     client.put("a", "2");
-    Query query = new Query.ListChanges(bytes("a"), 1, 10, true);
+    List<KeyValue> previous = new ArrayList<>();
+    try (ReadView view = replica.views.pin();
+        ChangeCursor cursor = view.keys().changes(1, 0)) {
+      for (Change change = cursor.next(); change != null; change = cursor.next()) {
+        previous.add(change.previous() == null ? null : view.keys().keyValue(change.previous()));
+      }
+    }
 
-    assertThat(((Query.ChangesAnswer) replica.machine.read(query)).previous())
+    assertThat(previous)
         .containsExactly(
             null,
             Replica.keyValue("a", "1", 2, 2, 1),

@@ -1,0 +1,135 @@
+package synod.etcd.watch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.stream.Element;
+import synod.etcd.stream.StreamedMessage;
+import synod.server.read.Slices;
+import synod.store.mvcc.Change;
+import synod.store.mvcc.ChangeCursor;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+
+/**
+ * One watch's changes in a revision of any size, encoded in bounded memory: either as one response
+ * or as fragments. Used on reader threads, one at a time.
+ */
+final class LargeRevision implements Iterable<Change> {
+  /** A batch ends with the change that takes its metadata to this size. */
+  private static final int BATCH_BYTES = 32 << 10;
+
+  private final KeySpace keys;
+  private final Span span;
+  private final WatchFilter filter;
+
+  /** The fields of the responses other than their events. */
+  private final WatchResponse fields;
+
+  /** Requires that the revision is stored and that at least one of its changes matches. */
+  LargeRevision(KeySpace keys, Span span, WatchFilter filter, WatchResponse fields) {
+    this.keys = keys;
+    this.span = span;
+    this.filter = filter;
+    this.fields = fields;
+  }
+
+  /** Iterates in batches, so that no cursor stays open while the client reads. */
+  @Override
+  public Iterator<Change> iterator() {
+    return new Iterator<>() {
+      private final Deque<Change> batch = new ArrayDeque<>();
+      private int position = span.first();
+      private long batchBytes;
+      private boolean hasScannedAll;
+
+      @Override
+      public boolean hasNext() {
+        if (batch.isEmpty() && !hasScannedAll) {
+          batchBytes = 0;
+          try (ChangeCursor cursor = keys.changes(span.revision(), position)) {
+            while (!hasScannedAll && batchBytes < BATCH_BYTES) {
+              take(cursor.next());
+            }
+          }
+        }
+        return !batch.isEmpty();
+      }
+
+      private void take(Change change) {
+        hasScannedAll = change == null || span.endsBefore(change.version());
+        if (!hasScannedAll) {
+          position = change.version().position() + 1;
+          if (filter.need(change.version()) != LoadedChange.Need.NOTHING) {
+            batch.add(change);
+            batchBytes += new LoadedChange(change, LoadedChange.Need.NOTHING).bytes();
+          }
+        }
+      }
+
+      @Override
+      public Change next() {
+        hasNext();
+        return batch.remove();
+      }
+    };
+  }
+
+  /** One response with all events. */
+  Slices<byte[]> asOneResponse(Answers.Encoding encoding) {
+    return StreamedMessage.of(fields)
+        .with(WatchResponse.EVENTS_FIELD_NUMBER, this, this::event)
+        .slices(encoding);
+  }
+
+  private StreamedMessage event(Change change) {
+    KeyVersion version = change.version();
+    StreamedMessage event =
+        version.isDeleted()
+            ? StreamedMessage.of(LoadedChange.deletion(version))
+            : StreamedMessage.of(Event.getDefaultInstance())
+                .with(Event.KV_FIELD_NUMBER, new Element.Stored(keys, version, true));
+    return filter.previous() && change.previous() != null
+        ? event.with(Event.PREV_KV_FIELD_NUMBER, new Element.Stored(keys, change.previous(), true))
+        : event;
+  }
+
+  /** One response per slice. All but the last are marked as fragments. */
+  Slices<WatchResponse> asFragments() {
+    Iterator<Change> changes = iterator();
+    List<LoadedChange> planned = new ArrayList<>();
+    return new Slices<>() {
+      @Override
+      public long plan() {
+        long bytes = 0;
+        while (bytes < TARGET_BYTES && planned.size() < MAX_ENTRIES && changes.hasNext()) {
+          LoadedChange change = new LoadedChange(changes.next(), filter.need());
+          planned.add(change);
+          bytes += change.bytes();
+        }
+        return 2 * bytes; // The events are copied when the response is encoded.
+      }
+
+      @Override
+      public boolean isLast() {
+        return !changes.hasNext();
+      }
+
+      @Override
+      public WatchResponse read() {
+        WatchResponse.Builder fragment = fields.toBuilder().setFragment(!isLast());
+        for (LoadedChange change : planned) {
+          change.load(keys);
+          fragment.addEvents(change.event(filter.need()));
+        }
+        planned.clear();
+        return fragment.build();
+      }
+    };
+  }
+}

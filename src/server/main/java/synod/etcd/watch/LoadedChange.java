@@ -1,0 +1,88 @@
+package synod.etcd.watch;
+
+import synod.etcd.kv.Conversion;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
+import synod.store.mvcc.Change;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+
+/**
+ * A change with the values that watches need. Its events are built once and shared by all watches.
+ * It is loaded on a reader thread, and then confined to the event loop.
+ */
+final class LoadedChange {
+  /** How much of a change a watch needs, from least to most. */
+  enum Need {
+    NOTHING,
+    VALUE,
+    PREVIOUS
+  }
+
+  /** Upper bound on the heap and message size of one version, without its key and value. */
+  private static final int VERSION_OVERHEAD_BYTES = 160;
+
+  private final Change change;
+  private final Need need;
+  private Event plain;
+  private Event withPrevious;
+
+  LoadedChange(Change change, Need need) {
+    this.change = change;
+    this.need = need;
+  }
+
+  KeyVersion version() {
+    return change.version();
+  }
+
+  /** The size after loading. Reads no values. */
+  long bytes() {
+    long bytes = bytes(version(), need != Need.NOTHING);
+    return hasPrevious() ? bytes + bytes(change.previous(), true) : bytes;
+  }
+
+  private static long bytes(KeyVersion version, boolean withValue) {
+    return VERSION_OVERHEAD_BYTES + version.key().length + (withValue ? version.valueBytes() : 0L);
+  }
+
+  private boolean hasPrevious() {
+    return need == Need.PREVIOUS && change.previous() != null;
+  }
+
+  /** Reads the values. May block on the disk. */
+  void load(KeySpace keys) {
+    if (need == Need.NOTHING) {
+      return;
+    }
+    plain =
+        version().isDeleted()
+            ? deletion(version())
+            : Event.newBuilder().setKv(Conversion.keyValue(keys.keyValue(version()))).build();
+    withPrevious =
+        hasPrevious()
+            ? plain.toBuilder()
+                .setPrevKv(Conversion.keyValue(keys.keyValue(change.previous())))
+                .build()
+            : plain;
+  }
+
+  /** The event for a tombstone, without the previous version. */
+  static Event deletion(KeyVersion tombstone) {
+    return Event.newBuilder()
+        .setType(Event.EventType.DELETE)
+        .setKv(
+            KeyValue.newBuilder()
+                .setKey(Conversion.shared(tombstone.key()))
+                .setModRevision(tombstone.modRevision()))
+        .build();
+  }
+
+  /** Returns the event for a watch; null if it needs more than was loaded. */
+  Event event(Need wanted) {
+    if (wanted.compareTo(need) > 0) {
+      return null;
+    }
+    return wanted == Need.PREVIOUS ? withPrevious : plain;
+  }
+}

@@ -1,0 +1,220 @@
+package synod.etcd.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import synod.concurrent.Causes;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.Requests;
+import synod.server.MemoryBudget;
+import synod.server.Receiver;
+import synod.server.read.Slices;
+import synod.store.mvcc.KeySpace;
+
+/**
+ * Sends the responses of one watch stream, and tracks how much of them its client has not read.
+ * Confined to the event loop.
+ *
+ * <p>Invariant: no other response is sent between the first and the last slice of a {@link
+ * LargeRevision}. During that time the outbox accepts no events, and defers other responses.
+ */
+final class Outbox {
+  /** Maximum total size of the queued events that have no reserved memory. */
+  private static final int SMALL = 8 << 10;
+
+  /** When a client's unread large events exceed this size, sending pauses until it reads them. */
+  private static final int MAX_BACKLOG_BYTES = 1 << 20;
+
+  private final Answers<WatchResponse> answers;
+
+  /** Size of the queued events that have no reserved memory. */
+  private long waiting;
+
+  /** Size of the queued events that have reserved memory. */
+  private long backlog;
+
+  private CompletionStage<Void> drained = Requests.DONE;
+
+  /** The responses that wait for the end of a large revision; null unless one is being sent. */
+  private List<Runnable> deferred;
+
+  private boolean isClosed;
+
+  Outbox(Answers<WatchResponse> answers) {
+    this.answers = answers;
+  }
+
+  /** Whether the stream takes no events now. Its watches then keep only their positions. */
+  boolean isBackedUp() {
+    return isSendingLarge()
+        || ((backlog > MAX_BACKLOG_BYTES || waiting > SMALL)
+            && !drained.toCompletableFuture().isDone());
+  }
+
+  boolean isSendingLarge() {
+    return deferred != null;
+  }
+
+  /** Completes when the events queued so far have been written or dropped. */
+  CompletionStage<Void> whenDrained() {
+    return drained;
+  }
+
+  /** Counts events that have no reserved memory. Returns false if there is no room for them. */
+  boolean admitSmall(long bytes) {
+    if (isSendingLarge() || waiting + bytes > SMALL) {
+      return false;
+    }
+    waiting += bytes;
+    return true;
+  }
+
+  /** Sends admitted events to each of these watches. */
+  void sendSmall(List<WatchResponse> ids, Events events, LongFunction<ResponseHeader> headers) {
+    // Clients that keep up may rely on one response per revision, as etcd sends.
+    for (Events one : events.byRevision()) {
+      long bytes = one.bytes() * ids.size();
+      drained = answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
+    }
+  }
+
+  /**
+   * Sends events. Requires that the outbox is not backed up.
+   *
+   * @param reserved null for a small response
+   * @return completes when the response has been written or dropped
+   */
+  CompletionStage<Void> send(WatchResponse events, long bytes, MemoryBudget.Reservation reserved) {
+    if (reserved == null) {
+      waiting += bytes;
+      drained = answers.send(events, null).thenRun(() -> waiting -= bytes);
+    } else {
+      backlog += bytes;
+      drained = answers.send(events, reserved).thenRun(() -> backlog -= bytes);
+    }
+    return drained;
+  }
+
+  /** Sends a response without events. Completes when it has been written or dropped. */
+  CompletionStage<Void> send(WatchResponse notice) {
+    if (isClosed) {
+      return Requests.DONE;
+    }
+    if (!isSendingLarge()) {
+      return answers.send(notice, null);
+    }
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    deferred.add(() -> send(notice).thenRun(() -> sent.complete(null)));
+    return sent;
+  }
+
+  /**
+   * Sends a large revision. Requires that the outbox is not backed up. If the revision is cut off,
+   * the stream fails with an error after which clients resume.
+   *
+   * @return false if the revision could not be read
+   */
+  CompletionStage<Boolean> sendLarge(
+      ChangeSource source, Function<KeySpace, LargeRevision> open, boolean asFragments) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    drained = ended;
+    deferred = new ArrayList<>();
+    Answers.Encoding encoding = answers.encoding();
+    CompletionStage<Boolean> sent =
+        asFragments
+            ? transfer(source, open.andThen(LargeRevision::asFragments), new Fragments())
+            : transfer(source, open.andThen(all -> all.asOneResponse(encoding)), answers.slices());
+    return sent.whenComplete(
+        (isSent, failure) -> {
+          List<Runnable> notices = deferred;
+          deferred = null;
+          notices.forEach(Runnable::run);
+          ended.complete(null);
+        });
+  }
+
+  private <T> CompletionStage<Boolean> transfer(
+      ChangeSource source, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
+    Delivery<T> delivery = new Delivery<>(receiver);
+    return source
+        .send(false, open, delivery)
+        .handle(
+            (done, failure) -> {
+              // An EtcdError means that the response can never be sent, so a retry would not help.
+              if (failure != null
+                  && !isClosed
+                  && (delivery.hasBegun || Causes.root(failure) instanceof EtcdError)) {
+                answers.fail(failure);
+              }
+              return failure == null;
+            });
+  }
+
+  /** Records whether a slice has been passed on. */
+  private static final class Delivery<T> implements Receiver<T> {
+    private final Receiver<T> receiver;
+    private boolean hasBegun;
+
+    Delivery(Receiver<T> receiver) {
+      this.receiver = receiver;
+    }
+
+    @Override
+    public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+      hasBegun = true;
+      return receiver.take(slice, memory, isLast);
+    }
+
+    @Override
+    public boolean isOver() {
+      return receiver.isOver();
+    }
+
+    @Override
+    public String client() {
+      return receiver.client();
+    }
+
+    @Override
+    public long progressAt() {
+      return receiver.progressAt();
+    }
+  }
+
+  private final class Fragments implements Receiver<WatchResponse> {
+    private long progressAt = System.nanoTime();
+
+    @Override
+    public CompletionStage<Void> take(
+        WatchResponse fragment, MemoryBudget.Reservation memory, boolean isLast) {
+      progressAt = System.nanoTime();
+      return answers.send(fragment, memory);
+    }
+
+    @Override
+    public boolean isOver() {
+      return isClosed || answers.isOver();
+    }
+
+    @Override
+    public String client() {
+      return answers.client();
+    }
+
+    @Override
+    public long progressAt() {
+      return progressAt;
+    }
+  }
+
+  /** Stops sending a large revision, and drops the deferred responses. */
+  void close() {
+    isClosed = true;
+  }
+}

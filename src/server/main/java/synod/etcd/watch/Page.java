@@ -1,0 +1,128 @@
+package synod.etcd.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import synod.server.read.Slices;
+import synod.store.mvcc.Change;
+import synod.store.mvcc.ChangeCursor;
+import synod.store.mvcc.KeySpace;
+
+/**
+ * The changes of consecutive whole revisions, read as one slice of bounded size. A revision that
+ * does not fit into a page of its own is a {@link LargeRevision}.
+ */
+final class Page implements Slices<Page> {
+  /** Maximum size of a page. It is also the size from which etcd fragments responses. */
+  static final int MAX_BYTES = 3 * 512 * 1024;
+
+  /** A page takes no further revision once it has this size, or one of the following counts. */
+  private static final int FULL_BYTES = 1 << 20;
+
+  private static final int FULL_CHANGES = 1_000;
+  private static final int FULL_SCANNED = 16_384;
+
+  private final KeySpace keys;
+  private final long from;
+  private final Span span;
+  private final Function<Change, LoadedChange> select;
+  private final List<LoadedChange> changes = new ArrayList<>();
+  private long next;
+  private boolean isAtLargeRevision;
+
+  /**
+   * @param from the first revision
+   * @param span limits the page to a part of revision {@code from}; null for no limit
+   * @param select returns null for a change that the page omits
+   */
+  Page(KeySpace keys, long from, Span span, Function<Change, LoadedChange> select) {
+    this.keys = keys;
+    this.from = from;
+    this.span = span;
+    this.select = select;
+    next = from;
+  }
+
+  @Override
+  public long plan() {
+    if (from <= compacted() || from > revision()) {
+      return 0;
+    }
+    try (ChangeCursor cursor = keys.changes(from, span == null ? 0 : span.first())) {
+      return 2 * scan(cursor); // The events are copied into a response.
+    }
+  }
+
+  /** Selects the changes, and returns their size. */
+  private long scan(ChangeCursor cursor) {
+    long bytes = 0;
+    long bytesBefore = 0;
+    int changesBefore = 0;
+    int scanned = 0;
+    for (Change change = cursor.next(); change != null; change = cursor.next()) {
+      if (span != null && span.endsBefore(change.version())) {
+        break;
+      }
+      if (change.version().modRevision() > next) {
+        next = change.version().modRevision();
+        if (bytes >= FULL_BYTES || changes.size() >= FULL_CHANGES || scanned >= FULL_SCANNED) {
+          return bytes;
+        }
+        bytesBefore = bytes;
+        changesBefore = changes.size();
+      }
+      scanned++;
+      LoadedChange selected = select.apply(change);
+      if (selected != null) {
+        changes.add(selected);
+        bytes += selected.bytes();
+      }
+      if (bytes > MAX_BYTES) {
+        changes.subList(changesBefore, changes.size()).clear();
+        isAtLargeRevision = next == from;
+        return bytesBefore;
+      }
+    }
+    next = (span == null ? revision() : from) + 1;
+    return bytes;
+  }
+
+  @Override
+  public boolean isLast() {
+    return true;
+  }
+
+  @Override
+  public Page read() {
+    changes.forEach(change -> change.load(keys));
+    return this;
+  }
+
+  /** The selected changes from {@link #from} (inclusive) to {@link #next} (exclusive). */
+  List<LoadedChange> changes() {
+    return changes;
+  }
+
+  long from() {
+    return from;
+  }
+
+  long next() {
+    return next;
+  }
+
+  /** Whether the page is empty because its first revision does not fit. */
+  boolean isAtLargeRevision() {
+    return isAtLargeRevision;
+  }
+
+  /** The store's revision. */
+  long revision() {
+    return keys.revision();
+  }
+
+  /** The last compacted revision. The page is empty unless it starts after that. */
+  long compacted() {
+    return keys.compacted();
+  }
+}
