@@ -118,6 +118,7 @@ class FailingDiskTest {
     public static void main(String[] arguments) {
       StateStorage storage = open(Path.of(arguments[0])).openState();
       storage.commit(List.of(new Change(key(0), new byte[10])));
+      storage.flush();
       List<Change> large = new ArrayList<>();
       for (int i = 1; i <= TOO_MUCH; i++) {
         large.add(new Change(key(i), new byte[MEBIBYTE]));
@@ -125,6 +126,7 @@ class FailingDiskTest {
       for (List<Change> changes : List.of(large, Collections.singletonList(large.get(0)))) {
         try {
           storage.commit(changes);
+          storage.flush();
         } catch (StorageFailure e) {
           System.out.println("failed");
         }
