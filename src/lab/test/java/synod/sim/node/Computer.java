@@ -123,8 +123,10 @@ public abstract class Computer {
       note("crashes");
       processesEnded++;
       pausedUntil = 0;
+      long entered = epoch();
       ended();
       disk.crash();
+      disk.checkAfterCrash(entered);
       sim.nemesis().crashed(this);
     }
   }

@@ -16,6 +16,7 @@ import synod.sim.SimulationFailure;
 import synod.storage.NodeStorage;
 import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
+import synod.store.Epoch;
 import synod.store.StoredPosition;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
@@ -292,21 +293,26 @@ public final class SimDisk implements NodeStorage {
     state.crash(sim.random());
     snapshots.crash();
     learnerLog = openLearnerLog();
-    requireReplayable();
     opened = null;
   }
 
-  /** The log that a crash leaves must continue the state that it leaves. */
-  private void requireReplayable() {
+  /**
+   * Checks what a crash has left: the log continues the state, and the state has reached the epoch
+   * that the process had entered.
+   */
+  void checkAfterCrash(long enteredEpoch) {
     long applied = StoredPosition.read(state).applied();
-    if (log.chosen().from() > applied + 1) {
+    long epoch = Epoch.load(state).number();
+    if (log.chosen().from() > applied + 1 || epoch < enteredEpoch) {
       sim.watch()
           .broken(
               new SimulationFailure(
-                  "the log continues the state",
-                  "%s is left with the state of slot %d and a log from slot %d",
+                  "a crash leaves enough state",
+                  "%s was in epoch %d, and has the state of slot %d (epoch %d) and a log from %d",
                   computer,
+                  enteredEpoch,
                   applied,
+                  epoch,
                   log.chosen().from()));
     }
   }
