@@ -34,7 +34,7 @@ public final class Gateway {
     /** Sends a message to the proposer of the presumed leader. */
     void send(String node, Message message);
 
-    /** Sends queries to this node's learner. */
+    /** Has queries answered from a view of this node's replica. */
     void read(LocalRead read);
 
     /** Answers the request that was passed to {@link #request} with this handle. */
@@ -48,12 +48,12 @@ public final class Gateway {
   }
 
   /**
-   * Queries for this node's learner, which answers them together.
+   * Queries that are answered together, from one view of this node's replica.
    *
    * @param id increases within a gateway's incarnation; a retry has the same id and replaces the
    *     earlier attempt
-   * @param minSlot the slot that the learner must apply before it answers
-   * @param minRevision the revision that the store must reach before the learner answers
+   * @param minSlot the slot that the view must contain
+   * @param minRevision the revision that the view must contain
    * @param deadline the time, on the gateway's clock, at which the answer is no longer needed
    */
   public record LocalRead(
@@ -240,12 +240,12 @@ public final class Gateway {
     writes.applied(results, now);
   }
 
-  /** Handles the learner's answers to a {@link LocalRead}, in the order of its queries. */
+  /** Handles the answers to a {@link LocalRead}, in the order of its queries. */
   public void answered(long id, List<Query.Answer> answers, long appliedSlot) {
     reads.answered(id, answers, appliedSlot);
   }
 
-  /** Fails a {@link LocalRead} that the learner will never be able to answer. */
+  /** Fails a {@link LocalRead} that no view will ever be able to answer. */
   public void readRefused(long id, String reason) {
     reads.refused(id, reason);
   }

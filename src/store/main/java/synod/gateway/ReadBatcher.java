@@ -13,8 +13,8 @@ import synod.paxos.Message;
 
 /**
  * The read path of a {@link Gateway}. Linearizable reads are grouped into rounds: a round gets a
- * read index from the leader, and this node's learner answers it after applying that slot. A stale
- * read is a round of its own that goes directly to the learner.
+ * read index from the leader, and is answered once this node's learner has applied that slot. A
+ * stale read is a round of its own that needs no read index.
  */
 final class ReadBatcher {
   /** Maximum number of rounds that wait for a read index. */

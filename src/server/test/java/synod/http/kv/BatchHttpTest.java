@@ -190,8 +190,10 @@ class BatchHttpTest {
     Request delete = write(new Command.Delete(key, Command.Condition.NONE, true), first);
     Result result = ((Outcome.Written) outcomes(List.of(delete)).get(0)).result();
 
-    assertThat(outcomes(List.of(write(new Command.KeepAlive(), first))).get(0))
-        .isInstanceOf(Outcome.Refused.class);
+    Outcome reused = outcomes(List.of(write(new Command.KeepAlive(), first))).get(0);
+
+    assertThat(((Result.Applied) result).previous()).isNotNull();
+    assertThat(((Result.Applied) ((Outcome.Written) reused).result()).previous()).isNull();
     assertThat(((Outcome.Written) outcomes(List.of(delete)).get(0)).result()).isEqualTo(result);
   }
 
