@@ -18,6 +18,7 @@ public final class ByteReader {
   private final int maxElements;
   private int position;
   private long elements;
+  private boolean skipsPayloads;
 
   public ByteReader(byte[] bytes) {
     this(bytes, Integer.MAX_VALUE);
@@ -36,6 +37,13 @@ public final class ByteReader {
     this.bytes = bytes;
     this.position = from;
     this.end = end;
+  }
+
+  /** Returns a reader that checks the input as usual, but reads each {@link #payload} as empty. */
+  public static ByteReader withoutPayloads(byte[] bytes) {
+    ByteReader reader = new ByteReader(bytes);
+    reader.skipsPayloads = true;
+    return reader;
   }
 
   /** The number of bytes not read yet. */
@@ -129,6 +137,18 @@ public final class ByteReader {
     int length = length();
     position += length;
     return Arrays.copyOfRange(bytes, position - length, position);
+  }
+
+  /**
+   * Like {@link #bytes}, for opaque bytes whose content and length can't make the input invalid.
+   */
+  public byte[] payload() {
+    if (!skipsPayloads) {
+      return bytes();
+    }
+    int length = length();
+    position += length;
+    return new byte[0];
   }
 
   /** Returns a reader for the next length-prefixed bytes, without copying them. */

@@ -1,6 +1,8 @@
 package synod.bytes;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -11,6 +13,21 @@ import org.jspecify.annotations.Nullable;
  * encoding. Not thread-safe, and must not be used after {@link #toBytes()}.
  */
 public final class ByteWriter {
+  /** The length from which a {@link #sharing} writer refers to an array instead of copying it. */
+  public static final int SHARED_BYTES = 1 << 10;
+
+  /** Receives consecutive ranges of the written bytes. */
+  public interface Sink {
+    void put(byte[] bytes, int offset, int length);
+  }
+
+  /** An array that belongs before the byte of the buffer at this offset. */
+  private record Shared(int offset, byte[] bytes) {}
+
+  /** Null unless this writer shares arrays. */
+  private @Nullable List<Shared> shared;
+
+  private int sharedBytes;
   private byte[] buffer;
   private int length;
 
@@ -23,6 +40,18 @@ public final class ByteWriter {
    */
   public ByteWriter(int expectedBytes) {
     buffer = new byte[Math.max(1, expectedBytes)];
+  }
+
+  /**
+   * Returns a writer that copies large arrays only once, when its bytes are taken. They must not be
+   * modified until then.
+   *
+   * @param expectedBytes the initial capacity, which need not include those arrays
+   */
+  public static ByteWriter sharing(int expectedBytes) {
+    ByteWriter writer = new ByteWriter(expectedBytes);
+    writer.shared = new ArrayList<>();
+    return writer;
   }
 
   /** Writes the lowest eight bits of the value. */
@@ -58,6 +87,11 @@ public final class ByteWriter {
 
   /** Writes bytes without a length prefix. The reader must know the length or read to the end. */
   public ByteWriter raw(byte[] value) {
+    if (shared != null && value.length >= SHARED_BYTES) {
+      shared.add(new Shared(length, value));
+      sharedBytes = Math.addExact(sharedBytes, value.length);
+      return this;
+    }
     reserve(value.length);
     System.arraycopy(value, 0, buffer, length, value.length);
     length += value.length;
@@ -90,7 +124,30 @@ public final class ByteWriter {
 
   /** The bytes written. */
   public byte[] toBytes() {
-    return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+    if (sharedBytes == 0) {
+      return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+    }
+    ByteBuffer all = ByteBuffer.allocate(size());
+    writeTo(all::put);
+    return all.array();
+  }
+
+  /** The number of bytes written. */
+  public int size() {
+    return Math.addExact(length, sharedBytes);
+  }
+
+  /** Passes the bytes written to a sink, without copying them. */
+  public void writeTo(Sink sink) {
+    int from = 0;
+    if (shared != null) {
+      for (Shared piece : shared) {
+        sink.put(buffer, from, piece.offset() - from);
+        sink.put(piece.bytes(), 0, piece.bytes().length);
+        from = piece.offset();
+      }
+    }
+    sink.put(buffer, from, length - from);
   }
 
   /** The number of bytes that {@link #varint} takes for a value. */

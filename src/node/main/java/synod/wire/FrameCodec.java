@@ -1,10 +1,12 @@
 package synod.wire;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageCodec;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
+import synod.bytes.ByteWriter;
 
 /** Encodes and decodes frames, each prefixed with its length in four bytes. */
 final class FrameCodec extends ByteToMessageCodec<byte[]> {
@@ -29,6 +31,15 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   /** Whether a frame has been partially received. */
   boolean isIncomplete() {
     return isIncomplete;
+  }
+
+  /**
+   * Encodes a frame directly into a buffer for the socket, which this codec passes on unchanged.
+   */
+  static ByteBuf encoded(ByteWriter frame, ByteBufAllocator allocator) {
+    ByteBuf to = allocator.ioBuffer(LENGTH_BYTES + frame.size()).writeInt(frame.size());
+    frame.writeTo(to::writeBytes);
+    return to;
   }
 
   @Override

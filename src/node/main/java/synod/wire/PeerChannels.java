@@ -39,8 +39,12 @@ public final class PeerChannels {
   /** Maximum size of a frame from a node that has identified itself. */
   static final int MAX_FRAME_BYTES = MAX_MESSAGE_BYTES + (1 << 20);
 
-  /** Queued bytes above which messages to a peer are dropped, until the queue has halved. */
-  private static final int MAX_WAITING_BYTES = 4 << 20;
+  /**
+   * Queued bytes above which messages to a peer are dropped, until the queue has halved. It leaves
+   * room for votes and heartbeats after a gateway's four batches of 1.5 MiB, or after two answers
+   * to a learner that catches up.
+   */
+  private static final int MAX_WAITING_BYTES = 8 << 20;
 
   /** Maximum number of connections without a hello. Beyond it, the oldest connection is closed. */
   private static final int MAX_UNKNOWN = 64;
@@ -161,20 +165,19 @@ public final class PeerChannels {
     if (channel == null || size > MAX_MESSAGE_BYTES) {
       return false;
     }
-    ByteWriter frame = new ByteWriter((int) size).oneByte(Frame.MESSAGE);
-    MessageCodec.write(frame, role, message);
-    byte[] bytes = frame.toBytes();
+    ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
+    MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
     if (loop.inEventLoop()) {
-      write(channel, bytes);
+      write(channel, frame);
     } else {
-      loop.execute(() -> write(channel, bytes));
+      loop.execute(() -> write(channel, frame));
     }
     return true;
   }
 
-  private void write(Channel channel, byte[] frame) {
+  private void write(Channel channel, ByteWriter frame) {
     if (channel.isWritable()) {
-      loop.write(channel, frame);
+      loop.write(channel, FrameCodec.encoded(frame, channel.alloc()));
     }
   }
 

@@ -151,7 +151,7 @@ public final class KvCommandCodec {
     return switch (kind) {
       case PUT ->
           new Command.Put(
-              from.bytes(), from.bytes(), readCondition(from), from.bool(), from.varint());
+              from.bytes(), from.payload(), readCondition(from), from.bool(), from.varint());
       case DELETE -> new Command.Delete(from.bytes(), readCondition(from), from.bool());
       case OPEN_SESSION -> new Command.OpenSession(from.varint(), from.string());
       case KEEP_ALIVE -> new Command.KeepAlive();
@@ -240,7 +240,7 @@ public final class KvCommandCodec {
       case STEP_PUT ->
           new Transaction.Put(
               from.bytes(),
-              from.optional(ByteReader::bytes),
+              from.optional(ByteReader::payload),
               from.varint() + Transaction.Put.PRESENT_LEASE,
               from.bool());
       case STEP_DELETE -> new Transaction.Delete(FieldCodec.readRange(from), from.bool());

@@ -10,6 +10,7 @@ import com.google.protobuf.WireFormat;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -66,7 +67,9 @@ public final class GrpcFormat implements Format {
   @Override
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
-    byte[] bytes = arrived.getBytes(PREFIX_BYTES, length);
+    // Not a copy. The parser copies the fields, so the request does not retain the buffer.
+    ByteBuffer bytes =
+        ((BufferInternal) arrived).getByteBuf().nioBuffer(PREFIX_BYTES, length - PREFIX_BYTES);
     try {
       measure(
           CodedInputStream.newInstance(bytes),

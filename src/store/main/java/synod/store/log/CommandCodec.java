@@ -47,7 +47,7 @@ public final class CommandCodec {
 
   /** Encodes a {@link Batch}. */
   public static byte[] encode(long incarnation, String origin, List<SessionCommand> commands) {
-    ByteWriter to = new ByteWriter(expectedSize(commands));
+    ByteWriter to = ByteWriter.sharing(expectedSize(commands));
     to.oneByte(hasChange(commands) ? VERSION_WITH_CHANGE : VERSION);
     to.varint(incarnation).string(origin).varint(commands.size());
     SessionId last = null;
@@ -134,7 +134,7 @@ public final class CommandCodec {
   private static int expectedSize(List<SessionCommand> commands) {
     int size = 64;
     for (SessionCommand sent : commands) {
-      size += 32 + sent.command().payloadBytes();
+      size += 32 + Math.min(sent.command().payloadBytes(), ByteWriter.SHARED_BYTES);
     }
     return size;
   }
@@ -146,7 +146,7 @@ public final class CommandCodec {
    * @throws CodecException if they cannot apply it
    */
   public static void requireApplicable(byte[] batch, int known) {
-    for (SessionCommand sent : decode(batch).commands()) {
+    for (SessionCommand sent : read(ByteReader.withoutPayloads(batch)).commands()) {
 
       if (sent.command() instanceof Command.RaiseVersion raise) {
         FormatVersion.requireKnown(raise.version(), known);
