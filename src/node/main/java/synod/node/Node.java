@@ -280,8 +280,9 @@ public final class Node {
   }
 
   /**
-   * Completes when the actor system has ended, or {@link #TERMINATION_TIMEOUT} after its roles
-   * have: Akka waits without limit for its connections to close, and with TLS they sometimes don't.
+   * Completes when the roles, their blocking work and the actor system have ended. The actor system
+   * gets {@link #TERMINATION_TIMEOUT} after the roles: Akka waits without limit for its connections
+   * to close, and with TLS they sometimes don't.
    */
   private CompletionStage<Done> ended(CompletionStage<Done> rolesEnded) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -294,7 +295,7 @@ public final class Node {
           }
         },
         CompletableFuture.delayedExecutor(TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-    return ended;
+    return ended.thenCompose(done -> rolesEnded);
   }
 
   private static StorageFailure storageFailure(Throwable cause) {

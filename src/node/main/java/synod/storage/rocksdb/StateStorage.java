@@ -17,7 +17,8 @@ import synod.store.backend.OrderedStore;
  * it is atomic across column families, RocksDB never starts one by itself, and this class starts
  * one only between commits.
  *
- * <p>For one thread at a time; any thread may read a snapshot.
+ * <p>For one thread at a time, but any thread may read a snapshot or close the storage. Changes and
+ * flushes exclude each other, so no step is staged between the check and the start of a flush.
  */
 public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The name of the directory, within the data directory, that holds the state. */
@@ -84,7 +85,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   @Override
-  public void stage(List<Change> changes) {
+  public synchronized void stage(List<Change> changes) {
     staged = true;
     database.write(changes);
     if (unflushedBytes == 0) {
@@ -97,7 +98,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   @Override
-  public void commit(List<Change> changes) {
+  public synchronized void commit(List<Change> changes) {
     stage(changes);
     staged = false;
   }
@@ -124,7 +125,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   @Override
-  public void flush() {
+  public synchronized void flush() {
     startFlush(false);
     database.awaitFlush();
   }
@@ -137,7 +138,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
     startFlush(true);
   }
 
-  private void startFlush(boolean merges) {
+  private synchronized void startFlush(boolean merges) {
     requireCommitted();
     database.startFlush(merges);
     unflushedBytes = 0;
@@ -163,7 +164,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   /** On return every commit is durable, unless a write failed or a commit is incomplete. */
   @Override
-  public void close() {
+  public synchronized void close() {
     try (lock;
         database) {
       if (database.isWritable() && !staged) {

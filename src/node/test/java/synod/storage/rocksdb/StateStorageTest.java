@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,6 +235,27 @@ class StateStorageTest {
     close();
     open();
     assertThat(scan("", "z")).containsExactly("a=1", "v=1");
+  }
+
+  @Test
+  void closingOnAnotherThreadWaitsForAChangeInProgress() throws InterruptedException {
+    Thread closer = new Thread(() -> storage.close());
+    LongSupplier closesMeanwhile =
+        () -> {
+          closer.start();
+          while (closer.isAlive() && closer.getState() != Thread.State.BLOCKED) {
+            Thread.yield();
+          }
+          return 0;
+        };
+    storage.close();
+    storage = new StateStorage(Database.open(database(), true), null, closesMeanwhile);
+
+    storage.commit(List.of(new Change(bytes("a"), bytes("1"))));
+
+    closer.join();
+    storage = directory.openState();
+    assertThat(get("a")).isEqualTo("1");
   }
 
   /** Enough to flush several times. */
