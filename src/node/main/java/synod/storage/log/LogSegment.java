@@ -61,6 +61,9 @@ final class LogSegment {
 
   private volatile long highestLearned;
 
+  /** The offset of the last frame that has been indexed. Every later index must include it. */
+  private volatile int lastPlace;
+
   /** Rebuilt from the file if the garbage collector has cleared it. */
   private volatile SoftReference<SlotIndex> index = new SoftReference<>(null);
 
@@ -159,6 +162,7 @@ final class LogSegment {
 
   /** Indexes the entries of a durable frame, which makes them visible to reads. */
   void add(SlotIndex to, int place, List<DurableRecord> records) {
+    lastPlace = Math.max(lastPlace, place);
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Accepted accepted) {
         long slot = accepted.entry().slot();
@@ -215,9 +219,15 @@ final class LogSegment {
    */
   record Contents(SlotIndex index, int end, long nextFrame, Rest rest) {}
 
-  /** Reads all frames, up to the first that can't be read, and makes the index from them. */
+  /**
+   * Reads all frames, up to the first that can't be read, and makes the index from them.
+   *
+   * @throws StorageFailure if a frame that was indexed before is unreadable. An index without it
+   *     would hide votes, and present an older entry as a slot's chosen value.
+   */
   Contents read(Consumer<List<DurableRecord>> visitor) throws IOException {
     SlotIndex made = new SlotIndex();
+    int required = lastPlace;
     long length = Files.size(file);
     int end = FILE_HEADER;
     long next = firstFrame;
@@ -232,6 +242,9 @@ final class LogSegment {
         end += FRAME_HEADER + frame.records().length;
         next++;
       }
+    }
+    if (end <= required) {
+      throw damagedAt(end);
     }
     index = new SoftReference<>(made);
     boolean skips = frame != null && frame.number() > next;
@@ -259,9 +272,13 @@ final class LogSegment {
     in.seek(place);
     Frame frame = frame(in, in.length() - place);
     if (frame == null) {
-      throw new StorageFailure("the log " + file + " is damaged at byte " + place, null);
+      throw damagedAt(place);
     }
     return RecordCodec.decode(frame.records());
+  }
+
+  private StorageFailure damagedAt(int place) {
+    return new StorageFailure("the log " + file + " is damaged at byte " + place, null);
   }
 
   private DataInputStream stream(long from) throws IOException {

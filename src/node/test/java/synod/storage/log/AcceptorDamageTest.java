@@ -19,6 +19,7 @@ import synod.paxos.DurableRecord.Trimmed;
 import synod.paxos.Entry;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
 /**
@@ -65,6 +66,22 @@ class AcceptorDamageTest {
   void aCrashLosesNothingThatWasWritten() {
     accept(1, 30, 100);
     assertHolds(take(), 30);
+  }
+
+  @Test
+  void anIndexIsNotRebuiltFromAFileThatHasBeenDamagedSince() throws IOException {
+    accept(1, 5, 20);
+    Path file = Directories.only(original, LOG);
+    LogSegment segment = LogSegment.open(file);
+    int end = segment.read(records -> {}).end();
+    assertThat(segment.read(records -> {}).end()).isEqualTo(end);
+    byte[] bytes = Directories.read(file);
+    bytes[end - 1] ^= 1;
+    Directories.write(file, bytes);
+
+    assertThatThrownBy(() -> segment.read(records -> {}))
+        .isInstanceOf(StorageFailure.class)
+        .hasMessageContaining("is damaged at byte");
   }
 
   @Test
