@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptions.MutableColumnFamilyOptionsBuilder;
+import org.rocksdb.SstFileMetaData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.storage.file.StorageFailure;
@@ -123,10 +124,21 @@ final class SpaceReclaimer implements AutoCloseable {
 
   private void collect() {
     while (shouldCollect() && !handle.hasBackgroundError()) {
-      setCollecting(true);
+      // A running compaction keeps its options. Left enabled, RocksDB would start another at once,
+      // even if this one removes enough garbage.
+      setCollecting(!isCompacting());
       LockSupport.parkNanos(POLL_NANOS);
     }
     setCollecting(false);
+  }
+
+  private boolean isCompacting() {
+    return handle
+        .call("read", () -> handle.rocks.getColumnFamilyMetaData(handle.values()))
+        .levels()
+        .stream()
+        .flatMap(level -> level.files().stream())
+        .anyMatch(SstFileMetaData::beingCompacted);
   }
 
   private boolean shouldCollect() {
