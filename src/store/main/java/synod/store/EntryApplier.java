@@ -24,6 +24,9 @@ import synod.store.mvcc.Keys;
  * leases, and passes each command that is not a retry to the {@link CommandExecutor}.
  */
 final class EntryApplier {
+  /** A decoded result holds boxed numbers, which take up to this multiple of its expected size. */
+  private static final long HEAP_PER_RESULT_BYTE = 7;
+
   /**
    * The number of compacted changes that every entry sweeps. An entry sweeps two more for each key
    * that it may put, one for the put and one for a later delete, so the sweep cannot fall behind.
@@ -160,7 +163,7 @@ final class EntryApplier {
     Optional<Result> repeated = sessions.answer(session, sent.sequence());
     if (repeated.isPresent()) {
       if (results != null) {
-        results.repeatedBytesLeft -= Sessions.expectedSize(repeated.get());
+        results.repeatedBytesLeft -= HEAP_PER_RESULT_BYTE * Sessions.expectedSize(repeated.get());
       }
       return repeated.get();
     }

@@ -134,7 +134,7 @@ public final class KvStateMachine {
    *
    * @param isWanted selects, by their node's name, the gateways whose commands are returned. The
    *     stored results of other gateways' retries are not loaded
-   * @param maxRepeatedBytes once the stored results that were loaded exceed this size, further
+   * @param maxRepeatedBytes once the stored results that were loaded take this much heap, further
    *     retries are returned without a result
    */
   public List<AppliedCommand> apply(

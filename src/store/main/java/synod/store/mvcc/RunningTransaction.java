@@ -109,8 +109,18 @@ public final class RunningTransaction {
       case CREATE_REVISION -> Long.compare(version.createRevision(), number);
       case MOD_REVISION -> Long.compare(version.modRevision(), number);
       case LEASE -> Long.compare(leases.isOpen(version.lease()) ? version.lease() : 0, number);
-      case VALUE -> Arrays.compareUnsigned(keys.value(version), comparison.value());
+      case VALUE -> compareValue(version, comparison);
     };
+  }
+
+  /** Values of different lengths are unequal, which is known without reading from the disk. */
+  private int compareValue(KeyVersion version, Transaction.Comparison comparison) {
+    boolean needsOrder =
+        comparison.relation() != Transaction.Relation.EQUAL
+            && comparison.relation() != Transaction.Relation.NOT_EQUAL;
+    return needsOrder || version.valueBytes() == comparison.value().length
+        ? Arrays.compareUnsigned(keys.value(version), comparison.value())
+        : 1;
   }
 
   private Result takeSteps() {

@@ -31,7 +31,7 @@ class LargeResultsTest {
   }
 
   private List<AppliedCommand> applyFor(String node, List<byte[]> entries) {
-    return replica.machine.apply(replica.machine.applied() + 1, entries, node::equals, 10_000);
+    return replica.machine.apply(replica.machine.applied() + 1, entries, node::equals, 70_000);
   }
 
   @Test
