@@ -23,6 +23,7 @@ import synod.store.log.SessionCommand;
 public final class Chronicle implements Watcher {
   private final Map<Long, Command> byRevision = new HashMap<>();
   private final Map<Place, Long> revisions = new HashMap<>();
+  private final Map<Long, Result.Applied> firstResults = new HashMap<>();
   private long knownUpTo;
 
   private record Place(SessionId session, long sequence) {}
@@ -56,6 +57,9 @@ public final class Chronicle implements Watcher {
     long revision = revisionOf(result);
     if (slot > knownUpTo && revision > 0) {
       byRevision.putIfAbsent(revision, sent.command());
+      if (result instanceof Result.Applied applied) {
+        firstResults.putIfAbsent(revision, applied);
+      }
       Place place = new Place(sent.session(), sent.sequence());
       Long first = revisions.putIfAbsent(place, revision);
       if (first != null && first != revision) {
@@ -69,6 +73,14 @@ public final class Chronicle implements Watcher {
             revision);
       }
     }
+  }
+
+  /**
+   * The result of the put or delete that created a revision, with the previous value that a replica
+   * read from its view. A retry cannot get that value once it is compacted.
+   */
+  public Result.Applied firstResult(long revision) {
+    return firstResults.get(revision);
   }
 
   /** The revision that a command made; 0 if it changed nothing. */

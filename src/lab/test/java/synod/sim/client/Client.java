@@ -159,7 +159,7 @@ public final class Client {
   private static boolean isHousekeeping(Command command) {
     return !(command instanceof Command.Put
         || command instanceof Command.Delete
-        || command instanceof Command.Transact);
+        || (command instanceof Command.Transact transact && !Churn.owns(transact)));
   }
 
   /** Records an operation's invocations and returns the first id; the other ids are consecutive. */
@@ -322,7 +322,9 @@ public final class Client {
       highestRevision = Math.max(highestRevision, applied.revision());
       return new synod.lab.history.Response.Applied(
           applied.revision(),
-          command.wantPrevious() ? seen(sim.watch().withPrevious(applied).previous()) : null);
+          command.wantPrevious()
+              ? seen(sim.watch().firstResult(applied.revision()).previous())
+              : null);
     } else if (result instanceof Result.NotFound) {
       return new synod.lab.history.Response.NotFound();
     } else if (result instanceof Result.ConditionFailed failed) {

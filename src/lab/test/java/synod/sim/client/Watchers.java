@@ -49,7 +49,6 @@ public final class Watchers implements Watcher {
   private final ReplicasAgree replicas;
   private final Chronicle chronicle = new Chronicle();
   private final List<Watcher> all = new ArrayList<>();
-  private ReferenceReplica reference;
   private SimulationFailure broken;
 
   public Watchers(Swarm swarm) {
@@ -95,13 +94,12 @@ public final class Watchers implements Watcher {
 
   /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */
   public void addReplica() {
-    reference = new ReferenceReplica(replicas, chronicle);
-    all.add(reference);
+    all.add(new ReferenceReplica(replicas, chronicle));
   }
 
-  /** Adds the previous value for clients of real actors, which bypass the node's service layer. */
-  public Result.Applied withPrevious(Result.Applied result) {
-    return reference == null ? result : reference.withPrevious(result);
+  /** See {@link Chronicle#firstResult}. */
+  Result.Applied firstResult(long revision) {
+    return chronicle.firstResult(revision);
   }
 
   /**

@@ -14,8 +14,8 @@ import synod.model.Transaction.Step;
 import synod.model.request.Operation;
 
 /**
- * Generates client requests on a few keys: plain and conditional writes, transactions, and all
- * kinds of reads.
+ * Generates client requests on a few keys: plain and conditional writes, transactions, all kinds of
+ * reads, and some {@link Churn}.
  */
 public final class Workload {
   private final SplittableRandom random;
@@ -59,6 +59,8 @@ public final class Workload {
     } else if (choice < 57) {
       Condition condition = choice < 54 ? Condition.NONE : condition();
       return write(new Command.Delete(key, condition, random.nextBoolean()));
+    } else if (choice < 65) {
+      return write(Churn.next(random, lastSeen));
     } else if (choice < 88) {
       return Optional.of(new Operation.LinearizableRead(new Query.Get(key)));
     } else if (choice < 95) {

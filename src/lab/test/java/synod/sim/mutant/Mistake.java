@@ -97,7 +97,11 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               58,
               "a log trimmed beyond the state's flush",
               50,
-              LogMutants.TrimsBeyondTheFlush::new));
+              LogMutants.TrimsBeyondTheFlush::new),
+          new Mistake(64, "a step of an entry committed", 300, StateMutants.CommitsEachStep::new),
+          new Mistake(
+              62, "a view without a snapshot", 300, StateMutants.ViewsWithoutSnapshots::new),
+          new Mistake(60, "a node's own limit applied", 50, StateMutants.AppliesItsOwnLimit::new));
 
   /** The number of schedules until a bug was detected, and the rule that it broke. */
   public record Caught(int schedules, String rule) {}

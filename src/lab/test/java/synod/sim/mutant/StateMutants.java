@@ -9,6 +9,7 @@ import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.SessionId;
 import synod.sim.node.SimNode;
+import synod.store.backend.ForwardingStore;
 import synod.store.backend.OrderedStore;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -94,46 +95,11 @@ final class StateMutants {
   static final class AppliedSlotApart implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
-      return new OrderedStore() {
-        @Override
-        public byte[] get(byte[] key) {
-          return store.get(key);
-        }
-
-        @Override
-        public Cursor scan(byte[] from, byte[] to) {
-          return store.scan(from, to);
-        }
-
-        @Override
-        public void stage(List<Change> changes) {
-          store.stage(changes);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-          return store.snapshot();
-        }
-
-        @Override
-        public boolean wantsWrite() {
-          return store.wantsWrite();
-        }
-
-        @Override
-        public void write() {
-          store.write();
-        }
-
+      return new ForwardingStore(store) {
         @Override
         public void commit(List<Change> changes) {
           store.commit(changes.stream().filter(change -> !isState(change)).toList());
           store.commit(changes.stream().filter(AppliedSlotApart::isState).toList());
-        }
-
-        @Override
-        public void flush() {
-          store.flush();
         }
       };
     }
@@ -143,6 +109,76 @@ final class StateMutants {
      */
     private static boolean isState(OrderedStore.Change change) {
       return change.key()[0] == 'm';
+    }
+  }
+
+  /** Each step of an entry is a commit of its own, so a crash can leave half of the entry. */
+  static final class CommitsEachStep implements Mutant {
+    @Override
+    public OrderedStore store(SimNode node, OrderedStore store) {
+      return new ForwardingStore(store) {
+        @Override
+        public void stage(List<Change> changes) {
+          store.commit(changes);
+        }
+      };
+    }
+  }
+
+  /** Views read the present contents of the store, from which a compaction deletes. */
+  static final class ViewsWithoutSnapshots implements Mutant {
+    @Override
+    public OrderedStore store(SimNode node, OrderedStore store) {
+      return new ForwardingStore(store) {
+        @Override
+        public Snapshot snapshot() {
+          return new Snapshot() {
+            @Override
+            public byte[] get(byte[] key) {
+              return store.get(key);
+            }
+
+            @Override
+            public Cursor scan(byte[] from, byte[] to) {
+              return store.scan(from, to);
+            }
+
+            @Override
+            public void close() {}
+          };
+        }
+      };
+    }
+  }
+
+  /** One node has a lower limit on the size of transactions, and enforces it when it applies. */
+  static final class AppliesItsOwnLimit implements Mutant {
+    private static final int MAX_STEPS = 3;
+
+    @Override
+    public byte[] toApply(SimNode node, long slot, byte[] value) {
+      if (EntryCodec.isNoOp(value) || !node.name().equals(node.sim().swarm().acceptors().get(0))) {
+        return value;
+      }
+      EntryCodec.Contents contents = EntryCodec.decode(value);
+      List<byte[]> batches = new ArrayList<>();
+      for (CommandCodec.Batch batch : contents.batches()) {
+        List<SessionCommand> limited = batch.commands().stream().map(this::limited).toList();
+        batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), limited));
+      }
+      return EntryCodec.encode(contents.timestampMillis(), batches);
+    }
+
+    private SessionCommand limited(SessionCommand sent) {
+      return sent.command() instanceof Command.Transact transact
+              && transact.transaction().size() > MAX_STEPS
+          ? new SessionCommand(
+              sent.tag(),
+              sent.session(),
+              sent.sequence(),
+              sent.acknowledged(),
+              new Command.KeepAlive())
+          : sent;
     }
   }
 

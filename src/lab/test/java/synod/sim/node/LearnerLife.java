@@ -16,7 +16,6 @@ import synod.paxos.learner.Learner;
 import synod.sim.mutant.Mutant;
 import synod.storage.log.LearnerLog;
 import synod.store.KvStateMachine;
-import synod.store.ReadViews;
 import synod.store.Replica;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
@@ -28,7 +27,7 @@ public final class LearnerLife extends RoleLife {
    */
   private static final int SLOTS_PER_DIGEST = 50;
 
-  private final ReadViews views = new ReadViews();
+  private final ReservedViews reserved = new ReservedViews();
   private final KvStateMachine machine;
   private final LearnerLog log;
   private final Learner learner;
@@ -41,7 +40,7 @@ public final class LearnerLife extends RoleLife {
 
   LearnerLife(SimNode node, int number) {
     super(node, Role.LEARNER, number);
-    machine = new KvStateMachine(node.disk().state(), FormatVersion.LATEST, views);
+    machine = new KvStateMachine(node.disk().state(), FormatVersion.LATEST, reserved.views);
     log = node.disk().learnerLog();
     sim.mutant().replayed(node, log).replay(machine.applied(), this::applyInGroups);
     node.logTime(machine.logTime());
@@ -170,7 +169,9 @@ public final class LearnerLife extends RoleLife {
     for (byte[] value : values) {
       mutated.add(sim.mutant().toApply(node, firstSlot + mutated.size(), value));
     }
-    List<AppliedCommand> results = Replica.applyWithPrevious(machine, views, mutated);
+    long revision = machine.revision();
+    List<AppliedCommand> results = Replica.applyWithPrevious(machine, reserved.views, mutated);
+    reserved.applied(revision, results);
     results.removeIf(result -> result.origin().equals(Mutant.ORIGIN));
     node.logTime(machine.logTime());
     sim.watch().applied(node, firstSlot, values, results);

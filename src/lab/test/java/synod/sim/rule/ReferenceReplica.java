@@ -3,13 +3,12 @@ package synod.sim.rule;
 import java.util.List;
 import java.util.TreeMap;
 import synod.model.FormatVersion;
-import synod.model.Result;
 import synod.paxos.Ballot;
 import synod.sim.Chronicle;
 import synod.sim.client.Watcher;
 import synod.store.KvStateMachine;
-import synod.store.ReadView;
 import synod.store.ReadViews;
+import synod.store.Replica;
 import synod.store.backend.MemoryStore;
 
 /**
@@ -31,13 +30,6 @@ public final class ReferenceReplica implements Watcher {
     this.chronicle = chronicle;
   }
 
-  /** Adds the previous value, which a node's service layer reads from a view after the write. */
-  public Result.Applied withPrevious(Result.Applied result) {
-    try (ReadView view = views.pin()) {
-      return view.withPrevious(result).orElseThrow();
-    }
-  }
-
   @Override
   public void chosen(long slot, Ballot ballot, byte[] value) {
     if (slot > machine.applied()) {
@@ -46,7 +38,7 @@ public final class ReferenceReplica implements Watcher {
     while (!waiting.isEmpty() && waiting.firstKey() == machine.applied() + 1) {
       long next = machine.applied() + 1;
       List<byte[]> values = List.of(waiting.remove(next));
-      chronicle.learn(next, values, machine.apply(next, values));
+      chronicle.learn(next, values, Replica.applyWithPrevious(machine, views, values));
       store.flush();
       replicas.compare("the log", machine);
     }

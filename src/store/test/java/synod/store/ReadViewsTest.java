@@ -1,0 +1,224 @@
+package synod.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.store.Replica.bytes;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import synod.model.Command;
+import synod.model.FormatVersion;
+import synod.model.KeyRange;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.store.backend.MemoryStore;
+import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.RangeScan;
+
+/** What readers see through views while entries are applied, compacted and interrupted. */
+class ReadViewsTest {
+  private static final Query.Range ALL =
+      new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+
+  private static final Command DELETE_ALL =
+      transaction(List.of(new Transaction.Delete(KeyRange.ALL, true)));
+
+  private final ObservedStore store = new ObservedStore();
+  private final ReadViews views = new ReadViews();
+  private final Replica replica = new Replica(store);
+  private final Replica.Client client;
+
+  /** Counts open snapshots, and reports each staged step. */
+  private static final class ObservedStore extends MemoryStore {
+    int openSnapshots;
+    Runnable afterStep = () -> {};
+
+    @Override
+    public void stage(List<Change> changes) {
+      super.stage(changes);
+      afterStep.run();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      Snapshot taken = super.snapshot();
+      openSnapshots++;
+      return new Snapshot() {
+        private boolean isClosed;
+
+        @Override
+        public byte[] get(byte[] key) {
+          return isClosed ? null : taken.get(key);
+        }
+
+        @Override
+        public Cursor scan(byte[] from, byte[] to) {
+          return taken.scan(from, to);
+        }
+
+        @Override
+        public void close() {
+          isClosed = true;
+          openSnapshots--;
+          taken.close();
+        }
+      };
+    }
+  }
+
+  ReadViewsTest() {
+    store.openSnapshots = 0;
+    restart();
+    client = replica.client();
+  }
+
+  private void restart() {
+    views.close();
+    replica.machine = new KvStateMachine(store, FormatVersion.LATEST, views);
+  }
+
+  private static Command transaction(List<Transaction.Step> steps) {
+    return new Command.Transact(new Transaction(List.of(), steps, List.of()));
+  }
+
+  private void putKeys(int count) {
+    client.applyMany(
+        count / 100,
+        group ->
+            transaction(
+                IntStream.range(100 * group, 100 * group + 100)
+                    .<Transaction.Step>mapToObj(
+                        key -> new Transaction.Put(bytes("k" + key), bytes("k" + key), false))
+                    .toList()));
+  }
+
+  private void compactAndSweep() {
+    client.apply(new Command.Compact(replica.machine.revision()));
+    while (replica.machine.isSweeping()) {
+      client.apply(new Command.Tick());
+    }
+  }
+
+  private long count() {
+    try (ReadView view = views.pin()) {
+      return view.keys().range(ALL).count();
+    }
+  }
+
+  @Test
+  void aSlowListIsCompleteAlthoughItsKeysAreDeletedAndCompacted() {
+    putKeys(3_000);
+    try (ReadView view = views.pin()) {
+      RangeScan scan = view.keys().range(ALL);
+      Iterator<KeyVersion> list = scan.iterator();
+      List<KeyVersion> read = new ArrayList<>(List.of(list.next()));
+
+      client.apply(DELETE_ALL);
+      compactAndSweep();
+
+      list.forEachRemaining(read::add);
+      assertThat(read).hasSize(3_000).allMatch(key -> view.keys().value(key) != null);
+      assertThat(view.keys().range(new Query.Range(ALL.selection(), 2)).count()).isEqualTo(100);
+      assertThat(count()).isZero();
+    }
+    assertThat(store.openSnapshots).isOne();
+  }
+
+  @Test
+  void aReservationHasWhatItsWriteReplacedAfterAnyNumberOfCompactions() {
+    client.put("key", "0");
+    List<ReadViews.Reservation> reservations = new ArrayList<>();
+    List<Result.Applied> results = new ArrayList<>();
+    List<Long> slots = new ArrayList<>();
+    for (int i = 1; i <= 6; i++) {
+      reservations.add(views.reserve());
+      // Compactions fall between a reservation and its write, into the write's entry, and after.
+      if (i % 2 == 0) {
+        compactAndSweep();
+      }
+      Command put = Replica.put("key", Integer.toString(i));
+      Command next =
+          i % 3 == 0 ? new Command.Compact(replica.machine.revision() + 1) : new Command.Tick();
+      results.add((Result.Applied) client.applyMany(2, at -> at == 0 ? put : next).get(0));
+      slots.add(replica.machine.applied());
+    }
+    compactAndSweep();
+    try (ReadView latest = views.pin()) {
+      assertThat(results).allMatch(result -> latest.withPrevious(result).isEmpty());
+    }
+
+    for (int i : List.of(3, 0, 5, 1, 2, 4)) {
+      try (ReadViews.Reservation reservation = reservations.get(i);
+          ReadView view = reservation.pin(slots.get(i))) {
+        assertThat(view.withPrevious(results.get(i)).orElseThrow().previous().value())
+            .isEqualTo(bytes(Integer.toString(i)));
+      }
+    }
+    assertThat(store.openSnapshots).isOne();
+  }
+
+  @Test
+  void aCompactionInTheMiddleOfARunIsPublishedBeforeItIsSwept() {
+    client.put("key", "old");
+    long slot = replica.machine.applied() + 1;
+    List<byte[]> run = new ArrayList<>();
+    for (Command command :
+        List.of(Replica.put("key", "new"), new Command.Compact(3), new Command.Tick())) {
+      run.add(
+          Replica.entry(replica.time, Replica.sent(client.session, 2 + run.size(), 1, command)));
+    }
+    try (ReadViews.Reservation reservation = views.reserve()) {
+      Result result = replica.machine.apply(slot, run).get(0).result();
+
+      assertThat(replica.machine.isSweeping()).isFalse();
+      try (ReadView view = reservation.pin(slot)) {
+        assertThat(view.withPrevious((Result.Applied) result).orElseThrow().previous().value())
+            .isEqualTo(bytes("old"));
+      }
+    }
+  }
+
+  @Test
+  void closingWithdrawsEveryViewExceptThePinnedOnes() {
+    client.put("key", "value");
+    try (ReadViews.Reservation reservation = views.reserve();
+        ReadView pinned = views.pin()) {
+      compactAndSweep();
+      views.close();
+
+      assertThat(views.pin()).isNull();
+      assertThat(reservation.pin(1)).isNull();
+      assertThat(pinned.keys().value(pinned.keys().get(bytes("key")))).isEqualTo(bytes("value"));
+    }
+    assertThat(store.openSnapshots).isZero();
+  }
+
+  @Test
+  void aHalfAppliedEntryIsInvisibleAndDoesNotSurviveACrash() {
+    putKeys(100_000);
+    Command.ReportState before = replica.machine.report();
+    List<Long> seen = new ArrayList<>();
+    store.afterStep =
+        () -> {
+          seen.add(count());
+          if (seen.size() == 10) {
+            throw new IllegalStateException("crash");
+          }
+        };
+    assertThatThrownBy(() -> client.apply(DELETE_ALL)).hasMessage("crash");
+
+    store.rollBack();
+    restart();
+
+    assertThat(replica.machine.report()).isEqualTo(before);
+    assertThat(replica.isSound(Long.MAX_VALUE)).isTrue();
+    assertThat(((Result.Transacted) client.apply(DELETE_ALL)).deleted()).containsExactly(100_000);
+    assertThat(seen).hasSizeGreaterThan(20).containsOnly(100_000L);
+    assertThat(count()).isZero();
+  }
+}
