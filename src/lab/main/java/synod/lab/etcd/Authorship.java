@@ -64,7 +64,8 @@ final class Authorship {
         failures++;
       }
     }
-    assigned.forEach((index, revision) -> countApplied(unknown.get(index), revision));
+    assigned.forEach(
+        (index, revision) -> findings.count("writes with unknown outcome that were applied"));
   }
 
   /** Some faults put keys of their own, outside the clients' prefix. */
@@ -91,21 +92,5 @@ final class Authorship {
       }
     }
     return false;
-  }
-
-  private void countApplied(Observation write, long revision) {
-    findings.count("writes with unknown outcome that were applied");
-    boolean reads =
-        Transactions.operations(Transactions.request(write.request()))
-            .anyMatch(
-                op ->
-                    op.hasRequestRange()
-                        || op.getRequestPut().getPrevKv()
-                        || op.getRequestDeleteRange().getPrevKv());
-    if (reads
-        && write.error().endsWith("request timed out")
-        && knowledge.mayBeCompacted(revision - 1, write.end())) {
-      findings.known(KnownFailure.ANSWER_LOST);
-    }
   }
 }

@@ -149,8 +149,11 @@ final class EtcdChecker {
         readAtNode.computeIfAbsent(call.node(), node -> new Knowledge.HighWater());
     if (!range.getSerializable()) {
       requireCurrent(call, call.revision());
-    } else if (read.reached(call.revision() + 1) < call.start()) {
-      findings.known(KnownFailure.SERIALIZABLE_GOES_BACK);
+    } else {
+      findings.require(
+          read.reached(call.revision() + 1) >= call.start(),
+          "a serializable read is older than an earlier read at its node",
+          call);
     }
     read.raise(call.revision(), call.end());
     if (range.getRevision() > 0) {
@@ -202,12 +205,11 @@ final class EtcdChecker {
           revisions.anyMatch(revision -> knowledge.firstSeen(revision) >= call.start()),
           "an existing revision is called future",
           call);
-    } else if (revisions.noneMatch(revision -> knowledge.mayBeCompacted(revision, call.end()))
-        && findings.require(
-            knowledge.overlapsCompaction(call),
-            "a revision is called compacted without a compaction",
-            call)) {
-      findings.known(KnownFailure.PRESENT_COMPACTED);
+    } else {
+      findings.require(
+          revisions.anyMatch(revision -> knowledge.mayBeCompacted(revision, call.end())),
+          "a revision is called compacted without a compaction",
+          call);
     }
   }
 }

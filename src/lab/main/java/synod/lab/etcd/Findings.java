@@ -10,10 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The checker's result: what it checked, the rules that were broken, and known failures. */
+/** The checker's result: what it checked, and the rules that were broken. */
 public final class Findings {
   private final Map<String, Long> checked = new TreeMap<>();
-  private final Map<String, Long> known = new TreeMap<>();
   private final Map<String, Long> broken = new LinkedHashMap<>();
   private final Map<String, String> examples = new HashMap<>();
 
@@ -21,10 +20,6 @@ public final class Findings {
 
   void count(String what) {
     checked.merge(what, 1L, Long::sum);
-  }
-
-  void known(KnownFailure failure) {
-    known.merge(failure.description(), 1L, Long::sum);
   }
 
   /**
@@ -50,11 +45,6 @@ public final class Findings {
   /** How many things of each kind were checked. */
   public Map<String, Long> checked() {
     return Collections.unmodifiableMap(checked);
-  }
-
-  /** How often each known failure occurred, by its description. */
-  public Map<String, Long> known() {
-    return Collections.unmodifiableMap(known);
   }
 
   /** One line for each broken rule, with its first example; empty if the history is correct. */

@@ -1,8 +1,6 @@
 package synod.lab.etcd;
 
 import io.etcd.jetcd.api.CompactionRequest;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -35,12 +33,10 @@ final class Knowledge {
   private final HighWater seen = new HighWater();
   private final HighWater compactionsSent = new HighWater();
   private final HighWater compactionsDone = new HighWater();
-  private final List<Observation> compactions = new ArrayList<>();
 
   void learn(Observation call) {
     seen.raise(call.revision(), call.end());
     if (call.request() instanceof CompactionRequest compaction) {
-      compactions.add(call);
       compactionsSent.raise(compaction.getRevision(), call.start());
       if (!call.failed()) {
         compactionsDone.raise(compaction.getRevision(), call.end());
@@ -61,14 +57,5 @@ final class Knowledge {
   /** Whether a compaction that discards this revision was acknowledged before the time. */
   boolean isCompacted(long revision, long time) {
     return compactionsDone.reached(revision + 1) < time;
-  }
-
-  /** Whether a compaction may have taken effect during a call. */
-  boolean overlapsCompaction(Observation call) {
-    return compactions.stream()
-        .anyMatch(
-            other ->
-                other.start() < call.end()
-                    && (other.hasUnknownOutcome() || other.end() > call.start()));
   }
 }

@@ -7,7 +7,6 @@ import io.etcd.jetcd.api.WatchResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
@@ -16,9 +15,6 @@ import java.util.stream.LongStream;
  * and split revisions. A progress response must not skip an event or move the position back.
  */
 final class WatchRules {
-  /** The engine's 2 MiB for previous values include up to 1 MiB of earlier revisions. */
-  private static final long PREVIOUS_BYTES_ALWAYS_SENT = 1 << 20;
-
   /** For each watch, the first revision that it has not yet received. */
   private final Map<String, Long> positions = new HashMap<>();
 
@@ -106,8 +102,6 @@ final class WatchRules {
     if (event.hasPrevKv()) {
       findings.require(
           event.getPrevKv().equals(expected), "an event has the wrong prev_kv", event, "in", seen);
-    } else if (expected != null && endedBytes(revision) > PREVIOUS_BYTES_ALWAYS_SENT) {
-      findings.known(KnownFailure.PREV_KV_OMITTED);
     } else {
       // Like etcd, a store may omit a previous value that was compacted.
       findings.require(
@@ -117,13 +111,5 @@ final class WatchRules {
           "in",
           seen);
     }
-  }
-
-  private long endedBytes(long revision) {
-    return model.events(revision).stream()
-        .map(event -> model.get(event.getKv().getKey(), revision - 1))
-        .filter(Objects::nonNull)
-        .mapToLong(kv -> ObservationLog.length(kv.getValue()))
-        .sum();
   }
 }

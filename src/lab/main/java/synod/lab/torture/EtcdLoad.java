@@ -46,11 +46,7 @@ record EtcdLoad(Shared shared, EtcdWorkload workload) implements TortureLoad {
   public void check(RunReport report) throws IOException {
     Findings findings = workload.check();
     findings.checked().forEach((what, count) -> report.line("checked %8d %s", count, what));
-    findings
-        .known()
-        .forEach((what, count) -> report.line("KNOWN FAILURE (%d times): %s", count, what));
     report.field("checked", findings.checked());
-    report.field("knownFailures", findings.known());
     findings.problems().forEach(report::problem);
     // The history on disk is compacted, so the final range reads replace a search for each write.
     report.auditDisks(shared.lab().nodes(), new Acknowledged());

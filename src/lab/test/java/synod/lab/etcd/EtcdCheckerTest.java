@@ -80,7 +80,6 @@ class EtcdCheckerTest {
     Findings findings = check(CORRECT);
 
     assertThat(findings.problems()).isEmpty();
-    assertThat(findings.known()).isEmpty();
     assertThat(findings.checked())
         .containsEntry("revisions", 9L)
         .containsEntry("lease ends", 2L)
@@ -166,24 +165,15 @@ class EtcdCheckerTest {
   }
 
   @Test
-  void knownFailuresAreCountedButAreNoProblems() throws Exception {
+  void readsThatGoBackOrFailBesideACompactionAreProblems() throws Exception {
     String history = plant(CORRECT, "local", "| 10", "| 9");
     history = plant(history, "w#2", "prev_kv{A2}", "");
     history = plant(history, "old", "23 24 | Range | key:'t/a' revision:3", "21 24 | Range | ALL");
-    history = plant(history, "compact", "revision:4", "revision:8");
-    history = plant(history, "wide", "18 19", "18 22");
-    history =
-        plant(
-            history,
-            "wide",
-            "| DEADLINE_EXCEEDED",
-            "prev_kv:true | UNAVAILABLE: etcdserver: request timed out");
 
     Findings findings = check(history, "x".repeat((1 << 20) + 1));
 
-    assertThat(findings.problems()).isEmpty();
-    assertThat(findings.known())
-        .containsOnlyKeys(Stream.of(KnownFailure.values()).map(KnownFailure::description).toList());
+    assertThat(String.join("\n", findings.problems()))
+        .contains("a serializable read is older", "lacks prev_kv", "is called compacted");
     assertThat(directory.resolve("history").toFile().length()).isLessThan(10_000);
   }
 
