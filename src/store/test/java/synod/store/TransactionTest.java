@@ -49,8 +49,10 @@ class TransactionTest {
             new KeyChange(3, bytes("old"), null, 0, 0));
     client.put("c", "4");
     assertThat(replica.page("", 1, 1).next()).isEqualTo(3);
-    assertThat(replica.page("", 1, 2).next()).isEqualTo(4);
-    assertThat(replica.page("", 3, 1).next()).isEqualTo(4);
+    assertThat(replica.page("", 1, 2).next()).isEqualTo(3);
+    assertThat(replica.page("", 1, 2).position()).isEqualTo(1);
+    assertThat(replica.page("", 3, 3).next()).isEqualTo(4);
+    assertThat(replica.page("", 3, 3).position()).isZero();
   }
 
   @Test
