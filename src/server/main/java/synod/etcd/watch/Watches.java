@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.messages.Event;
 import synod.etcd.rpc.Requests;
@@ -39,6 +40,11 @@ public final class Watches {
 
   private boolean isReading;
 
+  /** The callers of {@link #now} whose read has not begun. */
+  private List<CompletableFuture<Query.RevisionsAnswer>> awaitingRevisions = new ArrayList<>();
+
+  private boolean isReadingRevisions;
+
   /** The store's revision as of the last read. */
   private long revision;
 
@@ -67,14 +73,36 @@ public final class Watches {
     revision = Math.max(revision, reported);
   }
 
-  /** Reads the store's current and compacted revisions. */
+  /**
+   * Reads the store's current and compacted revisions. Calls that arrive during a read share the
+   * next one, so that a burst of new watches does not overload the gateway.
+   */
   CompletionStage<Query.RevisionsAnswer> now() {
-    return source
+    CompletableFuture<Query.RevisionsAnswer> answer = new CompletableFuture<>();
+    awaitingRevisions.add(answer);
+    readRevisions();
+    return answer;
+  }
+
+  private void readRevisions() {
+    if (isReadingRevisions || awaitingRevisions.isEmpty()) {
+      return;
+    }
+    isReadingRevisions = true;
+    List<CompletableFuture<Query.RevisionsAnswer>> waiting = awaitingRevisions;
+    awaitingRevisions = new ArrayList<>();
+    source
         .revisions()
-        .thenApply(
-            answer -> {
-              observe(answer.revision());
-              return answer;
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure == null) {
+                observe(answer.revision());
+                waiting.forEach(each -> each.complete(answer));
+              } else {
+                waiting.forEach(each -> each.completeExceptionally(failure));
+              }
+              isReadingRevisions = false;
+              readRevisions();
             });
   }
 

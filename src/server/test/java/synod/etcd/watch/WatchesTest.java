@@ -550,6 +550,21 @@ class WatchesTest {
   }
 
   @Test
+  void aBurstOfNewWatchesSharesItsReads() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          for (int i = 0; i < 100; i++) {
+            client.watch(of("k" + i, ""));
+          }
+          changes.answerAll();
+
+          assertThat(client.call.watchers()).hasSize(100);
+          assertThat(changes.reads).isEqualTo(2);
+        });
+  }
+
+  @Test
   void theIndexFindsExactlyTheRangesThatContainAKey() {
     List<String> keys = List.of("a", "aa", "ab", "abb", "ac", "b", "ba", "c");
     onLoop(
