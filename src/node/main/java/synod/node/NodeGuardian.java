@@ -147,6 +147,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onTerminated(Terminated ended) {
     Role role = roleOf.get(ended.getRef());
     roles.lifecycle(role).ended("it ended with an error that this node's log may show");
+    if (role == Role.LEARNER) {
+      node.storage().learnerLog().abandon();
+    }
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs its node's learner to supply chosen values to the others.
       getContext().stop(roles.proposer().actor());

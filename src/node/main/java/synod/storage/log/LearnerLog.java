@@ -60,6 +60,9 @@ public final class LearnerLog implements ChosenLog {
 
   private boolean failed;
 
+  /** Whether the learner has ended permanently, so that it releases nothing any more. */
+  private boolean abandoned;
+
   /**
    * @param range the slots that {@code stored} holds
    * @param stored reads the durable records
@@ -76,6 +79,15 @@ public final class LearnerLog implements ChosenLog {
 
   /** Queues the records of another role, together with the chosen records that are waiting. */
   public synchronized void write(List<DurableRecord> records, Runnable onDurable) {
+    enqueue(records, onDurable);
+    for (DurableRecord record : records) {
+      if (abandoned && record instanceof DurableRecord.Trimmed trimmed) {
+        release(Math.min(trimmed.below(), range.upTo() + 1), false);
+      }
+    }
+  }
+
+  private void enqueue(List<DurableRecord> records, Runnable onDurable) {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Accepted vote && vote.entry().slot() > queued) {
         accepted.put(vote.entry().slot(), vote.entry().ballot());
@@ -149,7 +161,8 @@ public final class LearnerLog implements ChosenLog {
   /**
    * Gives up the values below a slot.
    *
-   * @param below at most one more than the last slot that is durable in the learner's state
+   * @param below at most one more than the last slot that is durable in the learner's state, unless
+   *     the log has been {@linkplain #abandon abandoned}
    * @param votesToo whether this node's acceptor has no vote, and therefore never trims its entries
    */
   public synchronized void release(long below, boolean votesToo) {
@@ -159,6 +172,15 @@ public final class LearnerLog implements ChosenLog {
       dropBelow(below);
       write(List.of(released), () -> {});
     }
+  }
+
+  /**
+   * Reports that the learner has failed permanently. From now on the values that the acceptor trims
+   * are released too, or the log would grow for as long as the acceptor votes. Other learners hold
+   * those slots durably, and this node's next learner fetches them if its state lacks them.
+   */
+  public synchronized void abandon() {
+    abandoned = true;
   }
 
   /** To be called periodically. Writes the records that have waited since the previous call. */

@@ -64,6 +64,24 @@ class LearnerLogTest {
   }
 
   @Test
+  void theAcceptorsTrimReleasesTheValuesOfALearnerThatHasFailed() {
+    accept(1, LOW, LARGE);
+    choose(1, LOW, LARGE);
+    log.abandon();
+    for (long slot = 2; slot <= 20; slot++) {
+      accept(slot, LOW, LARGE);
+      log.write(List.of(new DurableRecord.Trimmed(slot)), () -> {});
+      complete();
+    }
+    crash();
+
+    assertThat(LogSegment.file(directory, 1)).doesNotExist();
+    assertThat(LogSegment.file(directory, 15)).doesNotExist();
+    assertThat(replay(0)).isEmpty();
+    assertThat(storage.entry(20)).contains(entry(20, LOW, LARGE));
+  }
+
+  @Test
   void replayEndsBeforeAnEntryThatWasOnlyAccepted() {
     accept(1, LOW, "one");
     choose(1, LOW, "one");
