@@ -11,14 +11,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
+import synod.node.config.HeapBudget;
 import synod.node.message.Envelope;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
@@ -119,8 +118,8 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private RoleHandler<M> handler;
   private EffectExecutor effects;
 
-  /** Messages that arrived while {@link Stage#BLOCKING}, in order. */
-  private final Deque<Object> waiting = new ArrayDeque<>();
+  /** Messages that arrived while {@link Stage#BLOCKING}. */
+  private final WaitingMessages waiting;
 
   private boolean flushQueued;
   private long wakeUpAt = Long.MAX_VALUE;
@@ -140,6 +139,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     this.protocol = protocol;
     this.factory = factory;
     this.timers = timers;
+    this.waiting = new WaitingMessages(node.config().budget(HeapBudget.REPLICATION));
 
     this.incarnation = lifecycle.nextIncarnation();
     long downtime = lifecycle.downtimeLeft();
@@ -198,6 +198,8 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
         throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
       } else if (message instanceof RoleMessage.Settled && env.participation().isBarred(role)) {
         bar();
+      } else if (message instanceof Envelope envelope && handler != null) {
+        onEnvelope(envelope);
       } else if (stage == Stage.UP) {
         onUp(message);
       } else if (stage == Stage.BLOCKING) {
@@ -315,15 +317,18 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
 
   // While the role is up
 
+  private void onEnvelope(Envelope envelope) {
+    if (env.peers().admits(envelope)) {
+      reassembler
+          .add(envelope.fragment())
+          .map(whole -> new RoleMessage.FromPeer(envelope.from(), whole))
+          .ifPresent(stage == Stage.UP ? this::onUp : waiting::add);
+    }
+  }
+
   private void onUp(Object message) {
     long now = node.now();
-    if (message instanceof Envelope envelope) {
-      if (env.peers().admits(envelope)) {
-        reassembler
-            .add(envelope.fragment())
-            .ifPresent(whole -> effects.execute(handler.receive(envelope.from(), whole, now)));
-      }
-    } else if (message instanceof RoleMessage.FromHere here) {
+    if (message instanceof RoleMessage.FromHere here) {
       effects.execute(handler.receive(node.name(), here.message(), now));
     } else if (message instanceof RoleMessage.FromPeer sent) {
       effects.execute(handler.receive(sent.peer(), sent.message(), now));

@@ -1,0 +1,83 @@
+package synod.node.actor;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import synod.node.config.HeapBudget;
+import synod.node.message.RoleMessage;
+import synod.paxos.Message;
+
+/**
+ * The messages that have arrived while a role does blocking work, in order. Not thread-safe.
+ *
+ * <p>Invariant: however long a learner is blocked, the values that wait for it exceed the limit by
+ * at most one message, and repeated fetches get one answer. The other messages of these kinds are
+ * dropped, as the network might drop them; the learner fetches the values when it catches up.
+ */
+final class WaitingMessages {
+  /** The limit is this fraction of {@link HeapBudget#REPLICATION}. */
+  private static final int BUDGET_SHARES = 6;
+
+  /** Estimated heap size of an entry, without its value. */
+  private static final int ENTRY_BYTES = 96;
+
+  private final Deque<Object> queue = new ArrayDeque<>();
+  private final long maxValueBytes;
+  private long valueBytes;
+
+  /**
+   * @param budget the size of {@link HeapBudget#REPLICATION} in bytes
+   */
+  WaitingMessages(long budget) {
+    this.maxValueBytes = budget / BUDGET_SHARES;
+  }
+
+  void add(Object message) {
+    long bytes = valueBytes(message);
+    if (bytes > 0 && valueBytes >= maxValueBytes) {
+      return;
+    }
+    if (message instanceof RoleMessage.FromPeer sent) {
+      if (sent.message() instanceof Message.FetchChosen) {
+        queue.removeIf(earlier -> isFetchChosen(earlier, sent.peer()));
+      } else if (sent.message() instanceof Message.FetchSnapshot && queue.contains(sent)) {
+        return; // A peer may ask for several different parts at a time.
+      }
+    }
+    valueBytes += bytes;
+    queue.add(message);
+  }
+
+  boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  Object remove() {
+    Object message = queue.remove();
+    valueBytes -= valueBytes(message);
+    return message;
+  }
+
+  private static boolean isFetchChosen(Object message, String peer) {
+    return message instanceof RoleMessage.FromPeer sent
+        && sent.message() instanceof Message.FetchChosen
+        && sent.peer().equals(peer);
+  }
+
+  /** The heap size of the values in a message for a learner; 0 for any other message. */
+  private static long valueBytes(Object message) {
+    if (message instanceof RoleMessage.FromHere here) {
+      return valueBytes(here.message());
+    } else if (message instanceof RoleMessage.FromPeer sent) {
+      return valueBytes(sent.message());
+    } else if (message instanceof Message.AcceptedEntries accepted) {
+      return accepted.entries().stream().mapToLong(entry -> size(entry.value())).sum();
+    } else if (message instanceof Message.ChosenValues chosen) {
+      return chosen.values().stream().mapToLong(WaitingMessages::size).sum();
+    }
+    return message instanceof Message.ChosenHere chosen ? size(chosen.value()) : 0;
+  }
+
+  private static long size(byte[] value) {
+    return value.length + ENTRY_BYTES;
+  }
+}
