@@ -3,7 +3,6 @@ package synod.store;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import synod.model.AccessControl;
 import synod.model.Command;
@@ -179,7 +178,7 @@ public final class KvStateMachine {
             logTime(),
             access(),
             restores,
-            new AtomicInteger());
+            new ReadView.Pins());
     views.publish(new ReadView(state), hasCompacted);
   }
 

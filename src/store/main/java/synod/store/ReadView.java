@@ -1,8 +1,6 @@
 package synod.store;
 
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import synod.model.AccessControl;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
@@ -22,11 +20,18 @@ import synod.store.mvcc.KeySpace;
  */
 public final class ReadView implements AutoCloseable {
   private final Shared shared;
-  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private boolean isClosed;
 
-  /**
-   * @param pins the number of open views that share this state
-   */
+  /** Counts the open views that share a state. */
+  static final class Pins {
+    private int count;
+
+    synchronized int add(int change) {
+      count += change;
+      return count;
+    }
+  }
+
   record Shared(
       OrderedStore.Snapshot store,
       KeySpace keys,
@@ -34,11 +39,11 @@ public final class ReadView implements AutoCloseable {
       long logTime,
       AccessControl access,
       Restores restores,
-      AtomicInteger pins) {}
+      Pins pins) {}
 
   ReadView(Shared shared) {
     this.shared = shared;
-    shared.pins().incrementAndGet();
+    shared.pins().add(1);
   }
 
   /** Returns another view of the same state, which is closed separately. This one must be open. */
@@ -116,8 +121,10 @@ public final class ReadView implements AutoCloseable {
 
   /** Releases the view. Further calls have no effect. */
   @Override
-  public void close() {
-    if (isClosed.compareAndSet(false, true) && shared.pins().decrementAndGet() == 0) {
+  public synchronized void close() {
+    boolean wasOpen = !isClosed;
+    isClosed = true;
+    if (wasOpen && shared.pins().add(-1) == 0) {
       shared.store().close();
     }
   }
