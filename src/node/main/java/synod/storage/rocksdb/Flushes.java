@@ -79,9 +79,14 @@ final class Flushes {
     }
   }
 
-  /** Blocks until the latest flush has ended. Only for the writing thread. */
+  /**
+   * Blocks until the latest flush has ended. Only for the writing thread, between commits.
+   *
+   * <p>Fails after any background error, even one from which RocksDB has recovered: {@link #await}
+   * cannot wait for a flush again until the database has been reopened.
+   */
   void awaitStarted() {
-    if (!await(started)) {
+    if (!await(started) || handle.hasBackgroundError()) {
       // A flush that waits reports the error.
       try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
         handle.run("write", () -> handle.rocks.flush(options, handle.families));
@@ -93,7 +98,8 @@ final class Flushes {
   /** The exception for a failure whose cause only RocksDB's info log has. */
   TransientStorageFailure failed() {
     return new TransientStorageFailure(
-        "can't write " + handle.directory + ": a flush has failed; see the file LOG", null);
+        "can't write " + handle.directory + ": a flush or compaction has failed; see the file LOG",
+        null);
   }
 
   /** Blocks until the writes up to this one are durable; returns false if flushing has failed. */

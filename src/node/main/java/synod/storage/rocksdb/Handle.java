@@ -133,7 +133,7 @@ final class Handle implements AutoCloseable {
     return call("read", () -> rocks.getAggregatedLongProperty("rocksdb." + name));
   }
 
-  /** Whether a flush or compaction has failed, after which RocksDB starts no others. */
+  /** Whether a flush or compaction has failed at any time since the database was opened. */
   boolean hasBackgroundError() {
     return property("background-errors") > 0;
   }
