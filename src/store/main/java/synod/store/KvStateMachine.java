@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import synod.bytes.CodecException;
 import synod.model.AccessControl;
 import synod.model.Command;
 import synod.model.FormatVersion;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
@@ -74,7 +75,9 @@ final class LargeRevision implements Iterable<Change> {
 
       @Override
       public Change next() {
-        hasNext();
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
         return batch.remove();
       }
     };
