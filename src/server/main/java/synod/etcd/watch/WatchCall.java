@@ -30,7 +30,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   private final LongFunction<ResponseHeader> headers;
   private final Supplier<AccessControl> access;
   private final Answers<WatchResponse> answers;
-  private final Outbox outbox;
+  private final WatchOutbox outbox;
   private final Map<Long, Watcher> watchers = new HashMap<>();
   private long lastId = -1;
 
@@ -49,7 +49,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     this.headers = headers;
     this.access = access;
     this.answers = answers;
-    outbox = new Outbox(answers);
+    outbox = new WatchOutbox(answers);
   }
 
   Collection<Watcher> watchers() {

@@ -183,8 +183,7 @@ class ListHttpTest {
   }
 
   @Test
-  void aPrefixBeyondTheLengthOfAKeyIsRefused() {
-    assertThat(server.get("/v1/kv?prefix=" + "%FF".repeat(4097)).detail())
-        .isEqualTo("the prefix has 4097 bytes; at most 4096 are allowed");
+  void aPrefixMayBeLongerThanFourKilobytes() {
+    assertThat(server.get("/v1/kv?prefix=" + "%FF".repeat(4097)).status()).isEqualTo(200);
   }
 }

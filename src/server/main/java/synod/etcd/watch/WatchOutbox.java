@@ -24,7 +24,7 @@ import synod.store.mvcc.KeySpace;
  * <p>Invariant: no other response is sent between the first and the last slice of a {@link
  * LargeRevision}. During that time the outbox accepts no events, and defers other responses.
  */
-final class Outbox {
+final class WatchOutbox {
   /** Maximum total size of the queued events that have no reserved memory. */
   private static final int SMALL = 8 << 10;
 
@@ -46,7 +46,7 @@ final class Outbox {
 
   private boolean isClosed;
 
-  Outbox(Answers<WatchResponse> answers) {
+  WatchOutbox(Answers<WatchResponse> answers) {
     this.answers = answers;
   }
 
