@@ -35,10 +35,7 @@ final class Refusals {
     }
     if (result instanceof Result.Unreadable unreadable) {
       return invalid(
-          "the transaction reads an unavailable revision; the readable revisions are "
-              + unreadable.oldest()
-              + " to "
-              + unreadable.revision());
+          "the transaction reads a compacted or future revision: " + unreadable.requested());
     }
     if (result instanceof Result.FutureRevision future) {
       return invalid("the store is only at revision " + future.revision());

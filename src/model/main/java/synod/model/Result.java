@@ -50,10 +50,10 @@ public sealed interface Result {
   /**
    * A transaction tried to read a compacted or future revision. Nothing changed.
    *
-   * @param oldest the oldest readable revision
+   * @param requested the first such revision in the chosen branches
    * @param revision the store's current revision
    */
-  record Unreadable(long oldest, long revision) implements Result {}
+  record Unreadable(long requested, long revision) implements Result {}
 
   /**
    * @param ttlMillis the TTL that was granted

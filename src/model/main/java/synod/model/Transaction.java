@@ -140,7 +140,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   /**
    * Reads a range.
    *
-   * @param revision 0 for the state at this step
+   * @param revision 0 for the state at this step; otherwise it must be above the compacted
+   *     revision, as a watch's start must be
    */
   public record Read(Selection selection, long revision) implements Step {
     public Read {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import synod.model.AccessControl;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
@@ -91,16 +92,30 @@ public final class ViewReader {
       Query query,
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver) {
+    return send(
+        minSlot,
+        access -> access.judge(client, query),
+        ReaderThreads.isShort(query),
+        open,
+        receiver);
+  }
+
+  /** The same for a response that no single query describes. */
+  public <T> CompletionStage<Void> send(
+      long minSlot,
+      Function<AccessControl, AccessControl.Verdict> permission,
+      boolean isShort,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
     Function<ReadView, Slices<T>> checked =
         view -> {
           if (view.applied() < minSlot) {
             throw new ViewLostException("this node's replica was reopened and is catching up");
           }
-          NotPermittedException.require(view.access().judge(client, query));
+          NotPermittedException.require(permission.apply(view.access()));
           return open.apply(view);
         };
-    Transfer<T> transfer =
-        new Transfer<>(views::pin, ReaderThreads.isShort(query), checked, receiver);
+    Transfer<T> transfer = new Transfer<>(views::pin, isShort, checked, receiver);
     start(transfer, views.pin());
     return transfer.done;
   }

@@ -14,6 +14,7 @@ import synod.store.mvcc.History;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.Keys;
 import synod.store.mvcc.RunningTransaction;
+import synod.store.mvcc.TransactionPath;
 
 /**
  * Carries out commands that are not retries, on behalf of the {@link KvStateMachine}, after
@@ -132,8 +133,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result transact(Command.Transact transact) {
-    return new RunningTransaction(keys, history, leases, this::leaseRefusal)
-        .apply(transact.transaction());
+    return new RunningTransaction(keys, this::leaseRefusal)
+        .apply(new TransactionPath(transact.transaction(), keys.view(records), leases::isOpen));
   }
 
   @Override

@@ -6,10 +6,12 @@ import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Result;
+import synod.model.Transaction;
 import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.TransactionPath;
 
 /**
  * The replicated state as it was after one slot. Later writes and compactions do not affect it, so
@@ -97,13 +99,22 @@ public final class ReadView implements AutoCloseable {
     } else if (query instanceof Query.ListChanges list) {
       return KeyQueries.changes(keys(), list);
     }
-    ExpiryQueries expiring = new ExpiryQueries(shared.store(), shared.logTime(), revision());
+    ExpiryQueries expiring = expiring();
     if (query instanceof Query.ListSessions list) {
       return expiring.sessions(list);
     } else if (query instanceof Query.GetLease get) {
       return expiring.lease(get);
     }
     return expiring.leases((Query.ListLeases) query);
+  }
+
+  /** Returns the result of a transaction without puts and deletes. Checks no permissions. */
+  public Result evaluate(Transaction readOnly) {
+    return new TransactionPath(readOnly, keys(), expiring()::isOpen).readOnlyResult();
+  }
+
+  private ExpiryQueries expiring() {
+    return new ExpiryQueries(shared.store(), shared.logTime(), revision());
   }
 
   /**

@@ -330,9 +330,8 @@ final class Model {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() > 0
-          && read(new Query.Range(read.selection(), read.revision()))
-              instanceof Query.Unreadable no) {
-        return new Result.Unreadable(no.oldest(), no.revision());
+          && (read.revision() <= compacted || read.revision() > revision)) {
+        return new Result.Unreadable(read.revision(), revision);
       }
     }
     int before = changes.size();

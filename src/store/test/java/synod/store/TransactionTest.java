@@ -78,6 +78,24 @@ class TransactionTest {
     assertThat(holds("a", Target.VALUE, Relation.EQUAL, 0, "1")).isFalse();
   }
 
+  @Test
+  void aViewEvaluatesAReadOnlyTransactionInItsOwnState() {
+    client.apply(new Command.GrantLease(7, 5_000, ""));
+    apply(new Transaction.Put(bytes("a"), bytes("1"), 7, false));
+    Comparison isLeased =
+        new Comparison(KeyRange.of(bytes("a")), Target.LEASE, Relation.EQUAL, 7, new byte[0]);
+    Transaction look = new Transaction(List.of(isLeased), List.of(read(2)), List.of(read(9)));
+    try (ReadView before = replica.views.pin()) {
+      client.apply(new Command.RevokeLease(7));
+      client.apply(new Command.Compact(3));
+      assertThat(before.evaluate(look))
+          .isEqualTo(new Result.Transacted(2, 0, List.of(true), List.of()));
+    }
+    try (ReadView after = replica.views.pin()) {
+      assertThat(after.evaluate(look)).isEqualTo(new Result.Unreadable(9, 3));
+    }
+  }
+
   /** Mistake 49: comparisons must not see what the transaction itself does. */
   @Test
   void nestedComparisonsAreMadeBeforeAnyStep() {
@@ -95,11 +113,12 @@ class TransactionTest {
     client.put("a", "1");
     Step keepsValue = new Transaction.Put(bytes("none"), null, false);
     assertThat(apply(put("b", "1"), read(9), keepsValue)).isEqualTo(new Result.NotFound());
-    assertThat(apply(put("b", "1"), read(9))).isEqualTo(new Result.Unreadable(1, 2));
+    assertThat(apply(put("b", "1"), read(9))).isEqualTo(new Result.Unreadable(9, 2));
     client.apply(new Command.Compact(1));
     client.put("a", "2");
     client.apply(new Command.Compact(2));
-    assertThat(apply(put("b", "1"), read(1))).isEqualTo(new Result.Unreadable(2, 3));
+    assertThat(apply(put("b", "1"), read(2), read(9))).isEqualTo(new Result.Unreadable(2, 3));
+    assertThat(apply(read(3), read(9), read(2))).isEqualTo(new Result.Unreadable(9, 3));
     assertThat(replica.keys()).hasSize(1);
     assertThat(replica.machine.revision()).isEqualTo(3);
   }

@@ -79,14 +79,14 @@ final class Examples {
     servers.call(COMPACT, "revision: 5");
     String read = "success { request_range { key: 'a' revision: %d } }";
     differs("negative-revision", call(TXN, read, -1), "/code", "OUT_OF_RANGE", "");
-    differs("transaction-below-compaction", call(TXN, read, 4), "/code", "OUT_OF_RANGE", "");
-    String unreadable = read.formatted(99) + " failure { request_range { key: 'a' revision: 2 } }";
-    differs(
-        "unreadable-revision",
-        call(TXN, unreadable),
-        "/message",
-        "etcdserver: mvcc: required revision is a future revision",
-        "etcdserver: mvcc: required revision has been compacted");
+    for (String write : List.of("", "failure { request_put { key: 'a' } } ")) {
+      agrees(call(TXN, write + read, 4), "/code", "OUT_OF_RANGE");
+      agrees(call(TXN, write + read, 5), "/code", "");
+      agrees(
+          call(TXN, write + read + read, 99, 2),
+          "/message",
+          "etcdserver: mvcc: required revision is a future revision");
+    }
     differs("compacted-watch", watch("key: 'a' start_revision: 3", 2), "/header/revision", "", "5");
     differs(
         "compacted-revision",

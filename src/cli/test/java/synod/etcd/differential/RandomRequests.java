@@ -100,9 +100,8 @@ final class RandomRequests {
     if (range.getSortOrderValue() == 0 && range.getSortTargetValue() != 0 && range.getLimit() > 0) {
       range.setSortOrder(RangeRequest.SortOrder.ASCEND); // "sort-without-order"
     }
-    if (depth > 0
-        && (range.getRevision() < 0 || range.getRevision() == compacted.getAsLong() - 1)) {
-      range.clearRevision(); // "negative-revision" and "transaction-below-compaction"
+    if (depth > 0 && range.getRevision() < 0) {
+      range.clearRevision(); // "negative-revision"
     }
     return range.build();
   }

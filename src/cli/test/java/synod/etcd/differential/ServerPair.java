@@ -48,7 +48,7 @@ final class ServerPair {
       return actual;
     }
     ObjectNode expected = send.apply(etcd);
-    Tolerances.adjust(rpc, Rpc.json(request), expected, actual);
+    Tolerances.adjust(rpc, expected, actual);
     compare(text, expected, actual);
     if (expected.path("header").has("revision")) {
       revision = revision(expected);

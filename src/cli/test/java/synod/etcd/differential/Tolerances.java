@@ -91,7 +91,7 @@ final class Tolerances {
   }
 
   /** Removes the listed differences from two responses. */
-  static void adjust(Rpc rpc, JsonNode request, ObjectNode expected, ObjectNode actual) {
+  static void adjust(Rpc rpc, ObjectNode expected, ObjectNode actual) {
     // "json-errors"
     expected.remove("error");
     actual.remove("error");
@@ -102,10 +102,6 @@ final class Tolerances {
     String errors = expected.path("message").asText() + " / " + actual.path("message").asText();
     if (rpc == Rpc.PUT && errors.matches(".*lease not found / .*key not found")
         || rpc == Rpc.RANGE && errors.matches(".*(denied|name is empty) / .*compacted")) {
-      actual.setAll(expected);
-    }
-    // "unreadable-revision"
-    if (request.findValues("revision").size() > 1 && errors.matches(".*future.* / .*compacted")) {
       actual.setAll(expected);
     }
     // "campaign-revision"

@@ -72,7 +72,7 @@ public final class ResultCodec {
       to.list(done.deleted(), (writer, keys) -> writer.varint(keys));
     } else if (result instanceof Result.Unreadable unreadable) {
       to.oneByte(UNREADABLE_IN_TRANSACTION);
-      to.varint(unreadable.oldest()).varint(unreadable.revision());
+      to.varint(unreadable.requested()).varint(unreadable.revision());
     } else if (result instanceof Result.NotPermitted not) {
       to.oneByte(NOT_PERMITTED).oneByte(not.verdict().ordinal());
     } else if (result instanceof Result.Configured configured) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import synod.model.AccessControl;
+import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KvLimits;
 import synod.model.Principal;
@@ -80,24 +82,44 @@ public final class ClientGateway {
    */
   public CompletionStage<Outcome> awaitView(
       Principal client, Operation.Read read, Duration timeout) {
-    AccessControl.Verdict verdict = status.access().judge(client, read.query());
-    if (verdict != AccessControl.Verdict.ALLOWED) {
-      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
-    }
-    Optional<String> problem = KvLimits.check(read.query());
-    if (problem.isPresent()) {
-      return CompletableFuture.completedFuture(
-          new Outcome.Refused(Outcome.Reason.INVALID, problem.get()));
-    }
     Operation barrier =
         read instanceof Operation.StaleRead stale
             ? new Operation.StaleRead(REVISIONS, stale.minRevision())
             : new Operation.LinearizableRead(REVISIONS);
+    return awaitView(
+        access -> access.judge(client, read.query()),
+        KvLimits.check(read.query()),
+        barrier,
+        timeout);
+  }
+
+  /** The same for a transaction that only reads. */
+  public CompletionStage<Outcome> awaitView(
+      Principal client, Command.Transact readOnly, boolean isStale, Duration timeout) {
+    Operation barrier =
+        isStale ? new Operation.StaleRead(REVISIONS, 0) : new Operation.LinearizableRead(REVISIONS);
+    return awaitView(
+        access -> access.judge(client, readOnly), KvLimits.check(readOnly), barrier, timeout);
+  }
+
+  private CompletionStage<Outcome> awaitView(
+      Function<AccessControl, AccessControl.Verdict> permission,
+      Optional<String> problem,
+      Operation barrier,
+      Duration timeout) {
+    AccessControl.Verdict verdict = permission.apply(status.access());
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    if (problem.isPresent()) {
+      return CompletableFuture.completedFuture(
+          new Outcome.Refused(Outcome.Reason.INVALID, problem.get()));
+    }
     return gateway
         .submit(barrier, null, timeout)
         .thenApply(
             outcome -> {
-              NotPermittedException.require(status.access().judge(client, read.query()));
+              NotPermittedException.require(permission.apply(status.access()));
               return outcome;
             });
   }

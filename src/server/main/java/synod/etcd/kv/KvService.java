@@ -266,6 +266,15 @@ public final class KvService {
     checkSize(request);
     TransactionRequest asked = new TransactionRequest(request, resources.limits());
     Transaction transaction = asked.transaction();
+    if (needed(request) == Requirement.READ_KEYS) {
+      return views.read(
+          asked,
+          call,
+          view ->
+              encode.apply(
+                  response(transaction, asked.outcome(view.evaluate(transaction)), view.keys())),
+          receiver);
+    }
     return resources
         .reader()
         .transact(
@@ -276,7 +285,7 @@ public final class KvService {
             receiver);
   }
 
-  /** The caller's permissions were checked when the transaction was applied. */
+  /** The caller's permissions have been checked in the state that the transaction saw. */
   private TransactionResponse response(
       Transaction transaction, Result.Transacted outcome, KeySpace keys) {
     List<FoundRange> found = new ArrayList<>();

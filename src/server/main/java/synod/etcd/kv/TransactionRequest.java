@@ -42,6 +42,24 @@ final class TransactionRequest {
     return transaction;
   }
 
+  /** Whether there are operations, and all of them are serializable ranges. */
+  boolean isSerializable() {
+    return operations().findAny().isPresent()
+        && operations().allMatch(operation -> operation.getRequestRange().getSerializable());
+  }
+
+  /** Whether it only compares and reads single keys, without nesting. */
+  boolean isShort() {
+    return request.getCompareList().stream().allMatch(compare -> compare.getRangeEnd().isEmpty())
+        && operations()
+            .allMatch(
+                each -> each.hasRequestRange() && each.getRequestRange().getRangeEnd().isEmpty());
+  }
+
+  private Stream<RequestOp> operations() {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
+  }
+
   /**
    * @param max maximum number of comparisons, and of operations in each branch
    */
@@ -155,19 +173,8 @@ final class TransactionRequest {
       return outcome;
     }
     if (result instanceof Result.Unreadable unreadable) {
-      throw hasRead(request, unreadable.oldest()) ? EtcdError.COMPACTED : EtcdError.FUTURE;
+      throw unreadable.requested() > unreadable.revision() ? EtcdError.FUTURE : EtcdError.COMPACTED;
     }
     throw result instanceof Result.NotFound ? EtcdError.KEY_NOT_FOUND : Outcomes.error(result);
-  }
-
-  /** Whether either branch reads at a revision lower than {@code below}. */
-  private static boolean hasRead(TxnRequest request, long below) {
-    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-        .anyMatch(
-            operation ->
-                operation.hasRequestTxn()
-                    ? hasRead(operation.getRequestTxn(), below)
-                    : operation.getRequestRange().getRevision() > 0
-                        && operation.getRequestRange().getRevision() < below);
   }
 }

@@ -6,6 +6,8 @@ import java.util.function.Function;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.Method.Answer;
 import synod.etcd.stream.StreamedMessage;
+import synod.model.Command;
+import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -55,10 +57,35 @@ public final class ViewResponses {
         .gateway()
         .awaitView(call.principal(), read, call.timeout())
         .thenCompose(
-            outcome -> {
-              Outcomes.answer(outcome);
-              long slot = ((Outcome.Answered) outcome).appliedSlot();
-              return resources.reader().send(slot, call.principal(), query, open, receiver);
-            });
+            outcome ->
+                resources.reader().send(slot(outcome), call.principal(), query, open, receiver));
+  }
+
+  /** The same for a transaction that only reads. */
+  <T> CompletionStage<Void> read(
+      TransactionRequest readOnly,
+      Answers<?> call,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
+    Principal client = call.principal();
+    Command.Transact command = new Command.Transact(readOnly.transaction());
+    return resources
+        .gateway()
+        .awaitView(client, command, readOnly.isSerializable(), call.timeout())
+        .thenCompose(
+            outcome ->
+                resources
+                    .reader()
+                    .send(
+                        slot(outcome),
+                        access -> access.judge(client, command),
+                        readOnly.isShort(),
+                        open,
+                        receiver));
+  }
+
+  private static long slot(Outcome outcome) {
+    Outcomes.answer(outcome);
+    return ((Outcome.Answered) outcome).appliedSlot();
   }
 }

@@ -92,12 +92,9 @@ public final class Problems {
     if (result instanceof Result.Unreadable unreadable) {
       return new Problem(
               Problem.Type.CONFLICT,
-              "the transaction reads a revision outside the readable range of "
-                  + unreadable.oldest()
-                  + " to "
-                  + unreadable.revision()
-                  + "; nothing was changed")
-          .with("oldest", unreadable.oldest())
+              "the transaction reads revision "
+                  + unreadable.requested()
+                  + ", which is compacted or in the future; nothing was changed")
           .with("revision", unreadable.revision());
     }
     return ofLease(result);

@@ -17,10 +17,19 @@ import synod.store.backend.StoreReader;
  * @param revision its revision, to include in the answers
  */
 public record ExpiryQueries(StoreReader store, long logTime, long revision) {
+  /** Whether a lease exists and has not expired. */
+  public boolean isOpen(long lease) {
+    return lease != 0 && find(lease) != null;
+  }
+
+  private Query.OpenLease find(long id) {
+    byte[] stored = store.get(StoreKeys.lease(id));
+    return stored == null ? null : show(LeaseRecord.decode(id, stored));
+  }
+
   /** Returns a lease and a page of its keys. */
   public Query.LeaseAnswer lease(Query.GetLease query) {
-    byte[] stored = store.get(StoreKeys.lease(query.id()));
-    Query.OpenLease lease = stored == null ? null : show(LeaseRecord.decode(query.id(), stored));
+    Query.OpenLease lease = find(query.id());
     List<byte[]> keys = new ArrayList<>();
     if (lease == null) {
       return new Query.LeaseAnswer(null, keys, false, revision);

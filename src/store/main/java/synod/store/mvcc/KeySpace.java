@@ -2,7 +2,9 @@ package synod.store.mvcc;
 
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Predicate;
 import synod.model.KeyChange;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Query;
 import synod.store.backend.StoreKeys;
@@ -71,6 +73,11 @@ public final class KeySpace {
   public KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
+  }
+
+  /** Visits the present keys of a range; returns false as soon as the visitor does. */
+  boolean visit(KeyRange range, Predicate<KeyVersion> visitor) {
+    return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
   /** Reads the value of a version that was found in this key space. */

@@ -2,7 +2,6 @@ package synod.store.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import synod.model.KeyRange;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
@@ -72,9 +71,9 @@ public final class Keys {
   }
 
   /**
-   * Returns the keys as they are now, for readers.
+   * Returns the keys as they are now.
    *
-   * @param snapshot the store with every change committed
+   * @param snapshot has every change so far; a view of the live store is valid until the next one
    */
   public KeySpace view(StoreReader snapshot) {
     return new KeySpace(snapshot, index, revision, history.compacted(), history.swept());
@@ -84,20 +83,6 @@ public final class Keys {
   public KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
-  }
-
-  byte[] value(KeyVersion version) {
-    return records.get(version.valueKey());
-  }
-
-  /**
-   * Visits the keys that exist in a range at the time of the call, until the visitor returns false.
-   * The visitor may change keys.
-   *
-   * @return false if the visitor ended the scan
-   */
-  boolean visit(KeyRange range, Predicate<KeyVersion> visitor) {
-    return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
   /**
@@ -143,8 +128,11 @@ public final class Keys {
   /** Deletes the keys of a range, as part of the next revision, and returns their number. */
   int delete(KeyRange range) {
     int before = changes;
-    visit(
-        range,
+    index.visit(
+        range.key(),
+        KeyIndex.end(range),
+        false,
+        Long.MAX_VALUE,
         present -> {
           delete(present);
           return true;

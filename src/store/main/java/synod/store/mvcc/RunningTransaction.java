@@ -1,11 +1,9 @@
 package synod.store.mvcc;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import synod.model.Result;
 import synod.model.Transaction;
-import synod.store.expiry.Leases;
 
 /**
  * A transaction while it is applied. The comparisons are evaluated first, then all steps of the
@@ -13,15 +11,7 @@ import synod.store.expiry.Leases;
  */
 public final class RunningTransaction {
   private final Keys keys;
-  private final History history;
-  private final Leases leases;
   private final LeaseCheck leaseCheck;
-
-  /** Whether the comparisons held, for each transaction that was reached, the outer one first. */
-  private final List<Boolean> succeeded = new ArrayList<>();
-
-  /** The steps to take, without nested transactions. */
-  private final List<Transaction.Step> steps = new ArrayList<>();
 
   /** Decides whether the sender may move a key from one lease to another (0 for none). */
   public interface LeaseCheck {
@@ -29,31 +19,21 @@ public final class RunningTransaction {
     Result refusal(long from, long to);
   }
 
-  public RunningTransaction(Keys keys, History history, Leases leases, LeaseCheck leaseCheck) {
+  public RunningTransaction(Keys keys, LeaseCheck leaseCheck) {
     this.keys = keys;
-    this.history = history;
-    this.leases = leases;
     this.leaseCheck = leaseCheck;
   }
 
-  /** Applies a transaction. An instance applies only one. */
-  public Result apply(Transaction transaction) {
-    choose(transaction);
-    for (Transaction.Step step : steps) {
+  /** Applies a transaction, given its path in the present state. */
+  public Result apply(TransactionPath path) {
+    for (Transaction.Step step : path.steps()) {
       Result refusal = step instanceof Transaction.Put put ? refusal(put) : null;
       if (refusal != null) {
         return refusal;
       }
     }
-    long oldest = Math.max(history.compacted(), 1);
-    for (Transaction.Step step : steps) {
-      if (step instanceof Transaction.Read read
-          && read.revision() != 0
-          && (read.revision() < oldest || read.revision() > keys.revision())) {
-        return new Result.Unreadable(oldest, keys.revision());
-      }
-    }
-    return takeSteps();
+    Result refusal = path.unreadable();
+    return refusal != null ? refusal : takeSteps(path);
   }
 
   private Result refusal(Transaction.Put put) {
@@ -71,61 +51,9 @@ public final class RunningTransaction {
     return put.keepsLease() ? keys.get(put.key()).lease() : put.lease();
   }
 
-  private void choose(Transaction transaction) {
-    boolean holds = true;
-    for (Transaction.Comparison comparison : transaction.comparisons()) {
-      holds = holds && holds(comparison);
-    }
-    succeeded.add(holds);
-    for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
-      if (step instanceof Transaction.Nested nested) {
-        choose(nested.transaction());
-      } else {
-        steps.add(step);
-      }
-    }
-  }
-
-  private boolean holds(Transaction.Comparison comparison) {
-    boolean[] isEmpty = {true};
-    boolean holdsForAll =
-        keys.visit(
-            comparison.range(),
-            version -> {
-              isEmpty[0] = false;
-              return comparison.relation().holds(compare(version, comparison));
-            });
-    // For a missing key, the numeric fields are 0 and comparisons of the value fail.
-    return isEmpty[0]
-        ? comparison.target() != Transaction.Target.VALUE
-            && comparison.relation().holds(Long.compare(0, comparison.number()))
-        : holdsForAll;
-  }
-
-  private int compare(KeyVersion version, Transaction.Comparison comparison) {
-    long number = comparison.number();
-    return switch (comparison.target()) {
-      case VERSION -> Long.compare(version.version(), number);
-      case CREATE_REVISION -> Long.compare(version.createRevision(), number);
-      case MOD_REVISION -> Long.compare(version.modRevision(), number);
-      case LEASE -> Long.compare(leases.isOpen(version.lease()) ? version.lease() : 0, number);
-      case VALUE -> compareValue(version, comparison);
-    };
-  }
-
-  /** Values of different lengths are unequal, which is known without reading from the disk. */
-  private int compareValue(KeyVersion version, Transaction.Comparison comparison) {
-    boolean needsOrder =
-        comparison.relation() != Transaction.Relation.EQUAL
-            && comparison.relation() != Transaction.Relation.NOT_EQUAL;
-    return needsOrder || version.valueBytes() == comparison.value().length
-        ? Arrays.compareUnsigned(keys.value(version), comparison.value())
-        : 1;
-  }
-
-  private Result takeSteps() {
+  private Result takeSteps(TransactionPath path) {
     List<Integer> deleted = new ArrayList<>();
-    for (Transaction.Step step : steps) {
+    for (Transaction.Step step : path.steps()) {
       if (step instanceof Transaction.Put put) {
         keys.put(put.key(), put.value(), lease(put));
       } else if (step instanceof Transaction.Delete delete) {
@@ -133,6 +61,6 @@ public final class RunningTransaction {
       }
     }
     int changes = keys.endRevision();
-    return new Result.Transacted(keys.revision(), changes, succeeded, deleted);
+    return path.result(keys.revision(), changes, deleted);
   }
 }
