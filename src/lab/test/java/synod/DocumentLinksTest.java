@@ -14,14 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The documents link only to files, headings and methods that exist, and quote code as it is. */
+/**
+ * Checks that the documents link only to files, headings and methods that exist, and that they
+ * quote code verbatim.
+ */
 class DocumentLinksTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
   private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s#]*)(?:#([^)\\s]*))?\\)");
 
-  /** A method, with a link to its file. */
+  /** Matches a method name that is linked to its source file. */
   private static final Pattern METHOD =
       Pattern.compile("\\[`(\\w+)\\.(?!java`)(\\w+)`\\]\\(([^)]*/(\\w+)\\.java)\\)");
 
@@ -44,7 +47,7 @@ class DocumentLinksTest {
     for (MatchResult link : LINK.matcher(text).results().toList()) {
       String target = link.group(1);
       if (target.contains(":")) {
-        continue; // another site
+        continue; // external link
       }
       Path file = target.isEmpty() ? document : document.resolveSibling(target).normalize();
       assertThat(file).exists();

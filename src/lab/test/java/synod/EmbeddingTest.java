@@ -41,7 +41,7 @@ import synod.node.config.Ports;
 class EmbeddingTest {
   private static final Pattern GROUP = Pattern.compile("<groupId>(.+?)</groupId>");
 
-  /** Prints the configuration of an application's own actor system. */
+  /** The source of a program that prints the configuration of an application's own actor system. */
   private static final String HOST =
       """
       import com.typesafe.config.*;
@@ -61,8 +61,8 @@ class EmbeddingTest {
       """;
 
   /**
-   * An aggregator POM, so that one Maven run builds and tests all examples. They inherit nothing
-   * from it.
+   * An aggregator POM, so that one Maven run builds and tests all examples. The examples do not
+   * inherit from this POM.
    */
   private static final String ALL =
       """
@@ -81,7 +81,7 @@ class EmbeddingTest {
       </project>
       """;
 
-  /** These programs end before an optimizing compiler would pay off. */
+  /** Disables the optimizing compiler, which does not pay off in short-lived programs. */
   private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
 
   private static final Path DIRECTORY = Path.of("src/lab/target/embedding").toAbsolutePath();
@@ -99,7 +99,7 @@ class EmbeddingTest {
     Files.createDirectories(DIRECTORY);
     // Symlink the libraries, so that little is downloaded and the real repository stays unchanged.
     run(Path.of(""), "cp", "-rs", localRepository() + "/.", repository.toString());
-    // The local repository may hold an installed Synod; the one under test takes its place.
+    // Replace any Synod artifacts in the local repository with the artifacts under test.
     Path group = repository.resolve(group());
     run(Path.of(""), "rm", "-rf", group.toString());
     install(group, "synod", Path.of(""));
@@ -124,7 +124,8 @@ class EmbeddingTest {
       copy(example);
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
-    // Not offline: an external project reads the POMs of versions that Synod's own build overrides.
+    // Maven runs online, because an external project reads the POMs of dependency versions that
+    // Synod's own build overrides.
     run(
         DIRECTORY,
         System.getProperty("maven.command", "mvn"),
@@ -136,7 +137,7 @@ class EmbeddingTest {
         "-Dmaven.repo.local=" + repository);
   }
 
-  /** The configuration of examples/embedded, with other ports. */
+  /** Returns the configuration of examples/embedded, changed to use the given ports. */
   private static String oneNodeAt(Ports ports) throws IOException {
     return Files.readString(Path.of("examples/embedded/src/main/resources/application.conf"))
         .replace("25521", Integer.toString(ports.akka()))
@@ -180,7 +181,7 @@ class EmbeddingTest {
               "target/classes:target/lib/*",
               "example.Reports");
       try {
-        // On another thread, since the timeout can't interrupt a read from a pipe.
+        // Read on another thread, because the timeout can't interrupt a read from a pipe.
         Future<Boolean> reports =
             CompletableFuture.supplyAsync(
                 () ->
@@ -252,7 +253,9 @@ class EmbeddingTest {
     }
   }
 
-  /** The repository directory of the parent POM's group id, which its modules share. */
+  /**
+   * Returns the repository directory for the group id that the parent POM and its modules share.
+   */
   private static String group() throws IOException {
     Matcher group = GROUP.matcher(Files.readString(Path.of("pom.xml")));
     assertThat(group.find()).isTrue();

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the scripts of an unpacked package write nothing into it, since it may belong to
- * another user. A script replaces Java: it creates the requested class-data archive and prints
- * which archive it uses.
+ * Tests that the scripts of an unpacked package do not write to the package directory, which may
+ * belong to another user. A stub script stands in for Java: it creates the requested class-data
+ * archive and prints which archive it uses.
  */
 class PackageScriptsTest {
   private static final String JAVA =

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mistake;
 
-/** docs/verification.md names a test for every known mistake, and names only tests that exist. */
+/**
+ * Checks that docs/verification.md names a test for every known mistake, and that all named tests
+ * exist.
+ */
 class VerificationDocTest {
   /** Mistakes up to this number are numbered consecutively; later numbers may have gaps. */
   private static final int CLASSIC_MISTAKES = 29;

@@ -16,15 +16,17 @@ import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 
 /**
- * Encodes the state of a role as bytes, such that two roles with the same bytes always behave
- * alike. Reflection finds every field of every Synod object, except the fields listed here with a
- * reason. Objects of unknown types are rejected, so that a new field can't be overlooked.
+ * Encodes the state of a role as bytes, such that two roles with the same encoding always behave
+ * identically. Reflection finds every field of every Synod object; only the fields listed here,
+ * each with a reason, are skipped. Objects of unknown types are rejected, so that a new field can't
+ * be overlooked.
  */
 public final class Encoder {
   /** Fields that cannot affect behavior in a world whose clock never advances. */
   static final Set<String> LEFT_OUT =
       Set.of(
-          // These are constant within a world, or encoded separately (the log).
+          // These fields are constant within a world, except for the log, which is encoded
+          // separately.
           "Acceptor.node",
           "Acceptor.hasLearner",
           "Acceptor.settings",
@@ -42,18 +44,18 @@ public final class Encoder {
           "Phase2.settings",
           "Phase2.assemble",
           "ReadRounds.quorums",
-          // The proposer's context, which is encoded once.
+          // References to the proposer's context, which is encoded only once.
           "Following.context",
           "Campaign.context",
           "Leadership.context",
           "Handover.context",
-          // These worlds have no learners.
+          // The explored worlds have no learners.
           "Leadership.notices",
-          // Bytes waiting for the disk: a small world stays far below the bound.
+          // The size of pending writes stays far below its limit in a small world.
           "Acceptor.pendingBytes",
-          // These worlds have no pre-campaigns.
+          // The explored worlds have no pre-campaigns.
           "Acceptor.questions",
-          // Times. No timer fires unless the explorer triggers it.
+          // Time values are irrelevant, because no timer fires unless the explorer triggers it.
           "Acceptor.leaderHeardAt",
           "ProposerContext.timeouts",
           "Following.deadline",
@@ -66,11 +68,13 @@ public final class Encoder {
           "InFlight.interval",
           "InFlight.repeatAt",
           "ReadRounds.repeatAt",
-          // Write ids are arbitrary, so writes in flight are encoded relative to the first one.
+          // Write ids are arbitrary, so they are encoded relative to the id of the first write in
+          // flight.
           "Acceptor.lastWrite",
           "ProposerContext.lastWrite",
           "Campaign.write",
-          // Heartbeat numbers, whose responses these worlds omit, and the target of a handover.
+          // Heartbeat sequence numbers and the choice of a handover target. The explored worlds
+          // omit heartbeat responses.
           "ProposerContext.nonce",
           "Leadership.contacts",
           "Handover.contacts",
@@ -82,12 +86,15 @@ public final class Encoder {
   static final Set<String> WRITES = Set.of("PendingWrite.id", "Persist.id");
 
   /**
-   * The highest round seen matters only at the next campaign, and only if it exceeds the proposer's
-   * own round.
+   * The field that holds the highest round seen. Its value matters only at the next campaign, and
+   * only if it exceeds the proposer's own round.
    */
   static final String HEARD_OF = "ProposerContext.highestSeen";
 
-  /** Configuration fields, of which only the epoch is encoded because it determines the rest. */
+  /**
+   * Fields that hold a configuration. Only the epoch is encoded, because it determines the rest of
+   * the configuration.
+   */
   static final Set<String> EPOCHS =
       Set.of("Acceptor.configuration", "ProposerContext.configuration");
 

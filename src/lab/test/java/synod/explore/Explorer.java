@@ -10,8 +10,8 @@ import synod.explore.world.Successors;
 import synod.explore.world.World;
 
 /**
- * Visits every state of a world breadth-first, so that the first violation found has a shortest
- * path.
+ * Visits every state of a world breadth-first, so that the path to the first violation found is as
+ * short as possible.
  */
 final class Explorer {
   private static final long REPORT_NANOS = 2_000_000_000L;
@@ -33,7 +33,7 @@ final class Explorer {
    *
    * @param states the number of states, where states that differ only in the acceptors' names count
    *     as one
-   * @param named the number of states if such states are counted separately
+   * @param named the number of states when the acceptors' names are taken into account
    * @param transitions the number of steps that change a state
    * @param depth the number of steps to the farthest state
    * @param closed whether every state was visited

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Assigns the same number to equal objects. */
+/** Assigns a number to each distinct object. Equal objects get the same number. */
 final class Interner<T> {
   private final String what;
   private final int limit;

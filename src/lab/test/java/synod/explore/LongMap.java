@@ -7,12 +7,12 @@ public final class LongMap<V> {
   private int size;
 
   /** Returns the key's value, or null if there is none. */
-  @SuppressWarnings("unchecked") // only put writes to the array
+  @SuppressWarnings("unchecked") // the cast is safe because only put() writes to the array
   public V get(long key) {
     return (V) values[place(key, keys, values)];
   }
 
-  /** Adds an entry whose key must not be present yet. */
+  /** Adds an entry. The key must not already be in the map. */
   public void put(long key, V value) {
     if (2 * ++size > keys.length) {
       grow();

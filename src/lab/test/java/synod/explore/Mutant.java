@@ -9,8 +9,9 @@ import synod.paxos.Message;
 import synod.paxos.ValueInspector;
 
 /**
- * A deliberate bug, injected between the cores and the rest of the world. The default methods
- * change nothing. A mutant is stateless, so a role's behavior depends only on the role's state.
+ * A deliberate bug, injected between the protocol cores and their simulated environment. The
+ * default methods change nothing. A mutant is stateless, so a role's behavior depends only on the
+ * role's state.
  */
 public interface Mutant {
   /** The mutant that injects no bug. */
@@ -31,12 +32,12 @@ public interface Mutant {
     core.accept(from, message);
   }
 
-  /** The inspector through which proposers examine values. */
+  /** Returns the inspector that proposers use to examine values. */
   default ValueInspector values() {
     return World::endsEpoch;
   }
 
-  /** The round that a proposer finds on its disk when it starts. */
+  /** Returns the round that a proposer reads from its disk at startup. */
   default long roundFound(long round) {
     return round;
   }

@@ -20,8 +20,8 @@ import synod.paxos.ValueInspector;
  * @param world a small world that exposes the mistake
  * @param steps the length of the shortest path that breaks any rule
  * @param rule the rule that this path breaks
- * @param stepsToHarm the length of the shortest path to a second value at a slot; 0 if the cores'
- *     own invariants prevent that in this world
+ * @param stepsToHarm the length of the shortest path on which two values are chosen for one slot; 0
+ *     if the cores' own invariant checks prevent this outcome in the given world
  */
 record Mutants(
     int row, String name, World world, Mutant mutant, int steps, String rule, int stepsToHarm) {
@@ -116,7 +116,7 @@ record Mutants(
     }
   }
 
-  /** Phase 1 takes the value with the lowest ballot. */
+  /** Phase 1 adopts the value with the lowest ballot instead of the highest. */
   private static final class LowestBallot implements Mutant {
     @Override
     public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
@@ -135,14 +135,14 @@ record Mutants(
       }
     }
 
-    /** Maps ballots below the highest ballot to ballots in the reverse order. */
+    /** Reverses the order of the ballots below {@code highest}. */
     private static Ballot upsideDown(Ballot ballot, Ballot highest) {
       int rank = 2 * (int) highest.round() - Messages.rank(ballot);
       return new Ballot(highest.round() - 1, "", rank);
     }
   }
 
-  /** An accept at a higher ballot is stored without raising the promise. */
+  /** An acceptor accepts a value at a ballot above its promise without raising the promise. */
   private static final class AcceptWithoutPromise implements Mutant {
     @Override
     public List<Effect> effects(List<Effect> effects) {

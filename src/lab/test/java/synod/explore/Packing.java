@@ -10,7 +10,7 @@ import synod.explore.world.World;
 
 /**
  * Packs a state of the world losslessly into two numbers. States that differ only in the acceptors'
- * names are all represented by the one with the lowest numbers.
+ * names are equivalent, and are represented by the state with the lowest packed numbers.
  */
 public final class Packing {
   private static final int BITS = 24;
@@ -23,7 +23,8 @@ public final class Packing {
   private final Interner<Header> headers = new Interner<>("sets of bounds", 1 << BITS);
 
   /**
-   * A fourth acceptor shares a number with the third. No world renames acceptors if it has four.
+   * Numbers the combined states of the third and fourth acceptors, which are packed together.
+   * Acceptors are never renamed in a world that has four of them.
    */
   private final Interner<List<Block>> pairs = new Interner<>("states of two acceptors", 1 << BITS);
 
@@ -33,7 +34,10 @@ public final class Packing {
   private Order order = Order.ALL.get(0);
   private int lookalikes;
 
-  /** Whether the order considered last gives the same numbers as the best order. */
+  /**
+   * Whether the most recently tried permutation gives the same packed numbers as the best
+   * permutation so far.
+   */
   private boolean isLowest;
 
   Packing(Cast cast) {
@@ -68,8 +72,8 @@ public final class Packing {
   }
 
   /**
-   * Adopts this order if it gives the lowest numbers so far; otherwise reports whether it gives
-   * equally low numbers.
+   * Adopts the candidate permutation and returns true if it gives the lowest packed numbers so far.
+   * Sets {@link #isLowest} if it ties with the best permutation.
    */
   private boolean consider(Situation state, int header, Order candidate) {
     long p = cast.proposers[0].renamed(state.proposers[0], candidate);

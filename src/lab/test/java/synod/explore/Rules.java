@@ -11,10 +11,10 @@ import synod.explore.world.World;
 import synod.paxos.Message;
 
 /**
- * The rules that concern several roles, checked at every step. A slot gets one value, judged by
- * what the disks have held. A ballot proposes one value per slot. A proposer proposes only with a
- * quorum of promises that cover the slot. A value that a proposer reports as chosen really is
- * chosen.
+ * The rules that involve several roles, checked at every step. Only one value is chosen per slot,
+ * based on all votes that were ever durable. Only one value is proposed per ballot and slot. A
+ * proposer proposes only with a quorum of promises that cover the slot. A value that a proposer
+ * reports as chosen really is chosen.
  */
 public final class Rules {
   private final Messages messages;
@@ -61,7 +61,7 @@ public final class Rules {
     }
   }
 
-  /** Checks the first proposal of a proposer that was preparing. */
+  /** Checks the first proposal that a proposer makes after phase 1. */
   public void leads(Situation before, int accept) {
     long slot = ((Message.Accept) messages.message(accept)).slot();
     List<String> promised = new ArrayList<>();

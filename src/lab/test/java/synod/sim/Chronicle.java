@@ -76,14 +76,15 @@ public final class Chronicle implements Watcher {
   }
 
   /**
-   * The result of the put or delete that created a revision, with the previous value that a replica
-   * read from its view. A retry cannot get that value once it is compacted.
+   * Returns the original result of the put or delete that created a revision, including the key's
+   * previous value as read by a replica. A retry cannot return the previous value after it has been
+   * compacted.
    */
   public Result.Applied firstResult(long revision) {
     return firstResults.get(revision);
   }
 
-  /** The revision that a command made; 0 if it changed nothing. */
+  /** Returns the revision that a command created, or 0 if the command changed nothing. */
   private static long revisionOf(Result result) {
     if (result instanceof Result.Applied applied) {
       return applied.revision();

@@ -42,7 +42,10 @@ public final class Lines {
     return message.toString();
   }
 
-  /** Sorts the node names in an event, whose order otherwise differs from one JVM to the next. */
+  /**
+   * Formats an event with its node names sorted, because their order otherwise differs between JVM
+   * runs.
+   */
   public static String of(ProtocolEvent event) {
     if (event instanceof ProtocolEvent.LeaderElected elected) {
       return new ProtocolEvent.LeaderElected(

@@ -86,7 +86,7 @@ public final class Nemesis {
     }
   }
 
-  /** Picks a node, usually the leader, because that does the most damage. */
+  /** Picks a node, usually the leader, because a fault on the leader is the most disruptive. */
   private Computer victim() {
     Computer any = sim.anyNode();
     return random.nextInt(3) > 0 ? leader(null).orElse(any) : any;
@@ -124,7 +124,10 @@ public final class Nemesis {
     sim.queue().after(millis(5, 400), node::start);
   }
 
-  /** Schedules a restart. Until then the process keeps running without its disk. */
+  /**
+   * Schedules the restart of a node whose storage has failed. Until the restart, the process keeps
+   * running without its disk.
+   */
   public void storageLost(Computer node) {
     sim.queue().after(millis(5, 400), () -> replaceDisk(node));
   }
@@ -197,8 +200,8 @@ public final class Nemesis {
   }
 
   /**
-   * Increasingly delays a node's incoming or outgoing messages. Its outgoing messages may also be
-   * dropped while it still receives old ones.
+   * Delays a node's incoming or outgoing messages by increasing amounts. While incoming messages
+   * are delayed, outgoing messages may also be dropped.
    */
   private void lag(Computer victim, long lasting) {
     boolean towards = random.nextBoolean();

@@ -26,7 +26,9 @@ class RecipeSimulationTest {
   /** One plain client is enough to change the keys that are cached. */
   private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);
 
-  /** Time after the faults, for requests to time out and for abandoned leases to expire. */
+  /**
+   * Time allowed after the fault phase for requests to time out and for abandoned leases to expire.
+   */
   private static final long TO_FINISH = 20_000 * Swarm.MILLI;
 
   private record Report(long hash, int grants, int losses) {}

@@ -48,7 +48,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
     return names;
   }
 
-  /** The names of the faults that are enabled in a swarm. */
+  /** Returns the names of the faults that the given schedule parameters enable. */
   static Set<String> on(Swarm swarm) {
     Set<String> on = new TreeSet<>();
     swarm.faults().keySet().forEach(fault -> on.add(fault.name()));
@@ -111,7 +111,9 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
     return without.contains(weather.name());
   }
 
-  /** This reduction as command-line options; empty if it reduces nothing. */
+  /**
+   * Formats this reduction as command-line options. Returns an empty string if nothing is reduced.
+   */
   String options() {
     StringBuilder options = new StringBuilder(small ? " --small" : "");
     if (!without.isEmpty()) {

@@ -165,7 +165,8 @@ public abstract class Schedule {
   }
 
   /**
-   * The final operations, which check that a node is available again. One client reads every key.
+   * Returns the final operations, which check that a node is available again. One of the clients
+   * reads every key.
    */
   private List<Operation> lastOperations(boolean all) {
     List<Operation> operations = new ArrayList<>();
@@ -177,7 +178,7 @@ public abstract class Schedule {
     return operations;
   }
 
-  /** The factor by which process crashes are rarer than the swarm specifies. */
+  /** Returns the factor by which to reduce the process crash rate configured in {@link Swarm}. */
   protected int rarityOfEnds() {
     return 1;
   }
@@ -224,7 +225,7 @@ public abstract class Schedule {
         trace.text());
   }
 
-  // Access for the parts of the simulation
+  // Accessors for the components of the simulation
 
   public final SplittableRandom random() {
     return random;
@@ -277,7 +278,7 @@ public abstract class Schedule {
     throw new IllegalStateException("the members don't change here");
   }
 
-  /** The node of this name, null if there is none. */
+  /** Returns the node with the given name, or null if there is none. */
   public Computer node(String name) {
     return byName.get(name);
   }
@@ -295,7 +296,7 @@ public abstract class Schedule {
     return healed;
   }
 
-  /** How long the next write of a disk takes. */
+  /** Returns the latency of the next disk write. */
   public final long diskLatency() {
     long latency = disk.latency() + random.nextLong(disk.jitter());
     boolean stalls = disk.stallPerMille() > 0 && random.nextInt(1000) < disk.stallPerMille();

@@ -38,7 +38,7 @@ public final class Schedules {
     this.schedule = schedule;
   }
 
-  /** Schedules whose nodes consist of the cores, without actors. */
+  /** Returns schedules whose nodes run the protocol cores directly, without actors. */
   static Schedules ofCores(Reduction reduction) {
     return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, reduction, false));
   }
@@ -72,7 +72,7 @@ public final class Schedules {
     return this;
   }
 
-  /** A schedule broke a rule. */
+  /** Thrown when a schedule breaks a rule. */
   public static final class Failed extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -123,7 +123,8 @@ public final class Schedules {
   /**
    * Loads the totals of earlier runs, or starts at zero if the file doesn't exist.
    *
-   * @throws IllegalArgumentException if the file is invalid or is for another schedule size
+   * @throws IllegalArgumentException if the file is invalid or was saved for a different schedule
+   *     size
    */
   static Schedules load(Path file, Reduction reduction) {
     Schedules sums = ofCores(reduction);
@@ -191,7 +192,7 @@ public final class Schedules {
     return undecided;
   }
 
-  /** Leaders elected, per schedule. */
+  /** Returns the average number of leaders elected per schedule. */
   public double elections() {
     return (double) elections / run;
   }
@@ -206,7 +207,7 @@ public final class Schedules {
     return changed;
   }
 
-  /** Client operations per schedule. */
+  /** Returns the average number of client operations per schedule. */
   public double operations() {
     return (double) operations / run;
   }

@@ -14,9 +14,12 @@ import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
-/** A schedule whose nodes are the production cores in a minimal shell. */
+/**
+ * A simulated run whose nodes are the production protocol cores, driven by a minimal wrapper
+ * instead of actors.
+ */
 public final class Simulation extends Schedule {
-  /** One seed in this many has membership changes. */
+  /** One out of every {@code SEEDS_PER_CHANGING} seeds enables membership changes. */
   static final int SEEDS_PER_CHANGING = 3;
 
   private final Mutant mutant;
@@ -69,7 +72,7 @@ public final class Simulation extends Schedule {
     }
   }
 
-  /** The swarm of a seed. */
+  /** Returns the schedule parameters derived from a seed. */
   static Swarm swarm(long seed) {
     return draw(seed, new SplittableRandom(seed));
   }

@@ -1,8 +1,8 @@
 package synod.sim;
 
 /**
- * Thrown when a run breaks a rule. It names the rule; the caller that knows the seed adds how to
- * reproduce the failure.
+ * Thrown when a run breaks a rule. The failure names the rule. The caller, which knows the seed,
+ * adds instructions for reproducing the failure.
  */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mutant;
 
 /**
- * Simulates whole clusters under faults, with new random seeds in each run. scripts/simulate runs
- * more seeds, or traces a single one.
+ * Simulates whole clusters under faults, with new random seeds in each run. Use scripts/simulate to
+ * run more seeds or to trace a single seed.
  */
 class SimulationTest {
   @Test

@@ -54,7 +54,7 @@ final class Stage {
   /** What each proposer has proposed, by slot. */
   private final Map<String, Map<Long, Message.Accept>> proposed = new HashMap<>();
 
-  /** By slot, the acceptors that have accepted a value at a ballot. */
+  /** For each slot, maps each proposal to the acceptors that have accepted it. */
   private final Map<Long, Map<Message.Accept, Set<String>>> votes = new HashMap<>();
 
   private final List<Configuration> epochs = new ArrayList<>();
@@ -83,7 +83,10 @@ final class Stage {
     return this;
   }
 
-  /** Makes the proposers keep primary order, as production proposers do. */
+  /**
+   * Makes the proposers preserve primary order (see {@link synod.sim.rule.PrimaryOrder}), as
+   * production proposers do.
+   */
   Stage inPrimaryOrder() {
     knownToProposers = ValueInspector.inPrimaryOrder(knownToProposers);
     return this;
@@ -110,7 +113,7 @@ final class Stage {
     disks.remove(name);
   }
 
-  /** Shows a proposer a round, so that it campaigns with a higher one. */
+  /** Informs a proposer of a round, so that its next campaign uses a higher round. */
   void hearsOfRound(String name, long round) {
     Ballot heard = new Ballot(round, "x", 0);
     proposer(name).receive("x", new Message.PreCampaignReply(-1, true, heard), 0);
@@ -147,7 +150,10 @@ final class Stage {
     }
   }
 
-  /** Requests a read index from a leader, and returns its responses after these acceptors reply. */
+  /**
+   * Requests a read index from a leader, lets the given acceptors reply, and returns the leader's
+   * responses.
+   */
   List<Long> readIndex(String leader, String... heardBy) {
     proposer(leader).receive("client", new Message.ReadIndexRequest(0, 1), 0);
     for (Effect effect : proposer(leader).flush(0)) {
@@ -156,7 +162,10 @@ final class Stage {
     return List.copyOf(readIndexes);
   }
 
-  /** The values that are chosen at a slot, by the members of their ballots' epochs. */
+  /**
+   * Returns the values chosen at a slot. A vote counts only if its acceptor is a member in the
+   * ballot's epoch.
+   */
   Set<String> chosen(long slot) {
     Set<String> chosen = new HashSet<>();
     votes

@@ -87,7 +87,7 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("new", "left");
   }
 
-  /** An acceptor that remains a member is the only one to hold an entry of a high round. */
+  /** A high-round entry is held by only one acceptor, which remains a member after the change. */
   private static void leftOver(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);
@@ -148,7 +148,9 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactly("new");
   }
 
-  /** The new members write while the old members don't know of the change yet. */
+  /**
+   * The new members accept a write before the old members have learned of the membership change.
+   */
   private static List<Long> readAtTheEnd(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);

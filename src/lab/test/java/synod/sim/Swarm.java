@@ -13,7 +13,8 @@ import synod.paxos.Quorums;
 
 /**
  * The parameters of one schedule: the cluster, its clients, and the enabled faults with their
- * intensity. All are derived from the seed, so each schedule has a different mix of faults.
+ * intensity. All parameters are derived from the seed, so each schedule has a different mix of
+ * faults.
  *
  * @param acceptors names of the nodes that run all roles
  * @param learners names of additional nodes that only learn and serve clients
@@ -22,7 +23,7 @@ import synod.paxos.Quorums;
  * @param faults the mean time between two faults of each enabled kind, in nanoseconds
  * @param changes the number of chosen membership changes after which the faults end
  * @param pace the mean time that a client waits between two operations, in nanoseconds
- * @param commitBytes how many bytes a learner commits before it writes them
+ * @param commitBytes how many committed bytes a learner buffers before it writes them to disk
  */
 public record Swarm(
     List<String> acceptors,
@@ -43,7 +44,7 @@ public record Swarm(
 
   /** The faults that the nemesis can inject. */
   public enum Fault {
-    /** A role stops and comes back. */
+    /** A role stops and later restarts. */
     ROLE_STOP,
     /** A role or the process stops during a write, and restarts immediately. */
     STOP_IN_WRITE,
@@ -54,7 +55,10 @@ public record Swarm(
     FLAPPING_LINK,
     /** All messages to or from a node are delayed. */
     LAG,
-    /** A leader is cut off, its successor crashes, and the first leader is reconnected. */
+    /**
+     * A leader is partitioned from the other nodes, its successor crashes, and the first leader is
+     * reconnected.
+     */
     TAKEOVER,
     /** A process is suspended and later resumes. */
     PAUSE,
@@ -143,7 +147,7 @@ public record Swarm(
         new Snapshots(pick(random, 1, 7, 25, 100_000), random.nextInt(8) == 0 ? 20 : 0));
   }
 
-  /** A copy of this swarm with membership changes and spare machines. */
+  /** Returns a copy of these parameters with membership changes and spare machines. */
   Swarm withChanges(SplittableRandom random) {
     Map<Fault, Long> more = new EnumMap<>(Fault.class);
     more.putAll(faults);
@@ -153,8 +157,8 @@ public record Swarm(
         more.put(loss, pick(random, 200, 1_000) * MILLI);
       }
     }
-    // With the smallest parts, values are transferred one at a time. With this many nodes, a
-    // replica that lags when the faults end would then not catch up before the deadline.
+    // The smallest part size transfers one value at a time. In a cluster of this size, a lagging
+    // replica would then fail to catch up between the end of the faults and the deadline.
     PaxosSettings roomier =
         new PaxosSettings(
             settings.heartbeatInterval(),
@@ -184,8 +188,9 @@ public record Swarm(
   }
 
   /**
-   * A copy of this swarm with few nodes, operations and changes, and more frequent faults. Such a
-   * schedule has about a ninth of the events of one with changes.
+   * Returns a copy of these parameters with few nodes, operations and membership changes, and more
+   * frequent faults. The resulting schedule has about one ninth as many events as a full-size
+   * schedule with membership changes.
    */
   Swarm small() {
     boolean fits = acceptors.size() <= 3;

@@ -8,15 +8,15 @@ import synod.paxos.Message;
 import synod.paxos.acceptor.Acceptor;
 
 /**
- * An acceptor of the world. It doesn't know its name, because acceptors that run no other role are
- * interchangeable.
+ * An acceptor in an explored world. It does not know its own name, because acceptors that run no
+ * other role are interchangeable.
  */
 final class AcceptorRole extends LocalRole {
   private static final String AHEAD = "nothing leaves ahead of the disk";
 
   private Acceptor core;
 
-  /** The epoch that the node has entered, which is durable. */
+  /** The epoch that the acceptor's node has entered. This value survives crashes. */
   private int epoch;
 
   AcceptorRole(World world, Mutant mutant, Messages messages) {

@@ -17,7 +17,9 @@ public record Block(int local, int[] in, int[] out, int[] votes) {
     return Arrays.binarySearch(votes, vote) >= 0;
   }
 
-  /** Adds numbers to a sorted array. Returns the same array if it already has all of them. */
+  /**
+   * Adds numbers to a sorted array. Returns the same array if it already contains all the numbers.
+   */
   static int[] with(int[] list, int... more) {
     int[] all = list;
     for (int each : more) {

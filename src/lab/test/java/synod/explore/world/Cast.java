@@ -27,7 +27,7 @@ public final class Cast {
     }
   }
 
-  /** Whether no proposer's state refers to individual acceptors. */
+  /** Whether the states of both proposers are free of references to specific acceptors. */
   public boolean isBlind(Situation at) {
     return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
   }

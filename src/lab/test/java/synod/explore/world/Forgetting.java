@@ -5,13 +5,13 @@ import java.util.function.IntPredicate;
 import synod.paxos.Message;
 
 /**
- * Discards messages and votes that can no longer matter, so that states that differ only in them
- * count as one.
+ * Discards messages and votes that can no longer affect the outcome, so that states that differ
+ * only in such items count as one.
  *
- * <p>This is sound because durable promises and a proposer's ballots only increase, which is
- * checked at every step. A message below an acceptor's durable promise, or for another ballot than
- * its proposer's current ballot, therefore stays obsolete. Each such message is also delivered to
- * the core as a test, and is kept if the core does not ignore it.
+ * <p>Discarding is sound because durable promises and a proposer's ballots only increase, which is
+ * checked at every step. A message therefore stays obsolete once its ballot is below the acceptor's
+ * durable promise or is no longer the proposer's current ballot. As a safeguard, each such message
+ * is delivered to the core, and is kept if the core does not ignore it.
  */
 final class Forgetting {
   private final Cast cast;
@@ -22,7 +22,7 @@ final class Forgetting {
     this.messages = cast.messages;
   }
 
-  /** Discards what a step of one acceptor has made obsolete. */
+  /** Discards the messages and votes that an acceptor's step has made obsolete. */
   void tidyAcceptor(Situation state, int moved) {
     for (int i = 0; i < state.blocks.length; i++) {
       Block block = state.blocks[i];
@@ -30,7 +30,7 @@ final class Forgetting {
     }
   }
 
-  /** Discards what a step of a proposer has made obsolete. */
+  /** Discards the messages and votes that a proposer's step has made obsolete. */
   void tidyProposer(Situation state) {
     for (int i = 0; i < state.blocks.length; i++) {
       tidy(state, i, keepIn(state, state.blocks[i]), true);
@@ -59,7 +59,8 @@ final class Forgetting {
     if (cast.acceptor(block).rank() <= rank) {
       return false;
     }
-    // The refusal would still affect a proposer at that ballot.
+    // Keep the message if its proposer is still at the message's ballot and would react to a
+    // refusal.
     boolean refusals = cast.world.has(World.Option.REFUSALS);
     if (refusals && cast.proposer(state, proposer).rank() == rank) {
       return false;
@@ -84,7 +85,7 @@ final class Forgetting {
     return step.isSilent() && step.to() == local;
   }
 
-  /** Whether a vote can still contribute to choosing its slot. */
+  /** Whether a vote can still contribute to choosing a value for its slot. */
   private boolean matters(Situation state, int number) {
     Messages.Vote vote = messages.voteOf(number);
     if (state.header.chosen(vote.slot()) == vote.value()) {

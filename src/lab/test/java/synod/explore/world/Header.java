@@ -47,7 +47,7 @@ public record Header(int[] numbers) {
     return numbers[place] == World.ANY ? this : with(place, numbers[place] - 1);
   }
 
-  /** The number of the value chosen at a slot, 0 if none is. */
+  /** Returns the id of the value chosen at a slot, or 0 if no value is chosen. */
   public int chosen(int slot) {
     return numbers[CHOSEN + slot - 1];
   }
@@ -56,7 +56,7 @@ public record Header(int[] numbers) {
     return with(CHOSEN + slot - 1, value);
   }
 
-  /** Every slot up to this one is chosen. */
+  /** Returns the highest slot up to which all slots are chosen. */
   int chosenUpTo() {
     int slot = 0;
     while (CHOSEN + slot < numbers.length && numbers[CHOSEN + slot] != 0) {

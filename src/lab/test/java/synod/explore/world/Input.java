@@ -40,12 +40,13 @@ public final class Input {
   }
 
   /**
-   * A proposer campaigns.
+   * Encodes the input that makes a proposer start a campaign.
    *
-   * @param from the first slot that its learner doesn't know to be chosen, less than 16
-   * @param heardOf the highest round of the other proposer that it has seen, or 0 for none
+   * @param from the first slot that the proposer's learner doesn't know to be chosen; less than 16
+   * @param heardOf the highest round that the proposer has seen from the other proposer, or 0 for
+   *     none
    * @param epoch 0 or 1
-   * @param changes whether it will propose to change the members
+   * @param changes whether the proposer will propose a membership change
    */
   static int campaign(int from, int heardOf, int epoch, boolean changes) {
     return CAMPAIGN - from - SLOTS * (epoch + (changes ? 2 : 0) + KINDS * heardOf);

@@ -42,7 +42,7 @@ public abstract class LocalRole {
     /** The values that a proposer reports as chosen; see {@link #claim}. */
     final List<Integer> claims = new ArrayList<>();
 
-    /** Encodes a slot and the number of its value as one number. */
+    /** Encodes a slot and the id of its value as a single integer. */
     static int claim(long slot, int value) {
       return value << 4 | (int) slot;
     }
@@ -68,7 +68,7 @@ public abstract class LocalRole {
   /** Delivers a message or starts a campaign. */
   abstract void act(int input);
 
-  /** Does the work that the shell does after each call of the core. */
+  /** Does the work that the enclosing actor does in production after each call to the core. */
   void settle() {}
 
   abstract void persisted(long id);
@@ -78,8 +78,8 @@ public abstract class LocalRole {
   abstract List<Object> state();
 
   /**
-   * The rank of the ballot at which the role campaigns or leads, or that it has durably promised;
-   * -1 if there is none.
+   * Returns the rank of a proposer's current ballot or of an acceptor's durable promise, or -1 if
+   * there is none.
    */
   abstract int rank();
 
@@ -125,8 +125,8 @@ public abstract class LocalRole {
   }
 
   /**
-   * Whether this write would only repeat the messages of a write in flight. Such writes are dropped
-   * to keep the number of states finite.
+   * Whether the given write would only resend the messages of a write in flight. Such writes are
+   * dropped to keep the number of states finite.
    */
   private boolean isCopy(Effect.Persist write) {
     return write.records().isEmpty()

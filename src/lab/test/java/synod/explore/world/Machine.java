@@ -13,14 +13,14 @@ import synod.explore.RuleBroken;
 import synod.paxos.InvariantViolation;
 
 /**
- * The known states of one role and the steps between them. Each step runs once through the core and
- * is then cached. A core can't be copied, so a state is restored by replaying its inputs to a new
- * role.
+ * The known states of one role and the transitions between them. Each transition is computed once
+ * by the core and then cached. A core can't be copied, so a state is restored by replaying its
+ * inputs on a new instance of the role.
  */
 public final class Machine {
   static final int ROOT = 0;
 
-  /** The maximum number of states that a packed state of the world can distinguish. */
+  /** The maximum number of role states that fit in a packed world state. */
   private final int limit;
 
   private final Supplier<? extends LocalRole> birth;
@@ -28,7 +28,10 @@ public final class Machine {
   private final List<State> states = new ArrayList<>();
   private final LongMap<Step> steps = new LongMap<>();
 
-  /** The state with permuted acceptor names, by index in {@link Order#ALL} and then by state. */
+  /**
+   * Maps each state to its equivalent with permuted acceptor names. Indexed by position in {@link
+   * Order#ALL}, then by state id.
+   */
   private final List<List<Integer>> renamed = new ArrayList<>();
 
   private final LongMap<Boolean> blind = new LongMap<>();
@@ -36,12 +39,12 @@ public final class Machine {
   /**
    * A state of a role.
    *
-   * @param before the state from which the input first led to this state
+   * @param before the predecessor from which this state was first reached
    */
   record State(int before, int input, int rank, boolean preparing, boolean writing, long used) {}
 
   /**
-   * The result of an input in a state.
+   * The result of applying an input to a state.
    *
    * @param to the next state
    * @param receivers the receiver of each message sent
@@ -120,7 +123,10 @@ public final class Machine {
         });
   }
 
-  /** The state that a proposer reaches by the same inputs with the acceptors' names permuted. */
+  /**
+   * Returns the state that a proposer would reach from the same inputs if the acceptors' names were
+   * permuted.
+   */
   public int renamed(int state, Order order) {
     if (state == ROOT || order.isIdentity()) {
       return state;
@@ -142,7 +148,7 @@ public final class Machine {
     return known;
   }
 
-  /** Whether a proposer's state refers to no individual acceptor. */
+  /** Whether a proposer's state is free of references to specific acceptors. */
   boolean isBlind(int state) {
     Boolean known = blind.get(state);
     if (known == null) {

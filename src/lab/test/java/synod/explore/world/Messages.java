@@ -12,11 +12,12 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 
 /**
- * Numbers the distinct messages, values and votes found so far. Every message belongs to a ballot,
- * and every ballot to a proposer, so a message identifies the proposer that sends or receives it.
+ * Assigns ids to the distinct messages, values and votes found so far. Every message belongs to a
+ * ballot, and every ballot to a proposer, so a message identifies the proposer that sends or
+ * receives it.
  */
 public final class Messages {
-  /** An upper bound on the rounds of an epoch in any world. */
+  /** An upper bound on the number of rounds per epoch in any world. */
   public static final int ROUNDS = 32;
 
   private final Map<ByteBuffer, Integer> numbers = new HashMap<>();
@@ -28,7 +29,7 @@ public final class Messages {
   private final Map<Vote, Integer> voteNumbers = new HashMap<>();
   private final List<Vote> votes = new ArrayList<>();
 
-  /** An acceptor's acceptance of a numbered value at a slot and ballot. */
+  /** An acceptor's vote for a value, given by its id, at a slot and ballot. */
   public record Vote(int slot, int rank, int value) {
     public boolean isRivalOf(Vote other) {
       return slot == other.slot && rank == other.rank && value != other.value;
@@ -74,12 +75,12 @@ public final class Messages {
     return ranks[message];
   }
 
-  /** The proposer that a message is to or from. */
+  /** Returns the proposer that sends or receives a message. */
   int proposer(int message) {
     return ranks[message] & 1;
   }
 
-  /** The number of a value, at least 1. */
+  /** Returns the id of a value. Ids start at 1. */
   int value(byte[] value) {
     return values.computeIfAbsent(
         ByteBuffer.wrap(value),

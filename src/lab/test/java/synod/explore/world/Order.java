@@ -30,7 +30,7 @@ public final class Order {
     return List.copyOf(orders);
   }
 
-  /** The first permutation that sorts these numbers. */
+  /** Returns the first permutation that sorts the given numbers. */
   public static Order ascending(int[] numbers) {
     for (Order order : ALL) {
       if (order.ascends(numbers)) {
@@ -61,7 +61,7 @@ public final class Order {
     return place == 0;
   }
 
-  /** The previous index of the acceptor that moves to this index. */
+  /** Returns the original index of the acceptor that this permutation moves to {@code newPlace}. */
   public int oldPlace(int newPlace) {
     return oldPlaces[newPlace];
   }

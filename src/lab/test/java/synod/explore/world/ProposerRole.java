@@ -10,21 +10,24 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.proposer.Proposer;
 
 /**
- * A proposer of the world. As soon as it leads, it receives a command for each slot that recovery
- * leaves free. Each ballot has different commands.
+ * A proposer in an explored world. As soon as it becomes leader, it receives a command for each
+ * slot that recovery leaves free. The commands differ from ballot to ballot.
  */
 final class ProposerRole extends LocalRole {
   private final String name;
   private final String other;
   private Proposer core;
 
-  /** The highest round ever sent, regardless of what the disk holds. */
+  /**
+   * The highest round that this proposer has ever sent in a message, whether or not the round is on
+   * disk.
+   */
   private long used;
 
-  /** How often a ballot was reused. Each reuse proposes a different value. */
+  /** The number of times that a ballot was reused. Each reuse proposes a different value. */
   private int reuses;
 
-  /** Whether it proposes to change the members when it leads. */
+  /** Whether this proposer proposes a membership change when it becomes leader. */
   private boolean changes;
 
   private ProtocolEvent.LeaderElected elected;

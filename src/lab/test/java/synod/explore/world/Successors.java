@@ -10,10 +10,10 @@ import synod.paxos.Message;
 /**
  * Generates the successors of a state of the world.
  *
- * <p>A proposer's unobservable steps, such as counting a promise and waiting for more, are taken
- * just before its next observable step. They commute with the steps of all other roles, because
- * messages stay in the network. So no promise is counted until the promise that completes the
- * quorum arrives.
+ * <p>A proposer's unobservable steps, such as counting a promise and waiting for more, are deferred
+ * until just before its next observable step. Such steps commute with the steps of all other roles,
+ * because messages stay in the network. As a result, no promise is counted until the promise that
+ * completes the quorum arrives.
  */
 public final class Successors {
   private final Cast cast;
@@ -26,7 +26,7 @@ public final class Successors {
   private Situation base = null;
   private Sink sink = null;
 
-  // The current move, for the description of a path.
+  // The current move, recorded so that the path to a state can be described.
   private boolean ofAcceptor;
   private int actor;
   private final int[] inputs = new int[64];
@@ -59,7 +59,7 @@ public final class Successors {
     for (int i = 0; i < base.blocks.length; i++) {
       if (!alike || i == 0 || state.blocks[i] != state.blocks[i - 1]) {
         acceptorMoves(i);
-      } // an identical acceptor would give the same states under another name
+      } // skip an acceptor that is identical to another; its successors would differ only in names
     }
     for (int p = 0; p < 2; p++) {
       ofAcceptor = false;
@@ -68,7 +68,7 @@ public final class Successors {
     }
   }
 
-  /** The move that led to the successor that the sink is receiving. */
+  /** Returns the move that produced the successor currently being passed to the sink. */
   public Move move() {
     return new Move(base, ofAcceptor, actor, Arrays.copyOf(inputs, inputCount));
   }
@@ -177,7 +177,7 @@ public final class Successors {
     }
   }
 
-  /** The epoch after this many slots, all of which are chosen. */
+  /** Returns the epoch in effect after the given number of slots, all of which must be chosen. */
   private int epoch(int slots) {
     for (int slot = 1; slot <= slots; slot++) {
       if (World.endsEpoch(messages.valueOf(base.header.chosen(slot)), 0)) {

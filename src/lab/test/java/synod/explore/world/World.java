@@ -12,27 +12,27 @@ import synod.paxos.Quorums;
 
 /**
  * A small world to explore: acceptors a, b and c, proposers p and q, and the events that may occur.
- * Its simplifications only allow more behaviors, so they cannot hide a violation.
+ * The following simplifications only add behaviors, so they cannot hide a violation.
  *
  * <ul>
  *   <li>A message stays in the network. It may never arrive, overtake any other message, or arrive
  *       any number of times, which also covers retransmissions.
- *   <li>A proposer may start a campaign in any state, because clocks only affect timing. Giving up
- *       therefore needs no step of its own. Pre-campaigns and heartbeats prevent no campaign, but
- *       they reveal other ballots and, through the learner, the chosen prefix. So a campaign may
- *       begin at any slot up to the first unchosen slot, and above any round that the other
- *       proposer has used.
- *   <li>A leader receives a command for each of its slots at once, because a later command is
+ *   <li>A proposer may start a campaign in any state, because clocks only affect timing. Abandoning
+ *       a campaign therefore needs no separate step. Pre-campaigns and heartbeats never prevent a
+ *       campaign, but they reveal other ballots and, through the learner, the chosen prefix. So a
+ *       campaign may begin at any slot up to the first unchosen slot, and above any round that the
+ *       other proposer has used.
+ *   <li>A leader receives the commands for all its slots at once, because a later command is
  *       equivalent to a delayed accept.
- *   <li>There are no learners and gateways. The points above cover their messages to proposers.
+ *   <li>There are no learners or gateways. The points above cover their messages to proposers.
  * </ul>
  *
- * <p>The numbers of campaigns and slots bound the world. Crashes need a bound only if writes are
+ * <p>Limits on campaigns and slots keep the world finite. Crashes need a limit only if writes are
  * slow.
  *
  * @param slots the highest slot for which a leader proposes
  * @param campaignsOfP the maximum number of campaigns of p
- * @param acceptorCrashes the maximum number of restarts of all acceptors together, or {@link #ANY}
+ * @param acceptorCrashes the maximum total number of acceptor restarts, or {@link #ANY}
  * @param proposerCrashes the maximum number of restarts of each proposer, or {@link #ANY}
  */
 public record World(
@@ -47,7 +47,7 @@ public record World(
 
   public static final List<String> ACCEPTORS = List.of("a", "b", "c", "d");
 
-  /** The number of acceptors, unless two new acceptors replace two old acceptors. */
+  /** The number of acceptors in every world except those with {@link Option#TWO_BY_TWO}. */
   public static final int USUAL_ACCEPTORS = 3;
 
   public static final List<String> PROPOSERS = List.of("p", "q");
@@ -59,8 +59,8 @@ public record World(
   public enum Option {
     /**
      * A write completes some steps after it starts, and a crash loses all incomplete writes.
-     * Without this option writes complete at once. That changes only when replies are sent, since a
-     * message whose write is lost is equivalent to a message that never arrived.
+     * Without this option, writes complete immediately. Only the timing of replies differs, because
+     * a message whose write is lost is equivalent to a message that never arrived.
      */
     SLOW_WRITES,
     /**
@@ -69,17 +69,17 @@ public record World(
      */
     REFUSALS,
     /**
-     * Leaders receive votes and propose one slot after the other, and their reports of chosen
-     * values are checked. Without this option a leader proposes all slots at once. It then has
+     * Leaders receive votes and propose one slot at a time, and their reports of chosen values are
+     * checked. Without this option, a leader proposes all slots at once. The leader then has
      * nothing more to send and restarts as a follower, which reduces the number of states.
      */
     VOTES,
-    /** A promise comes in parts of one entry each. */
+    /** A promise is sent in parts, each with one entry. */
     PARTS,
     /**
-     * Acceptors a and b are the first members, and a leader of the first epoch may propose to
-     * replace them with b and c. An acceptor's node then enters the next epoch at any time after
-     * all slots up to the change are chosen.
+     * Acceptors a and b are the initial members, and a leader of the first epoch may propose to
+     * replace them with b and c. An acceptor's node may enter the next epoch at any time after all
+     * slots up to the change are chosen.
      */
     CHANGE,
     /** With {@link #CHANGE}: acceptor c is the only new member. */
@@ -88,8 +88,8 @@ public record World(
     /** With {@link #CHANGE_OF_ALL}: acceptors c and d are the new members. */
     TWO_BY_TWO,
     /**
-     * For mutants: checks only the rule that a slot gets one value. A role that detects a broken
-     * invariant stops.
+     * Checks only the rule that one value is chosen per slot; used with mutants. A role that
+     * detects a broken invariant stops.
      */
     HARM_ONLY
   }
@@ -101,12 +101,12 @@ public record World(
     return new World(name, slots, campaignsOfP, campaignsOfQ, ANY, ANY, all);
   }
 
-  /** The same world with a bounded number of crashes. */
+  /** Returns a copy of this world with the given limits on crashes. */
   public World crashes(int ofAcceptors, int ofEachProposer) {
     return new World(name, slots, campaignsOfP, campaignsOfQ, ofAcceptors, ofEachProposer, options);
   }
 
-  /** The same world with one more option. */
+  /** Returns a copy of this world with the given option added. */
   public World with(Option option) {
     EnumSet<Option> more = EnumSet.of(option);
     more.addAll(options);
@@ -118,7 +118,7 @@ public record World(
     return options.contains(option);
   }
 
-  /** The number of acceptors, of all epochs together. */
+  /** Returns the total number of acceptors across all epochs. */
   int acceptors() {
     return has(Option.TWO_BY_TWO) ? ACCEPTORS.size() : USUAL_ACCEPTORS;
   }
@@ -147,12 +147,15 @@ public record World(
             Collections.emptySortedSet());
   }
 
-  /** How many promises and votes a ballot of this rank needs. */
+  /** Returns the number of promises or votes that a ballot of the given rank needs. */
   public int quorum(int rank) {
     return configuration(Messages.epoch(rank)).quorums().phase1();
   }
 
-  /** A change has one byte more than other commands. */
+  /**
+   * Whether a value ends the given epoch. A membership change is one byte longer than other
+   * commands.
+   */
   public static boolean endsEpoch(byte[] value, long epoch) {
     return epoch == 0 && value.length == CHANGE_BYTES;
   }

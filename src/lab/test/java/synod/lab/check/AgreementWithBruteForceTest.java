@@ -67,7 +67,7 @@ class AgreementWithBruteForceTest {
     assertAgreement(model, intervals);
   }
 
-  /** Both verdicts must occur often enough for the agreement to be meaningful. */
+  /** Counts each verdict. The comparison is meaningful only if both verdicts occur often enough. */
   private static void collect(boolean linearizable) {
     Statistics.label("linearizable")
         .collect(linearizable)
@@ -96,8 +96,8 @@ class AgreementWithBruteForceTest {
   }
 
   /**
-   * The history without store revisions. In most cases one response is also replaced with a
-   * different one.
+   * Returns a copy of the history in which reads report no store revision. In most cases, one
+   * response is also altered.
    */
   private static OperationHistory withoutStoreRevisions(OperationHistory right, Random random) {
     List<OperationHistory.Entry> entries = right.entries();

@@ -13,9 +13,10 @@ import synod.lab.search.Interval;
 import synod.lab.search.Model;
 
 /**
- * Decides tiny histories of one key by trying every order, every subset of the operations of
- * unknown outcome and every revision that these may have made. It shares no technique with the
- * checker: states are concrete, and nothing is pruned but impossible outcomes.
+ * Checks tiny single-key histories for linearizability by exhaustive search. The search tries every
+ * order, every subset of the operations with an unknown outcome, and every revision that those
+ * operations may have created. It is independent of the real checker: states are concrete, and only
+ * impossible outcomes are pruned.
  */
 final class BruteForce {
   private BruteForce() {}
@@ -34,7 +35,10 @@ final class BruteForce {
     return search(operations, new Key(null, 0), (key, entry) -> key.after(entry, bound));
   }
 
-  /** Whether the operations of a model without sets of states are linearizable. */
+  /**
+   * Whether the operations are linearizable under a model that uses concrete states rather than
+   * sets of states.
+   */
   static <S, O> boolean linearizable(Model<S, O> model, List<Interval<O>> intervals) {
     List<Timed<O>> operations =
         intervals.stream()

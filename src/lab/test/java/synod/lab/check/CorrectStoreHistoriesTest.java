@@ -13,7 +13,10 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** The checker never rejects a correct store, whichever responses its clients miss. */
+/**
+ * Tests that the checker never rejects the history of a correct store, regardless of which
+ * responses are lost.
+ */
 class CorrectStoreHistoriesTest {
   @Property(tries = 1_000)
   void areLinearizable(
@@ -31,7 +34,10 @@ class CorrectStoreHistoriesTest {
     assertThat(verdict.status()).as(verdict::toString).isEqualTo(Verdict.Status.OK);
   }
 
-  /** Corresponds to one minute in which 16 clients send 500 operations per second to 16 keys. */
+  /**
+   * The history corresponds to 16 clients sending 500 operations per second to 16 keys for one
+   * minute.
+   */
   @Test
   void areCheckedInLinearTimeWhenTheyAreLong() {
     OperationHistory history =
@@ -44,7 +50,10 @@ class CorrectStoreHistoriesTest {
     assertThat(verdict.steps()).isLessThan(10L * history.size());
   }
 
-  /** A stale read near the end of a long history is found and explained by a few operations. */
+  /**
+   * The checker must find a stale read near the end of a long history, and explain it with only a
+   * few operations.
+   */
   @Test
   void areRejectedForOneStaleReadAmongMany() {
     OperationHistory history =

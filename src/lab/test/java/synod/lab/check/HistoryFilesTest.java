@@ -317,7 +317,7 @@ class HistoryFilesTest {
     }
   }
 
-  /** The same history as a writer would have recorded it. */
+  /** Writes the history to a file as it would have been recorded during a run. */
   private Path recorded(OperationHistory history) throws IOException {
     Path file = folder.resolve("recorded.jsonl");
     List<OperationHistory.Event> events = OperationHistory.events(history.entries());

@@ -347,7 +347,7 @@ class LinearizabilityCheckerTest {
     return Bytes.utf8(text);
   }
 
-  /** Builds a history operation by operation, each by its own process. */
+  /** Builds a history one operation at a time. Each operation belongs to a separate process. */
   static final class Scenario {
     static final Bytes KEY = Bytes.utf8("k");
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The checker agrees with the known verdict on every history recorded from other systems. */
+/**
+ * Tests that the checker agrees with the known verdict on every history recorded from other
+ * systems.
+ */
 class RecordedHistoriesTest {
   static Stream<Arguments> histories() throws IOException, URISyntaxException {
     Map<Path, Boolean> verdicts = new TreeMap<>();

@@ -142,7 +142,7 @@ class RevisionsAndStaleReadsTest {
         .isViolation("missed what happened at revision 3");
   }
 
-  /** The key is put at revisions 1 and 3. */
+  /** Returns a history in which the key is written at revisions 1 and 3. */
   private static Scenario history() {
     return new Scenario().put(1, 2, "a", 1).put(3, 4, "b", 3);
   }

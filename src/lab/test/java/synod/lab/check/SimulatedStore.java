@@ -16,8 +16,8 @@ import synod.lab.history.Seen;
 
 /**
  * A correct single-copy store with clients, in virtual time. Every operation takes effect at one
- * moment between its call and its return. If its client gave up, it takes effect at any later
- * moment or never. All choices come from the given random generator.
+ * instant between its call and its return. An operation whose client gave up may take effect at any
+ * later time, or never. All choices come from the given random generator.
  */
 final class SimulatedStore {
   /**

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.testkit.PackagedNodes;
 
-/** A small demo run: the acceptors of three real processes stop repeatedly, and no data is lost. */
+/**
+ * Runs a short demo in which the acceptors of three real processes stop repeatedly, and checks that
+ * no data is lost.
+ */
 class DemoCommandTest {
   @TempDir Path directory;
 

@@ -47,7 +47,7 @@ class ExerciseCommandTest {
     servers.forEach(server -> server.stop(0));
   }
 
-  /** A node that looks healthy, and refuses chaos. */
+  /** Starts a fake node that reports itself as healthy but rejects fault injection requests. */
   private String node(String name, String acceptor) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -117,7 +117,7 @@ class ExerciseCommandTest {
               "--cluster",
               directory.resolve("cluster/cluster.conf").toString(),
               "--duration",
-              "2s", // shorter than the planned stops need
+              "2s", // too short for all planned stops
               "--json",
               result.toString());
 

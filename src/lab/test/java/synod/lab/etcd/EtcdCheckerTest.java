@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plants one error at a time in a correct history that was written by hand. */
+/** Tests the checker by injecting one error at a time into a correct, hand-written history. */
 class EtcdCheckerTest {
   private static final String A2 = kv("a", "1", 2, 2, 1, 0);
   private static final String A3 = kv("a", "2", 2, 3, 2, 0);
@@ -22,8 +22,10 @@ class EtcdCheckerTest {
   private static final String E9 = kv("e", "6", 9, 9, 1, 8);
 
   /**
-   * Each line has a name, the start and end in seconds, the call, the request, and the header
-   * revision with the rest of the response, or an error. A watch is named by the part before "#".
+   * A correct history with one call per line. The columns are the name, the start and end in
+   * seconds, the method, the request, and the result. The result is either an error, or the header
+   * revision followed by the rest of the response. In the lines of a watch, the part of the name
+   * before "#" identifies the watch.
    */
   private static final String CORRECT =
       """
@@ -152,7 +154,7 @@ class EtcdCheckerTest {
             "wide",
             "key:'t/a' range_end:'t/c'",
             "key:'t/b'");
-    // This delete fits both revisions, and is tried first for revision 7.
+    // The following delete could have created either revision. The checker tries revision 7 first.
     String either =
         "compare{key:'t/a' result:GREATER version:0} success{request_delete_range{key:'t/a'}} failure{request_delete_range{key:'t/b'}}";
     history = plant(history, "wide", "DeleteRange | key:'t/b'", "Txn | " + either);

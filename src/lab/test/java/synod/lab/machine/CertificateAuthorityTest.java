@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Tests that certificates work for nodes with wrong clocks. Needs libfaketime. */
+/** Tests that certificates are valid on nodes whose clocks are skewed. Requires libfaketime. */
 class CertificateAuthorityTest {
   @TempDir Path directory;
 

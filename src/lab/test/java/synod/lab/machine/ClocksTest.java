@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Tests adjustable clocks; creating them also checks that waits keep their length. Needs
- * libfaketime.
+ * Tests adjustable clocks. Creating the clocks also verifies that they do not change the duration
+ * of waits. Requires libfaketime.
  */
 class ClocksTest {
   @TempDir Path directory;

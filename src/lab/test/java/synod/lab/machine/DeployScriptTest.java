@@ -252,7 +252,7 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
     kill("n2");
-    Files.writeString(directory.resolve("m-n3/node.log"), ""); // as right after the node's start
+    Files.writeString(directory.resolve("m-n3/node.log"), ""); // empty, as just after startup
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");
@@ -279,7 +279,7 @@ class DeployScriptTest {
     String at = network.address(SPARE);
     String[] replace = {"replace", "n3", at, "dir=" + path("m-" + SPARE), "--certs", path("certs")};
 
-    // The new machine isn't there yet.
+    // The first attempt fails because the new machine is not reachable yet.
     String before = Files.readString(hosts);
     Ended failed = deploy(hosts, replace);
     assertThat(failed.exitCode()).isEqualTo(1);
@@ -311,7 +311,8 @@ class DeployScriptTest {
   }
 
   /**
-   * Follows docs/operations.md, with a survivor that was not a founding member of the old cluster.
+   * Recovers from the loss of a majority as described in docs/operations.md. The surviving node was
+   * not a founding member of the old cluster.
    */
   private void goOnAfterTheLossOfAMajority() throws IOException {
     client(SPARE, "put", "last", "applied");

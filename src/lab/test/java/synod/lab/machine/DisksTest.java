@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Tests small disks, if this machine allows mounting them. */
+/** Tests size-limited disks, if this machine allows mounting them. */
 class DisksTest {
   private static final long BYTES = 8 << 20;
 

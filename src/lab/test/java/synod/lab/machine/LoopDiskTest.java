@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 
-/** Tests disks that lose power, if this machine allows loop devices. */
+/** Tests simulated power loss on disks, if this machine allows loop devices. */
 class LoopDiskTest {
   @TempDir Path directory;
   private Path disk;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import synod.cli.io.CommandFailedException;
 import synod.lab.machine.Network.Drop;
 
-/** Tests machines in network namespaces, if this machine allows them. */
+/** Tests simulated machines in network namespaces, if the host allows creating namespaces. */
 class NetworkTest {
   private static final int TIMEOUT_MILLIS = 700;
   private static final int NOBODY_LISTENS = 9;

@@ -25,7 +25,7 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 import synod.testkit.PackagedNodes;
 
-/** The pages of the sandbox and of a playback in a real browser. */
+/** Tests the sandbox and playback pages in a real browser. */
 @Tag("long")
 @Timeout(120)
 class PagesWithoutClusterTest {

@@ -21,11 +21,11 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 
 /**
- * Takes the screenshots in docs/images from the real page of five-process clusters, by following
- * docs/tutorial.md. Usage: Screenshots WORK DIRECTORY
+ * Takes the screenshots in docs/images by following docs/tutorial.md on the web page of real
+ * five-process clusters. Usage: Screenshots WORK DIRECTORY
  */
 public final class Screenshots {
-  /** A condition: the page shows the same applied slot for all reachable nodes. */
+  /** A script that tests whether the page shows the same applied slot for all reachable nodes. */
   private static final String PROGRESS_AGREES =
       """
       new Set(
@@ -43,10 +43,13 @@ public final class Screenshots {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(100);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  /** Nearly equal, so that several candidates start at once. */
+  /**
+   * Makes the minimum election timeout nearly equal to the maximum, so that several candidates
+   * campaign at once.
+   */
   private static final String DUEL = "synod.timing.election-timeout-min = 399 ms\n";
 
-  /** Duration of the reads that give the plots something to show. */
+  /** Duration of the read workload that fills the plots with data. */
   private static final Duration LOAD = Duration.ofSeconds(15);
 
   private static final int MOST_DUELS = 20;
@@ -189,7 +192,8 @@ public final class Screenshots {
   }
 
   private void open(String node) {
-    // Also requests reduced motion, so that a followed write is shown immediately.
+    // This call also requests reduced motion, so that the page shows a traced write without
+    // animation.
     browser.colours("light");
     browser.driver().get(cluster.node(node).url() + "/#/paxos");
     browser.await("connection", "live, from " + node, TIMEOUT);
@@ -227,7 +231,7 @@ public final class Screenshots {
     browser.await(PLOTTED, TIMEOUT);
     browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
     browser.await(PLOTTED, TIMEOUT);
-    // Each node reports its progress once a second, at its own time.
+    // Nodes report their progress once a second, but not in sync, so wait until the reports agree.
     browser.await(PROGRESS_AGREES, TIMEOUT);
   }
 

@@ -46,7 +46,7 @@ class SandboxTest {
     assertThat(Sandbox.play(steps, null).lost()).isEmpty();
   }
 
-  /** An exercise in docs/course depends on this. */
+  /** An exercise in docs/course relies on the behavior that this test checks. */
   @Test
   void oneSeedOfTheFirstHundredLosesAWriteWithoutAnyOfThreeRules() {
     assertThat(

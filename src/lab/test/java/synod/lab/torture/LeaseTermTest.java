@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LeaseTermTest {
   private static final long MILLIS = 1_000_000;
 
-  /** Granted by a request that took from 10 to 60 ms. */
+  /** A lease whose grant request was sent at 10 ms and answered at 60 ms. */
   private final LeaseTerm lease = new LeaseTerm(2_000 * MILLIS, 10 * MILLIS, 60 * MILLIS);
 
   @Test
@@ -47,7 +47,8 @@ class LeaseTermTest {
       lease.lateNanos(sent * MILLIS, 560 * MILLIS);
     }
 
-    // Only the first second after the last write counts, plus the time since writes resumed.
+    // Only two periods count toward the lease's age: the first second after the last write, and the
+    // time since writes resumed.
     assertThat(lateWhileWritten(8_660)).isEqualTo(-400 * MILLIS);
   }
 

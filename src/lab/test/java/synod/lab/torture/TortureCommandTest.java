@@ -103,7 +103,9 @@ class TortureCommandTest {
     assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(directory.toString());
   }
 
-  /** Namespaces and interfaces of this process that a run has left behind. */
+  /**
+   * Returns the network namespaces and interfaces that a run in this process has failed to remove.
+   */
   private static String remains() {
     String ip = Shell.find("ip").orElse(null);
     return ip == null

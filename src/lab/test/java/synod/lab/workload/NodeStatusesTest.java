@@ -24,7 +24,10 @@ class NodeStatusesTest {
                 "roles", Map.of("acceptor", Map.of("state", state, "backInMillis", backInMillis))));
   }
 
-  /** An acceptor that failed by itself, or is slow to restart, counts against the store. */
+  /**
+   * Downtime counts against the store's availability if an acceptor failed on its own or is slow to
+   * restart.
+   */
   @Test
   void onlyAcceptorsThatChaosStoppedExcuseTheLackOfAQuorum() {
     assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", STOPPED, "n3", UP)).lacksQuorum(THREE))

@@ -37,12 +37,15 @@ final class ActorSimulation extends Schedule {
    */
   private static final Reduction SHORT = new Reduction(false, Set.of(), 80, 5);
 
-  /** Splitting large messages into smaller parts would add time but no coverage. */
+  /**
+   * Minimum size of a message part, in bytes. Smaller parts would lengthen the run without
+   * improving coverage.
+   */
   private static final int LEAST_PART_BYTES = 300;
 
   /**
-   * Maximum age of a log copy that is restored, in nanoseconds. Nodes mark their disks every two
-   * seconds and at each start.
+   * Maximum age of an acceptor log copy when it is restored, in nanoseconds. Nodes write a marker
+   * to their disks every two seconds and at each start.
    */
   private static final long LONGEST_LIFE_OF_A_COPY = 3_000_000_000L;
 
@@ -90,8 +93,9 @@ final class ActorSimulation extends Schedule {
   }
 
   /**
-   * Whether the cluster can do without this acceptor, and enough other acceptors know that the copy
-   * is outdated that it must hear from one of them before it may vote.
+   * Whether the acceptor's log can safely be replaced with the outdated copy. The cluster must
+   * tolerate losing the acceptor. Also, enough other acceptors must know that the copy is outdated,
+   * so that the restored acceptor hears from one of them before it may vote.
    */
   private boolean isDispensable(Host victim, MemoryAcceptorLog copy) {
     Quorums quorums = swarm().quorums();
@@ -150,7 +154,10 @@ final class ActorSimulation extends Schedule {
     }
   }
 
-  /** Process crashes are rarer here, because starting an actor system takes real time. */
+  /**
+   * Makes process crashes rarer than in the simulation without actors, because starting an actor
+   * system is slow.
+   */
   @Override
   protected int rarityOfEnds() {
     return 4;

@@ -20,10 +20,10 @@ import synod.sim.Schedules;
 import synod.sim.SimulationFailure;
 
 /**
- * Runs nodes of real actors under faults with new random seeds, to check that the actors add no
- * bugs to the cores. {@code -Dsynod.sim.actors.seed=N} reruns schedule N and writes its trace to
- * target/simulation. {@code -Dsynod.sim.actors.schedules=N} runs N schedules instead of the
- * default, which takes a few seconds.
+ * Runs nodes built from real actors under faults, with new random seeds, to check that the actors
+ * add no bugs to the cores. {@code -Dsynod.sim.actors.seed=N} reruns schedule N and writes its
+ * trace to target/simulation. {@code -Dsynod.sim.actors.schedules=N} sets the number of schedules;
+ * the default number takes a few seconds.
  */
 class ActorSimulationTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -81,7 +81,9 @@ class BrokenShellsTest {
             "stage == Stage.UP && message instanceof DowntimeOver"));
   }
 
-  /** Only a few schedules in a hundred expose these; RoleActorTest tests them directly. */
+  /**
+   * Mistakes that only a few percent of schedules expose. RoleActorTest tests for them directly.
+   */
   static Stream<Arguments> rareMistakes() {
     return Stream.of(
         mistake(

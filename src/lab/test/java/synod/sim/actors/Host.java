@@ -98,8 +98,8 @@ final class Host extends Computer {
   }
 
   /**
-   * Ignores the count, because a process already crashes at a random point between its actors'
-   * turns.
+   * Ignores {@code effects}, because the process already crashes at a random point between two runs
+   * of its actors.
    */
   @Override
   public void crashAfter(long effects) {
@@ -142,7 +142,10 @@ final class Host extends Computer {
     later(NOTICED_WITHIN, this::checkStorageIsGivenUp);
   }
 
-  /** Roles that write to a failed disk must have stopped permanently and report it. */
+  /**
+   * Checks that the roles that write to a failed disk have stopped permanently and report the
+   * failure.
+   */
   private void checkStorageIsGivenUp() {
     if (sim.queue().now() < pausedUntil() + NOTICED_WITHIN) {
       later(NOTICED_WITHIN, this::checkStorageIsGivenUp);
@@ -203,7 +206,7 @@ final class Host extends Computer {
     }
   }
 
-  /** Handles a failure of a role that was not injected. */
+  /** Handles a role failure that the simulation did not inject. */
   private void failed(Role role, String reason) {
     sim.watch()
         .broken(

@@ -56,14 +56,17 @@ final class Machine {
           .withFallback(ConfigFiles.DEFAULT.load())
           .resolve();
 
-  /** The longest wait for the disk, in nanoseconds. It exceeds the shortest downtime of a role. */
+  /**
+   * The maximum time that a task waits for the disk, in nanoseconds. This limit exceeds the
+   * shortest downtime of a role.
+   */
   private static final long LONGEST_WAIT = 300_000_000;
 
   private static final AtomicLong LAST_ID = new AtomicLong();
 
   /**
-   * The running machines, by the id in their configuration, which is all that Akka passes to its
-   * plugins.
+   * The running machines, keyed by the id in their configuration. Akka's plugins receive only the
+   * configuration, so they look up their machine here.
    */
   private static final Map<Long, Machine> RUNNING = new ConcurrentHashMap<>();
 
@@ -89,7 +92,7 @@ final class Machine {
             AKKA.withValue(ID, ConfigValueFactory.fromAnyRef(id)));
   }
 
-  /** The machine that an actor system of this configuration runs on. */
+  /** Returns the machine that runs the actor system with the given configuration. */
   static Machine of(Config config) {
     return RUNNING.get(config.getLong(ID));
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The executor for the dispatchers of a simulated process: each turn of an actor becomes an event
- * of the simulation. Akka instantiates this class from the configuration.
+ * The executor for the dispatchers of a simulated process. Each run of an actor's mailbox becomes a
+ * simulation event. Akka instantiates this class from the configuration.
  */
 public final class QueueExecutor extends ExecutorServiceConfigurator {
   private final Executor turns;

@@ -14,9 +14,9 @@ import javax.tools.ToolProvider;
 import synod.sim.SimulationFailure;
 
 /**
- * The simulation on a node that makes a deliberate mistake: a class of {@code synod.node} is
- * compiled from its source with some text replaced, and loaded with the rest of Synod in a separate
- * class loader. Production code therefore needs no switch for it.
+ * Runs the simulation with a deliberate bug in the node. A class in {@code synod.node} is compiled
+ * from modified source and loaded, with the rest of Synod, in a separate class loader. Production
+ * code therefore needs no flag to enable the bug.
  */
 final class SabotagedNode extends ClassLoader {
   private static final Path SOURCES = Path.of("src/node/main/java/synod/node");

@@ -61,7 +61,7 @@ final class WatchedStore implements OrderedStore {
       make(changes);
     }
     if (fails) {
-      store.stage(List.of()); // An incomplete commit makes the disk reopen the state.
+      store.stage(List.of()); // An unfinished commit forces the store to be reopened.
       throw new TransientStorageFailure(NO_FILE, null);
     }
   }

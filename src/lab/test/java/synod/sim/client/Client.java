@@ -36,7 +36,7 @@ public final class Client {
   private final String name;
   private final boolean inSession;
 
-  /** The node that receives all requests; null for random nodes. */
+  /** The node to which this client sends all requests, or null to pick nodes at random. */
   private final Computer home;
 
   private final Function<Client, Optional<Operation>> plan;

@@ -28,8 +28,8 @@ import synod.sim.node.SimNode;
 
 /**
  * The simulated process of a production client: its clock, threads and connections, in virtual
- * time. It suffers pauses, partitions and lost responses, sometimes for longer than a lease's TTL.
- * Its clock is up to 5 % fast or slow, and jumps ahead.
+ * time. The process is subject to pauses, partitions and lost responses, sometimes for longer than
+ * a lease's TTL. Its clock runs up to 5% fast or slow, and can jump ahead.
  */
 public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler {
   private static final long LONGEST_FAULT = 2_500 * Swarm.MILLI;
@@ -207,7 +207,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
       }
     }
 
-    /** Names the client in a request for a session, as the HTTP server does. */
+    /** Adds the client's name to a request that opens a session, as the HTTP server does. */
     private Request withClient(Request request) {
       return request.operation() instanceof Operation.Write write
               && write.command() instanceof Command.OpenSession open

@@ -19,12 +19,12 @@ import synod.sim.rule.Epochs;
 import synod.store.Epoch;
 
 /**
- * Changes the membership at random times, and destroys machines and disks, but never more than the
- * protocol tolerates. Every configuration that may still be needed keeps its quorums:
+ * Changes the membership at random times and destroys machines and disks, but never more than the
+ * protocol tolerates. Quorums remain available in every configuration that may still be needed:
  *
  * <ul>
  *   <li>the latest configuration;
- *   <li>the previous one, until the latest has a leader;
+ *   <li>the previous configuration, until the latest has a leader;
  *   <li>requested configurations that may still be chosen, since any acceptor may hold them.
  * </ul>
  */

@@ -22,7 +22,7 @@ public final class Payloads {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Whether two commands are equivalent. Values are unique, so two different puts never are. */
+  /** Whether two commands are equivalent. Values are unique, so two different puts never match. */
   public static boolean same(Command a, Command b) {
     if (a instanceof Command.Put one && b instanceof Command.Put other) {
       return Arrays.equals(one.key(), other.key()) && Arrays.equals(one.value(), other.value());

@@ -22,8 +22,8 @@ import synod.sim.rule.RecipeRules;
 
 /**
  * An application that uses all production recipes at once, and reports their results to {@link
- * RecipeRules}. Its lock and its election have the same name, so they exclude each other. After the
- * faults, each recipe has to succeed once more.
+ * RecipeRules}. Its lock and its election have the same name, so they are mutually exclusive. After
+ * the fault phase, each recipe must succeed once more.
  */
 public final class RecipeUser {
   private static final String NAME = "office";

@@ -15,28 +15,28 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * A rule that must hold after every step. It observes events, keeps the state that it needs, and
- * throws a {@link SimulationFailure} at the step that breaks the rule. Callbacks with a {@link
- * SimNode} are available only when nodes consist of cores.
+ * A rule that must hold after every step. A watcher observes events, keeps the state that it needs,
+ * and throws a {@link SimulationFailure} at the step that breaks the rule. Callbacks that take a
+ * {@link SimNode} are called only in simulations without actors.
  */
 public interface Watcher {
-  /** A core has requested a write of these records. */
+  /** Called when a core requests a write of the given records. */
   default void writing(SimNode node, List<DurableRecord> records) {}
 
-  /** The records of one write have become durable. */
+  /** Called when the records of one write become durable. */
   default void written(Computer node, List<DurableRecord> records) {}
 
-  /** A phase-2 quorum of disks holds this value at this ballot. */
+  /** Called when a phase-2 quorum of disks holds the given value at the given ballot. */
   default void chosen(long slot, Ballot ballot, byte[] value) {}
 
-  /** A message has reached a role that is up. */
+  /** Called when a message reaches a running role. */
   default void received(SimNode node, Role role, String from, Message message) {}
 
-  /** A message leaves a role. */
+  /** Called when a role sends a message. */
   default void sent(Computer from, Effect.Send send) {}
 
   /**
-   * A node applied the values of consecutive slots in one step.
+   * Called when a node has applied the values of consecutive slots in one step.
    *
    * @param results the result of every command in those values, in order
    */
@@ -46,6 +46,6 @@ public interface Watcher {
   /** Offers a replica's state for comparison with other replicas at the same slot. */
   default void compared(Computer node, KvStateMachine machine) {}
 
-  /** A client received the result of a write. */
+  /** Called when a client receives the result of a write. */
   default void acknowledged(Command command, Result result) {}
 }

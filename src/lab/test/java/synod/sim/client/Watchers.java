@@ -39,9 +39,9 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * All rules of a run; the ledger receives each event first. The first violation is kept until the
- * simulation asks for it, because supervision would treat an exception thrown inside an actor as a
- * failure of that actor.
+ * Passes each event to all rules of a run, starting with the ledger. The first violation is stored
+ * until the simulation asks for it, because Akka's supervision would treat an exception thrown
+ * inside an actor as a failure of that actor.
  */
 public final class Watchers implements Watcher {
   private final Epochs epochs;

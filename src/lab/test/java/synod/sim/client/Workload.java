@@ -24,7 +24,10 @@ public final class Workload {
   private int left;
   private int values;
 
-  /** The highest revision that any client has seen, so that conditions sometimes hold. */
+  /**
+   * The highest revision that any client has seen. Conditions use this revision so that some of
+   * them succeed.
+   */
   private long lastSeen;
 
   /**
@@ -46,7 +49,7 @@ public final class Workload {
     left = 0;
   }
 
-  /** The next operation of a client; none if there are no more. */
+  /** Returns a client's next operation, or empty if no operations remain. */
   public Optional<Operation> next(Client client) {
     if (left-- <= 0) {
       return Optional.empty();

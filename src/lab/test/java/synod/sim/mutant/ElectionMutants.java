@@ -49,7 +49,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A candidate doesn't know that its replica is far behind. */
+  /** A candidate campaigns without noticing that its replica is far behind the log. */
   static final class CampaignsFarBehind implements Mutant {
     @Override
     public void deliver(
@@ -74,7 +74,7 @@ final class ElectionMutants {
         if (effect instanceof Effect.Send send
             && send.role() == Role.ACCEPTOR
             && send.message() instanceof Message.Heartbeat beat) {
-          // This counts as a response from the acceptor, but confirms no read round.
+          // The forged ack counts as a response from the acceptor, but confirms no read round.
           Message ack = new Message.HeartbeatAck(beat.ballot(), -1, beat.ballot());
           node.here(() -> node.proposer().ifPresent(life -> life.deliver(send.node(), ack)));
         }
@@ -84,8 +84,9 @@ final class ElectionMutants {
   }
 
   /**
-   * A leader announces a chosen slot to learners that aren't waiting for it only with its next
-   * accept. If the leader dies first or no more writes follow, those learners never learn the slot.
+   * A leader delays announcing a chosen slot until its next accept, except to learners that are
+   * waiting for the slot. If the leader dies first or no more writes follow, the other learners
+   * never learn the slot.
    */
   static final class NotifiesOnlyWithAccepts implements Mutant {
     @Override
@@ -126,7 +127,10 @@ final class ElectionMutants {
     }
   }
 
-  /** A new leader proposes directly after the last slot that its promises reported. */
+  /**
+   * A new leader violates primary order by proposing directly after the last slot reported in the
+   * promises that it received.
+   */
   static final class IgnoresPrimaryOrder implements Mutant {
     @Override
     public ValueInspector values(SimNode node) {

@@ -39,7 +39,10 @@ public final class EpochMutants {
     }
   }
 
-  /** A new epoch begins without phase 1, as if its acceptors had promised and held nothing. */
+  /**
+   * A new epoch begins without phase 1, as if its acceptors had already promised and had accepted
+   * no values.
+   */
   static final class AsksForNoPromises implements Mutant {
     @Override
     public void deliver(
@@ -89,7 +92,10 @@ public final class EpochMutants {
     }
   }
 
-  /** A membership change is proposed again although a later leader has proposed beyond it. */
+  /**
+   * A membership change is proposed again although a later leader has already proposed values in
+   * later slots.
+   */
   public static final class KeepsOvertakenChanges extends Reranks {
     @Override
     Ballot ballot(Entry entry, Ballot mine) {
@@ -179,7 +185,10 @@ public final class EpochMutants {
     }
   }
 
-  /** Reports of learners that are in a later epoch count for trimming. */
+  /**
+   * Progress reports from learners in a later epoch are counted when deciding how far to trim the
+   * log.
+   */
   static final class CountsLaterReports implements Mutant {
     @Override
     public void deliver(
@@ -192,7 +201,10 @@ public final class EpochMutants {
     }
   }
 
-  /** A proposer combines the current slot with the members of a slightly earlier state. */
+  /**
+   * A proposer combines its replica's current slot with the membership from a slightly earlier
+   * state.
+   */
   static final class MixesMoments implements Mutant {
     private static final int REPORTS = 5;
 

@@ -11,7 +11,10 @@ import synod.sim.node.SimNode;
 final class LogMutants {
   private LogMutants() {}
 
-  /** Replay continues after the last chosen slot with the entries that were only accepted. */
+  /**
+   * Log replay continues past the last chosen slot, and applies entries that were accepted but not
+   * chosen.
+   */
   static final class ReplaysWhatWasOnlyAccepted implements Mutant {
     @Override
     public ChosenLog replayed(SimNode node, ChosenLog log) {
@@ -26,7 +29,7 @@ final class LogMutants {
 
   /**
    * The log is trimmed up to the applied slot, although the state is durable only up to an earlier
-   * one.
+   * slot.
    */
   static final class TrimsBeyondTheFlush implements Mutant {
     @Override

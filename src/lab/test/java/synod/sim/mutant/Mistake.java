@@ -106,7 +106,10 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
   /** The number of schedules until a bug was detected, and the rule that it broke. */
   public record Caught(int schedules, String rule) {}
 
-  /** Runs schedules from a seed on until one of them exposes the bug. Returns null if none does. */
+  /**
+   * Runs schedules with consecutive seeds until one of them exposes the bug. Returns null if none
+   * does.
+   */
   public Caught hunt(long firstSeed, int schedules, Reduction reduction) {
     for (int run = 0; run < schedules; run++) {
       try {

@@ -79,12 +79,12 @@ public interface Mutant {
     return true;
   }
 
-  /** The inspector through which a proposer examines values. */
+  /** Returns the inspector that a proposer uses to examine values. */
   default ValueInspector values(SimNode node) {
     return ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch);
   }
 
-  /** The round that a proposer finds on its disk when it starts. */
+  /** Returns the round that a proposer reads from its disk at startup. */
   default long roundFound(SimNode node, long round) {
     return round;
   }
@@ -99,7 +99,7 @@ public interface Mutant {
     return measured;
   }
 
-  /** Where a state machine keeps its state. */
+  /** Returns the store in which a state machine keeps its state. */
   default OrderedStore store(SimNode node, OrderedStore store) {
     return store;
   }
@@ -128,7 +128,7 @@ public interface Mutant {
   /** Called before a snapshot replaces a node's current state. */
   default void installing(MemoryStore present, MemoryStore state) {}
 
-  /** Whether a failed write counts as done. */
+  /** Whether a failed write is treated as successful. */
   default boolean ignoresFailedWrites() {
     return false;
   }
@@ -140,7 +140,7 @@ public interface Mutant {
 
   /**
    * Whether a role restarts while writes of its earlier incarnations are in flight, and mistakes
-   * their completions for its own.
+   * their completions for completions of its own writes.
    */
   default boolean mixesLives() {
     return false;

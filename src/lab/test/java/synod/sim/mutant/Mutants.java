@@ -36,7 +36,7 @@ final class Mutants {
     }
   }
 
-  /** The leader's own acceptor, and no other, votes before the vote is durable. */
+  /** Only the leader's local acceptor sends its votes before they are durable. */
   static final class LocalVoteBeforeDurable implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -113,7 +113,7 @@ final class Mutants {
     }
   }
 
-  /** Phase 1 takes the value with the lowest ballot. */
+  /** Phase 1 adopts the value with the lowest ballot instead of the highest. */
   static final class TakesTheLowestBallot implements Mutant {
     @Override
     public void deliver(
@@ -135,7 +135,7 @@ final class Mutants {
     }
   }
 
-  /** An accept at a higher ballot is stored without raising the promise. */
+  /** An acceptor accepts a value at a ballot above its promise without raising the promise. */
   static final class AcceptDoesNotPromise implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -202,7 +202,7 @@ final class Mutants {
     }
   }
 
-  /** An acceptor keeps voting with a copy of its disk that predates its last process. */
+  /** An acceptor keeps voting after its disk is restored from a copy made before its last run. */
   static final class VotesWithAnOlderCopy implements Mutant {
     private final Map<String, MemoryAcceptorLog> copies = new HashMap<>();
 
@@ -233,7 +233,7 @@ final class Mutants {
     }
   }
 
-  /** A leader that may be deposed confirms its reads itself. */
+  /** A leader serves reads without asking the acceptors whether it is still the leader. */
   static final class ReadsWithoutConfirming implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {

@@ -11,11 +11,11 @@ import synod.sim.rule.RecipeRules;
 /** A deliberate mistake between the recipes and the store, which {@link RecipeRules} must catch. */
 public enum RecipeMistake {
   NONE,
-  /** A holder measures its lease by a clock that leaves out pauses. */
+  /** A lease holder measures the remaining TTL with a clock that stops during process pauses. */
   PAUSES_NOT_COUNTED,
   /** Watches miss deletions. */
   DELETIONS_MISSED,
-  /** A compare-and-set loses its condition. */
+  /** A compare-and-set is executed without its condition. */
   CONDITION_DROPPED;
 
   public Operation sent(Operation operation) {

@@ -75,7 +75,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** Learners on nodes without an acceptor count for trimming. */
+  /** Learners on nodes without an acceptor are counted when deciding how far to trim the log. */
   static final class CountsLearnersAlone implements Mutant {
     @Override
     public void deliver(

@@ -105,14 +105,18 @@ final class StateMutants {
     }
 
     /**
-     * Whether this change is to the record with the applied slot, the only key with this prefix.
+     * Whether the change affects the record that stores the applied slot. No other key has that
+     * record's prefix.
      */
     private static boolean isState(OrderedStore.Change change) {
       return change.key()[0] == 'm';
     }
   }
 
-  /** Each step of an entry is a commit of its own, so a crash can leave half of the entry. */
+  /**
+   * Each step of a log entry is committed separately, so a crash can leave the entry partly
+   * applied.
+   */
   static final class CommitsEachStep implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
@@ -125,7 +129,10 @@ final class StateMutants {
     }
   }
 
-  /** Views read the present contents of the store, from which a compaction deletes. */
+  /**
+   * Views read the live store instead of a snapshot, so a compaction can delete data that they
+   * still need.
+   */
   static final class ViewsWithoutSnapshots implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
@@ -151,7 +158,10 @@ final class StateMutants {
     }
   }
 
-  /** One node has a lower limit on the size of transactions, and enforces it when it applies. */
+  /**
+   * One node has a lower transaction size limit than the other nodes, and enforces the limit when
+   * it applies the log.
+   */
   static final class AppliesItsOwnLimit implements Mutant {
     private static final int MAX_STEPS = 3;
 
@@ -191,7 +201,7 @@ final class StateMutants {
     }
   }
 
-  /** Sessions expire by the clock of each node that applies the log. */
+  /** Each node expires sessions by its own clock instead of by log time. */
   static final class AppliesByItsOwnClock implements Mutant {
     @Override
     public byte[] toApply(SimNode node, long slot, byte[] value) {

@@ -22,10 +22,13 @@ public abstract class Computer {
   private long wallSkewMillis;
   private long pausedUntil;
 
-  /** The sum of all pauses, by the monotonic clock. */
+  /** The total duration of all pauses, measured by the monotonic clock. */
   private long paused;
 
-  /** The number of processes that have ended here. Their scheduled actions are discarded. */
+  /**
+   * The number of processes that have ended on this computer. Their scheduled actions are
+   * discarded.
+   */
   private int processesEnded;
 
   private boolean isLost;
@@ -63,12 +66,12 @@ public abstract class Computer {
     return clockOffset + sim.queue().now() / 1000 * clockRate;
   }
 
-  /** This computer's monotonic clock without the pauses. */
+  /** Returns this computer's monotonic time, excluding pauses. */
   public final long awake() {
     return now() - paused;
   }
 
-  /** How long it takes until this computer's clock shows this time. */
+  /** Returns the delay until this computer's clock reaches the given time. */
   public final long untilLocal(long time) {
     long wait = time - now();
     return wait > Long.MAX_VALUE / 2000 ? Long.MAX_VALUE / 2000 : wait * 1000 / clockRate + 1000;
@@ -83,7 +86,8 @@ public abstract class Computer {
   }
 
   /**
-   * Schedules an action. It is deferred while the process is paused, and dropped if it has ended.
+   * Schedules an action. The action is deferred while the process is paused, and dropped if the
+   * process has ended.
    */
   public final void later(long delay, Runnable action) {
     int planned = processesEnded;
@@ -149,7 +153,9 @@ public abstract class Computer {
     return 0;
   }
 
-  /** Suspends the process. It handles the events of the pause when it resumes. */
+  /**
+   * Suspends the process. Events that occur during the pause are handled when the process resumes.
+   */
   public final void pause(long duration) {
     note("pauses");
     long from = Math.max(pausedUntil, sim.queue().now());
@@ -172,7 +178,7 @@ public abstract class Computer {
 
   // Node state and fault injection
 
-  /** The last slot that the node has applied; -1 while it is unavailable. */
+  /** Returns the last slot that the node has applied, or -1 while the node is unavailable. */
   public abstract long servesUpTo();
 
   public abstract boolean isLeading();
@@ -181,12 +187,15 @@ public abstract class Computer {
   public abstract long proposerIncarnation();
 
   /**
-   * Stops a role and restarts it after the downtime. It loses its memory and all messages
-   * meanwhile.
+   * Stops a role and restarts it after the downtime. The role loses its in-memory state and all
+   * messages that arrive while it is down.
    */
   public abstract void stop(Role role, long downtime);
 
-  /** Makes the process crash after this many more effects, in the middle of a role's step. */
+  /**
+   * Makes the process crash in the middle of a role's step, after the given number of further
+   * effects.
+   */
   public abstract void crashAfter(long effects);
 
   public abstract void handOver();
@@ -203,7 +212,7 @@ public abstract class Computer {
   /** Sets whether the disk is nearly full. */
   public abstract void setLowSpace(boolean low);
 
-  /** How long it may take until the node notices that its disk is nearly full. */
+  /** Returns the maximum time that the node needs to notice that its disk is nearly full. */
   public long spaceCheckInterval() {
     return 0;
   }
@@ -215,12 +224,12 @@ public abstract class Computer {
     disk.duringNextWrite(null);
   }
 
-  /** The learner's state on disk, as the current process uses it. */
+  /** Returns the store through which the current process accesses the learner's state on disk. */
   protected abstract OrderedStore opened(MemoryStore state);
 
   /**
-   * Extra latency of a write during which a role or process is stopped, so that the role may
-   * restart before the write completes.
+   * Returns the extra latency of a write that is interrupted by stopping a role or process. The
+   * delay lets the role restart before the write completes.
    */
   protected long interruption() {
     return 0;

@@ -32,7 +32,7 @@ public final class LearnerLife extends RoleLife {
   private final LearnerLog log;
   private final Learner learner;
 
-  /** Reads that wait for the replica to apply more entries, by the gateway's read id. */
+  /** Reads that wait for the replica to apply more entries, keyed by the gateway's read id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
 
   /** The slot of the most recently started snapshot. */
@@ -59,7 +59,8 @@ public final class LearnerLife extends RoleLife {
             node.now());
     lastTaken = node.disk().snapshots().newest().map(Snapshot::slot).orElse(0L);
     if (machine.applied() > lastTaken && !log.range().covers(lastTaken + 1, machine.applied())) {
-      // Other nodes may need state that only this node holds, and no further entry may arrive.
+      // Take a snapshot now: other nodes may need state that only this node holds, and there may be
+      // no further entry to trigger a snapshot.
       takeSnapshot();
     }
     node.here(() -> node.gateway().ifPresent(GatewayLife::learnerResumed));
@@ -77,9 +78,9 @@ public final class LearnerLife extends RoleLife {
   private void applyInGroups(long slot, List<byte[]> values) {
     int from = 0;
     while (from < values.size()) {
-      // The state must not depend on how slots are grouped, so group them randomly. Groups end
-      // where states are compared. Mutants get one slot at a time, so that they see the state
-      // before each.
+      // The state must not depend on how slots are batched, so batch them randomly. A batch ends at
+      // each slot where states are compared. Mutants get one slot at a time, so that they see the
+      // state before each slot.
       long untilDigest = SLOTS_PER_DIGEST - (slot + from - 1) % SLOTS_PER_DIGEST;
       int most = (int) Math.min(values.size() - from, untilDigest);
       boolean alone = most == 1 || sim.mutant() != Mutant.NONE;

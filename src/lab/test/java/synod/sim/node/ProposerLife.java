@@ -34,12 +34,15 @@ public final class ProposerLife extends RoleLife {
     return proposer.phase() == Proposer.Phase.LEADING;
   }
 
-  /** Whether it leads in an earlier epoch than this one. */
+  /** Whether this proposer is the leader of an epoch earlier than that of {@code next}. */
   public boolean leadsBefore(Configuration next) {
     return leads() && ballot().epoch() < next.epoch();
   }
 
-  /** The latest configuration that this proposer has received; its node may know a later one. */
+  /**
+   * Returns the latest configuration that this proposer has received. The node may already know a
+   * later configuration.
+   */
   public Configuration configuration() {
     return known;
   }

@@ -10,8 +10,9 @@ import synod.store.ReadViews;
 import synod.store.log.AppliedCommand;
 
 /**
- * Reads the previous values of writes again, as a slow gateway would: through a reservation that
- * was made before the writes were applied, and only after several more have been applied.
+ * Rereads the previous values of written keys, as a slow gateway would. The reads use a view
+ * reservation made before the writes were applied, and happen only after several more writes have
+ * been applied.
  */
 final class ReservedViews {
   private static final int WRITES_PER_RESERVATION = 3;
@@ -22,7 +23,8 @@ final class ReservedViews {
   private ReadViews.Reservation reservation = views.reserve();
 
   /**
-   * @param revision the revision before these commands; results up to it belong to retries
+   * @param revision the store revision before the commands were applied; a result at or below this
+   *     revision belongs to a retry
    */
   void applied(long revision, List<AppliedCommand> commands) {
     long latest = revision;

@@ -11,9 +11,9 @@ import synod.sim.Simulation;
 import synod.sim.mutant.Mutant;
 
 /**
- * One incarnation (life) of a role at a simulated node: the core and its shell's state. Effects are
- * executed in order. Effects that depend on a write are released when the write is durable, and
- * only in the life that issued it.
+ * One incarnation (life) of a role on a simulated node: the protocol core and the state needed to
+ * drive it. Effects are executed in order. Effects that depend on a write are released when the
+ * write is durable, and only in the incarnation that issued the write.
  */
 public abstract class RoleLife {
   /** Minimum delay of a wake-up, in nanoseconds. */
@@ -24,7 +24,7 @@ public abstract class RoleLife {
   final Role role;
   public final int number;
 
-  /** Writes in flight, with the effects that they release. */
+  /** Writes in flight, each with the effects to execute when it completes. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   private boolean flushPlanned;
@@ -126,7 +126,7 @@ public abstract class RoleLife {
     return !writing.isEmpty();
   }
 
-  /** Called when all writes of this life up to this id are durable. */
+  /** Called when all of this incarnation's writes up to the given id are durable. */
   final void durable(long upTo) {
     persisted(upTo);
     while (!writing.isEmpty() && writing.peek().id() <= upTo) {

@@ -22,11 +22,13 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A node's disk, in memory. Writes to the log that queue up during a write form the next batch,
- * which becomes durable when it completes after a delay. A crash loses all queued writes and the
- * chosen records that wait for one, keeps a random prefix of the batch in flight (each write is
- * atomic), and may lose any unflushed suffix of the state's writes. After a failed write, nothing
- * completes until the next process starts.
+ * An in-memory simulation of a node's disk. Log writes that are queued during a write form the next
+ * batch, which becomes durable after a delay. After a failed write, nothing completes until the
+ * next process starts.
+ *
+ * <p>A crash loses all queued writes, and the records of chosen slots that are waiting for a write.
+ * A random prefix of the batch in flight survives; each write is atomic. Any unflushed suffix of
+ * the writes to the learner's state may be lost.
  */
 public final class SimDisk implements NodeStorage {
 
@@ -47,7 +49,7 @@ public final class SimDisk implements NodeStorage {
   /** Counts crashes, so that completions scheduled before the last crash are ignored. */
   private int epoch;
 
-  /** How many disks this computer had before. */
+  /** The number of disks that this computer had before the current disk. */
   private int number;
 
   private boolean setBack;
@@ -221,7 +223,7 @@ public final class SimDisk implements NodeStorage {
     snapshots.wipe();
   }
 
-  /** The acceptor's log as it is now. */
+  /** Returns a copy of the acceptor's current log. */
   public MemoryAcceptorLog copyOfLog() {
     return log.copy();
   }
@@ -239,7 +241,10 @@ public final class SimDisk implements NodeStorage {
 
   // The learner's state
 
-  /** The learner's state. After a failed commit it is reopened and may lack unflushed writes. */
+  /**
+   * Returns the store with the learner's state. After a failed commit, the store is reopened and
+   * may lack unflushed writes.
+   */
   @Override
   public OrderedStore state() {
     if (state.hasStaged()) {
@@ -260,7 +265,7 @@ public final class SimDisk implements NodeStorage {
 
   /** Flushes all committed state and returns a copy for a snapshot. */
   MemoryStore freeze() {
-    state(); // Discards the steps of a commit that has failed meanwhile.
+    state(); // Discards the staged changes of any failed commit.
     state.flush();
     return state.copy();
   }
@@ -297,8 +302,8 @@ public final class SimDisk implements NodeStorage {
   }
 
   /**
-   * Checks what a crash has left: the log continues the state, and the state has reached the epoch
-   * that the process had entered.
+   * Checks the disk after a crash. There must be no gap between the state and the log, and the
+   * state must have reached the epoch that the process had entered.
    */
   void checkAfterCrash(long enteredEpoch) {
     long applied = StoredPosition.read(state).applied();

@@ -34,7 +34,7 @@ public final class SimNode extends Computer {
   private boolean lowSpace;
   private long logTime;
 
-  /** Null until the current process has read its state. */
+  /** The current configuration, or null until the current process has read its state. */
   private Configuration configuration;
 
   public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
@@ -71,7 +71,7 @@ public final class SimNode extends Computer {
     return up;
   }
 
-  /** The current life of a role; null if the role is down. */
+  /** Returns the current incarnation of a role, or null if the role is down. */
   public RoleLife life(Role role) {
     return lives[role.ordinal()];
   }
@@ -124,7 +124,7 @@ public final class SimNode extends Computer {
 
   // Epochs
 
-  /** Enters the epoch that the state has reached, after making that state durable. */
+  /** Makes the replica's state durable, and then enters the epoch that the state has reached. */
   void enter(Epoch epoch) {
     if (sim.mutant().syncsEpochs()) {
       disk().state().flush();
@@ -215,7 +215,7 @@ public final class SimNode extends Computer {
     return true;
   }
 
-  /** Called when a write of a role's life is durable. */
+  /** Called when a write issued by the given incarnation of a role becomes durable. */
   void written(RoleLife life, long id) {
     RoleLife present = life(life.role);
     if (present == life || (present != null && sim.mutant().mixesLives())) {
@@ -235,7 +235,10 @@ public final class SimNode extends Computer {
     roles.forEach(this::begin);
   }
 
-  /** Starts a new life of a role as soon as all writes of its earlier lives have completed. */
+  /**
+   * Starts a new incarnation of a role as soon as all writes of its earlier incarnations have
+   * completed.
+   */
   private void begin(Role role) {
     int number = ++livesBegun[role.ordinal()];
     Runnable resume =

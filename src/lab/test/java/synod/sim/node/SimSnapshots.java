@@ -13,8 +13,8 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
 /**
- * A node's snapshots on its disk. Operations take time, and a crash loses unfinished ones. Old
- * snapshots are deleted when a newer one exists, though usually not while they are being read.
+ * The snapshots on a node's disk. Operations take time, and a crash loses unfinished operations. An
+ * old snapshot is deleted once a newer snapshot exists, though usually not while it is being read.
  */
 public final class SimSnapshots extends MemorySnapshotStore {
   private static final long READ_WITHIN = 300 * Swarm.MILLI;
@@ -29,7 +29,9 @@ public final class SimSnapshots extends MemorySnapshotStore {
   /** The completion time of the last write started. Writes complete in order. */
   private long writtenAt;
 
-  /** Invariant: no crash of this node brings back a state before this slot. */
+  /**
+   * The slot up to which this node's state is durable. No crash may roll the state back further.
+   */
   private long held;
 
   private long bytesSince;
@@ -68,7 +70,10 @@ public final class SimSnapshots extends MemorySnapshotStore {
     computer.later(end - sim.queue().now(), action);
   }
 
-  /** Whether to delete an old snapshot. After the fault phase, one that is being read is kept. */
+  /**
+   * Whether to delete an old snapshot. After the fault phase, snapshots that are being read are
+   * kept.
+   */
   private boolean isToGo(Snapshot old) {
     boolean read = sim.queue().now() - readAt.getOrDefault(old, -READ_WITHIN) < READ_WITHIN;
     return sim.random().nextInt(4) > 0 ? !read : !(read && sim.isHealed());

@@ -11,8 +11,8 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * A ballot belongs to one incarnation of one proposer, which proposes at most one value at each
- * slot with it.
+ * Checks that each ballot is used by only one incarnation of one proposer, and for at most one
+ * value per slot.
  */
 public final class BallotsAreUsedOnce implements Watcher {
   private static final String RULE = "ballots are used once";

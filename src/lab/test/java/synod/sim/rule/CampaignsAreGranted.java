@@ -17,10 +17,10 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * No proposer deposes a leader that is still reachable. A campaign requires that a phase-1 quorum
- * reported the leader as missing, that the leader requested a handover, or that the proposer led
- * until its epoch ended. An acceptor reports the leader as missing only after it has heard from no
- * leader for the minimum election timeout.
+ * Checks that no proposer deposes a leader that is still reachable. A proposer may campaign only if
+ * a phase-1 quorum reported the leader as missing, the leader requested a handover, or the proposer
+ * was the leader when its epoch ended. An acceptor may report the leader as missing only after it
+ * has heard from no leader for the minimum election timeout.
  */
 public final class CampaignsAreGranted implements Watcher {
   private static final String RULE = "campaigns are granted";

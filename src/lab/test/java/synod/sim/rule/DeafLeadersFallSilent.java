@@ -16,22 +16,23 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * A leader sends heartbeats to the other proposers only while it hears from a phase-2 quorum.
- * Otherwise a leader that can send but not receive would suppress elections forever. Time during
- * which the leader is paused doesn't count.
+ * Checks that a leader sends heartbeats to the other proposers only while it hears from a phase-2
+ * quorum. Otherwise a leader that can send but not receive would suppress elections forever. Time
+ * during which the leader is paused doesn't count.
  */
 public final class DeafLeadersFallSilent implements Watcher {
   private final Epochs epochs;
   private final long timeoutNanos;
 
-  /** For each ballot, when each acceptor last responded, by the leader's clock. */
+  /** For each ballot, the time of each acceptor's last response, measured by the leader's clock. */
   private final Map<Ballot, Term> terms = new HashMap<>();
 
   private record Term(long since, Map<String, Long> heardAt) {}
 
   public DeafLeadersFallSilent(Epochs epochs, PaxosSettings settings) {
     this.epochs = epochs;
-    // Timers fire slightly late, which looks like a pause if a real pause follows.
+    // Add a margin: timers fire slightly late, and a leader may count that delay as part of a pause
+    // that follows.
     this.timeoutNanos = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
   }
 

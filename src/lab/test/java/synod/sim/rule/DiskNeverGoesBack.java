@@ -11,8 +11,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * On each disk, promises, rounds, trim points and each slot's ballot only increase. Every entry is
- * written with or after a promise of exactly its ballot, and not below the trim point.
+ * Checks that the promise, the round, the trim point and each slot's ballot never decrease on a
+ * disk. Every entry must be written with or after a promise of exactly its ballot, and not below
+ * the trim point.
  */
 public final class DiskNeverGoesBack implements Watcher {
   private static final String RULE = "the disk never goes back";

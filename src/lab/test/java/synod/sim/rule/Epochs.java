@@ -18,8 +18,8 @@ import synod.store.Epoch;
 import synod.store.log.EntryCodec;
 
 /**
- * The members of each epoch. Checks that all replicas agree on them, and that each slot is chosen
- * only by ballots of the epoch that the preceding log determines.
+ * Tracks the members of each epoch. Checks that all replicas agree on the members, and that each
+ * slot is chosen only by a ballot of the epoch in effect at that slot.
  */
 public final class Epochs implements Watcher {
   private static final String RULE = "each slot has one epoch";
@@ -29,7 +29,7 @@ public final class Epochs implements Watcher {
   /** The configurations, indexed by epoch. */
   private final List<Configuration> all = new ArrayList<>();
 
-  /** By epoch, the slot of the value that ended it. */
+  /** Maps each epoch to the slot of the value that ended the epoch. */
   private final TreeMap<Long, Long> ends = new TreeMap<>();
 
   /** The highest slot that was chosen in each epoch. */

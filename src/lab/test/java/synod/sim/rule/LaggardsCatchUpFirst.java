@@ -12,25 +12,28 @@ import synod.sim.client.Watcher;
 import synod.sim.node.SimNode;
 
 /**
- * A proposer that knows that its replica is far behind doesn't campaign, unless the replica has
- * made no progress for at least the minimum election timeout.
+ * Checks that a proposer doesn't campaign while it knows that its replica is far behind, unless the
+ * replica has made no progress for at least the minimum election timeout.
  */
 public final class LaggardsCatchUpFirst implements Watcher {
   private final long timeoutNanos;
   private final Map<String, Replica> replicas = new HashMap<>();
 
-  /** Reports that one incarnation of a proposer has received. */
+  /** The replica's progress, as reported to one incarnation of a proposer. */
   private static final class Replica {
     private long life;
     private long firstUnchosen;
     private long chosenUpTo;
 
-    /** The time since which the replica has been far behind without progress; 0 if it isn't. */
+    /**
+     * The time since which the replica has been far behind without making progress, or 0 if the
+     * replica is not stalled.
+     */
     private long stuckSince;
   }
 
   public LaggardsCatchUpFirst(PaxosSettings settings) {
-    // Clocks run up to 5 % fast.
+    // Allow a margin, because simulated clocks run up to 5% fast.
     timeoutNanos = settings.electionTimeoutMin().toNanos() / 10 * 9;
   }
 

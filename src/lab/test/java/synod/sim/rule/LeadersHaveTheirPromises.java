@@ -6,7 +6,10 @@ import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
-/** Nothing is proposed at a ballot before the disks of a phase-1 quorum have held its promise. */
+/**
+ * Checks that no value is proposed at a ballot until a phase-1 quorum has durably promised that
+ * ballot.
+ */
 public final class LeadersHaveTheirPromises implements Watcher {
   private final Epochs epochs;
   private final Ledger ledger;

@@ -12,8 +12,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * A leader notifies all learners of chosen slots soon after its own learner, even if no more writes
- * follow. This also applies to a new leader, whose predecessor may have notified no learner.
+ * Checks that a leader notifies all learners of chosen slots soon after notifying its local
+ * learner, even if no more writes follow. The rule also applies to a new leader, whose predecessor
+ * may not have notified any learner.
  */
 public final class LearnersAreNotified implements Watcher {
   /** The notice delay, with a margin for slow clocks. */

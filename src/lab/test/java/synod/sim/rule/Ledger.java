@@ -11,9 +11,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * Everything that the acceptors' disks have ever held, and the values chosen as a result. A value
- * is chosen once a phase-2 quorum of disks has held it at one ballot, whether or not any node
- * knows.
+ * Records everything that the acceptors' disks have ever held, and derives the chosen values. A
+ * value is chosen once a phase-2 quorum of disks has held it at one ballot, even if no node knows
+ * this yet.
  */
 public final class Ledger implements Watcher {
   private final Epochs epochs;
@@ -22,10 +22,10 @@ public final class Ledger implements Watcher {
   /** The bit that represents each disk in the bit sets below. */
   private final Map<String, Long> bits = new HashMap<>();
 
-  /** By epoch, the bits of the disks that may vote in it. */
+  /** Maps each epoch to the bit set of the disks that may vote in that epoch. */
   private final Map<Long, Long> voters = new HashMap<>();
 
-  /** Bits of the disks that have held this promise. */
+  /** Maps each ballot to the bit set of the disks that have held a promise of that ballot. */
   private final Map<Ballot, Long> promises = new HashMap<>();
 
   /** The votes, indexed by slot. */
@@ -91,7 +91,7 @@ public final class Ledger implements Watcher {
     return vote != null && (vote.disks & bit(node)) != 0;
   }
 
-  /** How many of the disks that may vote have held a promise of exactly this ballot. */
+  /** Returns the number of voting disks that have held a promise of exactly the given ballot. */
   int promisesOf(Ballot ballot) {
     return count(promises.getOrDefault(ballot, 0L), ballot);
   }
@@ -112,7 +112,7 @@ public final class Ledger implements Watcher {
     return bits.computeIfAbsent(disk, any -> 1L << bits.size());
   }
 
-  /** The value chosen at a slot, null if none is. */
+  /** Returns the value chosen at a slot, or null if no value is chosen. */
   byte[] chosen(long slot) {
     return slot < slots.size() ? slots.get((int) slot).chosen : null;
   }

@@ -8,8 +8,8 @@ import synod.sim.node.SimNode;
 import synod.store.log.AppliedCommand;
 
 /**
- * Log time never runs faster than real time, whatever the leaders' clocks show, so no session
- * expires early.
+ * Checks that log time never runs faster than real time, regardless of the leaders' clocks, so that
+ * no session expires early.
  */
 public final class LogTimeIsMeasured implements Watcher {
   /** The maximum speed of a simulated monotonic clock, in thousandths of real speed. */

@@ -10,8 +10,8 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * An acceptor sends a promise, vote or entry, and a proposer a prepare, only after its disk holds
- * it. A promise also omits no entry that the disk holds.
+ * Checks that an acceptor's promises, votes and entries, and a proposer's prepares, are sent only
+ * after they are durable. Also checks that a promise omits no entry that is on the acceptor's disk.
  */
 public final class NothingAheadOfTheDisk implements Watcher {
   private static final String RULE = "nothing leaves ahead of the disk";

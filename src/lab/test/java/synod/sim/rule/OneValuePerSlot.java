@@ -7,7 +7,7 @@ import synod.paxos.Ballot;
 import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
 
-/** At most one value is chosen for each slot, across all ballots. */
+/** Checks that at most one value is chosen for each slot, across all ballots. */
 public final class OneValuePerSlot implements Watcher {
   private final Map<Long, byte[]> chosen = new HashMap<>();
   private final Map<Long, Ballot> chosenAt = new HashMap<>();

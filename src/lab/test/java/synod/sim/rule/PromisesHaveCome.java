@@ -14,8 +14,8 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * A proposer proposes at a ballot only after it has received promises of exactly that ballot from a
- * phase-1 quorum.
+ * Checks that a proposer proposes at a ballot only after it has received promises of exactly that
+ * ballot from a phase-1 quorum.
  */
 public final class PromisesHaveCome implements Watcher {
   private final Epochs epochs;

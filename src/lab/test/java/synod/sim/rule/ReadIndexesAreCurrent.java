@@ -12,8 +12,9 @@ import synod.sim.node.SimNode;
 import synod.store.log.AppliedCommand;
 
 /**
- * The read index of a batch is at least the highest slot that any replica had applied when the
- * gateway first requested it. A read therefore sees everything that any client may have seen.
+ * Checks that the read index of a batch is at least the highest slot that any replica had applied
+ * when the gateway first requested the index. A read therefore sees everything that any client may
+ * have seen.
  */
 public final class ReadIndexesAreCurrent implements Watcher {
   private final Map<Asked, Long> atLeast = new HashMap<>();

@@ -13,13 +13,16 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * A leader returns a read index only after its ballot was confirmed, since the reads arrived, by
- * enough acceptors to intersect every phase-1 quorum.
+ * Checks that a leader returns a read index only after enough acceptors have confirmed its ballot
+ * to intersect every phase-1 quorum. Only confirmations made after the reads arrived count.
  */
 public final class ReadsAreConfirmed implements Watcher {
   private final Epochs epochs;
 
-  /** When each acceptor last said that it had promised nothing above a ballot. */
+  /**
+   * For each ballot, the time at which each acceptor last confirmed that it had promised no higher
+   * ballot.
+   */
   private final Map<Ballot, Map<String, Long>> stoodBy = new HashMap<>();
 
   private final Map<Reads, Long> arrived = new HashMap<>();

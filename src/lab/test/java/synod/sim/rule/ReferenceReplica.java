@@ -22,7 +22,7 @@ public final class ReferenceReplica implements Watcher {
   private final ReadViews views = new ReadViews();
   private final KvStateMachine machine = new KvStateMachine(store, FormatVersion.LATEST, views);
 
-  /** Chosen values above a slot that isn't chosen yet. */
+  /** Chosen values that cannot be applied yet because an earlier slot is not chosen. */
   private final TreeMap<Long, byte[]> waiting = new TreeMap<>();
 
   public ReferenceReplica(ReplicasAgree replicas, Chronicle chronicle) {

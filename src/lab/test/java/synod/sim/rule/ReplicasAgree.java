@@ -12,8 +12,9 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * Every replica applies only chosen values, and has the same state as all other replicas after the
- * same slot. (The state machine itself checks that slots are applied in order and once.)
+ * Checks that every replica applies only chosen values, and has the same state as all other
+ * replicas after the same slot. (The state machine itself checks that each slot is applied once and
+ * in order.)
  */
 public final class ReplicasAgree implements Watcher {
   private static final String RULE = "replicas agree";
