@@ -26,7 +26,7 @@ class DigestsTest {
   @Test
   void entriesAreAppliedWhileADigestIsComputed() {
     for (byte i = 0; i < 5; i++) {
-      store.commit(List.of(new Change(new byte[] {'k', i}, new byte[1 << 20])));
+      store.commit(List.of(new Change(new byte[] {'v', i}, new byte[1 << 20])));
     }
     KvStateMachine machine = new KvStateMachine(store);
     machine.apply(1, List.of(Entry.NO_OP));
@@ -52,7 +52,7 @@ class DigestsTest {
 
   @Test
   void anInterruptedDigestStartsAgain() {
-    store.commit(List.of(new Change(new byte[] {'k', 1}, new byte[2 << 20])));
+    store.commit(List.of(new Change(new byte[] {'v', 1}, new byte[2 << 20])));
     KvStateMachine machine = new KvStateMachine(store);
     TestProbe<LearnerMessage.StateDigest> asker = kit.createTestProbe();
     digests.ask(asker.getRef());
