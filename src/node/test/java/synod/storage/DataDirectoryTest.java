@@ -80,15 +80,16 @@ class DataDirectoryTest {
   @Test
   void ofANewerFormatIsRefused() throws IOException {
     open().close();
-    rewriteIdentity(text -> text.replace("synod-format=5", "synod-format=6") + "more=1\n");
+    rewriteIdentity(
+        text -> text.replace("synod-format=" + Identity.FORMAT, "synod-format=99") + "more=1\n");
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 6", "run a newer program");
+        .hasMessageContainingAll(path.toString(), "format 99", "run a newer program");
   }
 
   @Test
   void ofAnOlderFormatIsRefusedAndNotModified() throws IOException {
     open().close();
-    rewriteIdentity(text -> text.replace("synod-format=5", "synod-format=4"));
+    rewriteIdentity(text -> text.replace("synod-format=" + Identity.FORMAT, "synod-format=4"));
     Files.delete(path.resolve("LOCK"));
     var permissions = PosixFilePermissions.fromString("rwxr-xr-x");
     Files.setPosixFilePermissions(path, permissions);

@@ -29,8 +29,8 @@ public final class TransientStorageFailure extends RuntimeException {
   }
 
   /**
-   * Wraps an error on open storage: as a transient failure if only opening a file failed, otherwise
-   * as a {@link StorageFailure}.
+   * Wraps an error on open storage: as a transient failure if only opening a file failed or RocksDB
+   * found the disk full, otherwise as a {@link StorageFailure}.
    */
   public static RuntimeException or(String message, Exception cause) {
     return isTransient(cause)
@@ -44,9 +44,11 @@ public final class TransientStorageFailure extends RuntimeException {
     }
     if (error instanceof RocksDBException rocks) {
       Status status = rocks.getStatus();
+      // RocksDB writes only flushes and compactions. If one fails, the earlier files stay valid.
       return status != null
-          && status.getSubCode() == Status.SubCode.None
-          && OPENING.matcher(String.valueOf(rocks.getMessage())).find();
+          && (status.getSubCode() == Status.SubCode.NoSpace
+              || (status.getSubCode() == Status.SubCode.None
+                  && OPENING.matcher(String.valueOf(rocks.getMessage())).find()));
     }
     // Subclasses of FileSystemException mean a missing or forbidden file. Callers that can get a
     // FileNotFoundException have checked that the file exists. Failed writes and fsyncs throw

@@ -182,7 +182,8 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Whether a write failed because a file could not be opened. The database must then be reopened.
+   * Whether a write failed because a file could not be opened or the disk is full. The database
+   * must then be reopened.
    *
    * @throws StorageFailure if a write failed for another reason, which is permanent
    */

@@ -69,7 +69,11 @@ final class DatabaseOptions implements AutoCloseable {
   final DBOptions database = new DBOptions();
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
 
-  /** After a full disk RocksDB would recover by flushing, possibly in the middle of a commit. */
+  /**
+   * After a full disk RocksDB would recover by flushing, possibly in the middle of a commit. For a
+   * failed flush, the Java binding does not know the reason's code and prints an exception instead
+   * of calling this listener. RocksDB treats that as a refusal too.
+   */
   private static final class NoRecovery extends AbstractEventListener {
     NoRecovery() {
       super(EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);

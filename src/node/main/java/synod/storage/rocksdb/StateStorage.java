@@ -104,8 +104,8 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   /**
-   * Whether a commit was left incomplete, or a write failed because a file could not be opened.
-   * Closing and reopening the state then recovers it as after a crash.
+   * Whether a commit was left incomplete, or a write failed for lack of file descriptors or disk
+   * space. Closing and reopening the state then recovers it as after a crash.
    *
    * @throws StorageFailure if a write failed for another reason, which is permanent
    */

@@ -21,7 +21,6 @@ import synod.paxos.Entry;
 import synod.paxos.Snapshot;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateNode;
-import synod.storage.snapshot.SnapshotException;
 
 /**
  * Snapshots and an acceptor's log on a small disk in memory that fills up. Only root can make one.
@@ -77,28 +76,29 @@ class FullDiskTest {
 
   @Test
   void aDiskThatIsFullInTheMiddleOfASnapshotLosesNothing() throws Exception {
-    // Tables are shared; the rest, up to 8 MiB of the log, is copied.
     for (int i = 0; i < 6; i++) {
       node.applyBytes("k" + i, MEBIBYTE, i);
     }
     Snapshot first = node.checkpoint();
-    for (int i = 0; i < 6; i++) {
-      node.applyBytes("l" + i, MEBIBYTE, i);
-    }
+    Map<String, String> flushed = node.content();
+    applyMore();
     Map<String, String> content = node.content();
     Path filler = fill(MEBIBYTE);
 
-    assertThatThrownBy(node::checkpoint)
-        .isInstanceOf(SnapshotException.class)
-        .hasMessageContaining("can't make a checkpoint of")
+    assertThatThrownBy(node::checkpoint).isInstanceOf(TransientStorageFailure.class);
+    assertThatThrownBy(node.state::flush)
+        .isInstanceOf(TransientStorageFailure.class)
         .hasMessageContaining("No space left on device");
-
+    assertThat(node.state.mustBeReopened()).isTrue();
     assertThat(disk.resolve("n1/checkpoints/next.tmp")).doesNotExist();
     assertThat(node.checkpoints.newest()).contains(first);
     assertThat(node.checkpoints.read(first, 0, 1000)).isPresent();
     assertThat(node.content()).isEqualTo(content);
 
     Files.delete(filler);
+    node.reopen();
+    assertThat(node.content()).isEqualTo(flushed);
+    applyMore(); // The learner replays these entries from the log.
     Snapshot second = node.checkpoint();
     assertThat(second.slot()).isEqualTo(12);
     node.reopen();
@@ -131,6 +131,12 @@ class FullDiskTest {
     }
     try (AcceptorStorage log = AcceptorStorage.open(directory)) {
       assertThat(log.entries(1, Integer.MAX_VALUE)).hasSize(written + 1);
+    }
+  }
+
+  private void applyMore() {
+    for (int i = 0; i < 6; i++) {
+      node.applyBytes("l" + i, MEBIBYTE, i);
     }
   }
 

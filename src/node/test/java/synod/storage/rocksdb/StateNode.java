@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import synod.model.FormatVersion;
 import synod.paxos.Snapshot;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.DataDirectory;
@@ -22,6 +23,7 @@ import synod.storage.file.Sha256;
 import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
 import synod.store.KvStateMachine;
+import synod.store.ReadViews;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreReader.Cursor;
@@ -71,7 +73,10 @@ public final class StateNode implements AutoCloseable {
       changes.add(new Change(key(keysAndValues[i]), keysAndValues[i + 1].getBytes(UTF_8)));
     }
     state.commit(changes);
-    new KvStateMachine(state).apply(applied() + 1, List.of(new byte[0]));
+    try (ReadViews views = new ReadViews()) {
+      new KvStateMachine(state, FormatVersion.LATEST, views)
+          .apply(applied() + 1, List.of(new byte[0]));
+    }
   }
 
   /** Applies one more slot with this much that no compression shrinks. */

@@ -61,7 +61,7 @@ class IncomingSnapshotTest {
 
   @Test
   void goesOnAfterARestartWhereItStopped() throws Exception {
-    long[] stops = {1, 500, 5_000, 250_000, 400_000, snapshot.bytes() - 1, snapshot.bytes()};
+    long[] stops = {1, 100, 5_000, 250_000, 400_000, snapshot.bytes() - 1, snapshot.bytes()};
     for (long stop : stops) {
       target.fetch(source.checkpoints, snapshot, 700, stop);
       assertThat(target.incoming.kept(snapshot)).isEqualTo(stop);
