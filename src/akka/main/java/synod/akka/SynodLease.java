@@ -43,7 +43,7 @@ public final class SynodLease extends Lease {
 
   private volatile Consumer<Optional<Throwable>> whenLost = reason -> {};
 
-  /** Called by Akka. */
+  /** Creates the lease. Akka calls this constructor. */
   public SynodLease(LeaseSettings settings, ExtendedActorSystem system) {
     this.settings = settings;
     this.key = settings.leaseConfig().getString("key-prefix") + settings.leaseName();

@@ -33,7 +33,10 @@ public final class Lease implements AutoCloseable {
   private final long id;
   private final Duration ttl;
 
-  /** Replaced for each borrower, so that the callbacks of earlier borrowers are not retained. */
+  /**
+   * Completes when the lease is lost. Replaced for each borrower, so that the callbacks of earlier
+   * borrowers are not retained.
+   */
   private volatile CompletableFuture<String> lost = new Pending<>();
 
   /** Time just before the last successful renewal was sent. The TTL starts no earlier. */
@@ -78,8 +81,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Returns how long the lease is guaranteed to last without another renewal. This is a quarter of
-   * the TTL longer than {@link #isAlive} remains true.
+   * Returns how long the lease is guaranteed to last without another renewal. {@link #isAlive}
+   * becomes false a quarter of the TTL before that time runs out.
    */
   public Duration remaining() {
     long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
@@ -183,8 +186,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Returns a lease that no longer has keys to the pool of {@link SynodClient#borrowLease}. The
-   * lease is revoked if it stays unused for a minute.
+   * Returns this lease to the pool used by {@link SynodClient#borrowLease}. The lease must no
+   * longer have keys. It is revoked if it stays unused for a minute.
    */
   public void giveBack() {
     spareSince = scheduler.nanoTime();

@@ -79,8 +79,8 @@ final class RangeReading {
   }
 
   /**
-   * Sorts and truncates the entries. Each page holds the first entries of its own key range, so the
-   * first entries overall are among them.
+   * Sorts the entries and truncates them to the limit. Each page holds the lowest-sorting entries
+   * of its own key range, so the pages together contain the lowest-sorting entries overall.
    */
   private void keepFirst(int limit) {
     if (!isInOrderOfKeys()) {

@@ -33,7 +33,7 @@ public record ReadOptions(
     }
   }
 
-  /** Reads any replica once it has reached this revision, for monotonic reads. */
+  /** Reads from any replica that has reached {@code minRevision}. Use this for monotonic reads. */
   public static ReadOptions staleFrom(long minRevision) {
     return new ReadOptions(true, minRevision, Range.PRESENT, null);
   }

@@ -17,7 +17,10 @@ final class Revisions {
   /** Timeout of a long poll. After it, a linearizable read checks whether the node is lagging. */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Minimum time between polls. Batches revisions, since each poll makes every watch read. */
+  /**
+   * Minimum time between polls. The delay batches revisions, because each poll triggers a read by
+   * every watch.
+   */
   private static final Duration GATHER = Duration.ofMillis(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -33,7 +36,7 @@ final class Revisions {
 
   /**
    * @param scope a query that the waiting watch is authorized to run
-   * @param end done when the watch has stopped waiting
+   * @param end completes when the watch has stopped waiting
    */
   private record Waiter(long revision, Query scope, Future<?> end, Runnable then) {}
 
@@ -46,7 +49,7 @@ final class Revisions {
    * Runs a task once the store has reached a revision.
    *
    * @param seen the highest revision that the caller has seen
-   * @param end done when the caller has stopped waiting
+   * @param end completes when the caller has stopped waiting
    */
   void await(long revision, long seen, byte[] prefix, Future<?> end, Runnable then) {
     boolean isThere;
@@ -99,7 +102,10 @@ final class Revisions {
         });
   }
 
-  /** The node has made no progress. Asks the leader whether the store has a newer revision. */
+  /**
+   * Asks the leader whether the store has a newer revision. Called when the polled node has made no
+   * progress.
+   */
   private void askLeader(Waiter first) {
     client.execute(
         new Operation.LinearizableRead(first.scope()),

@@ -316,7 +316,7 @@ public final class SynodClient implements AutoCloseable {
     submit(whenDone, caller -> worker.submit(operation, timeout, caller));
   }
 
-  /** Long-polls for the read's revision; see {@link Worker#await}. */
+  /** Long-polls until a node reaches the read's revision; see {@link Worker#await}. */
   void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
     submit(whenDone, caller -> worker.await(read, timeout, caller));
   }

@@ -14,8 +14,8 @@ import synod.model.Transaction;
 import synod.model.Transaction.Step;
 
 /**
- * Fetches the entries that a transaction's steps read. They are not part of the transaction's
- * result, so that the store need not keep them for retries.
+ * Fetches the entries that a transaction's steps read. The entries are not part of the
+ * transaction's result, so that the store need not keep them for retries.
  */
 final class TxnReading {
 

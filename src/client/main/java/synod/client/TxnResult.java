@@ -32,7 +32,7 @@ public record TxnResult(boolean succeeded, long revision, List<StepResult> steps
       entries = List.copyOf(entries);
     }
 
-    /** The first entry, for a step that reads one key. */
+    /** Returns the first entry; convenient for a step that reads a single key. */
     public Optional<KeyValue> entry() {
       return entries.stream().findFirst();
     }

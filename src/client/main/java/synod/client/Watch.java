@@ -48,15 +48,18 @@ public final class Watch implements AutoCloseable {
   private final Listener listener;
   private final CompletableFuture<Void> ended = new Pending<>();
 
-  // Reads and deliveries never run concurrently, and each happens before the next.
+  // Reads and deliveries never run concurrently; each step happens-before the next step.
 
   /** The first revision that has not been delivered. */
   private volatile long next;
 
-  /** The position in that revision up to which it has been read. */
+  /** The position up to which revision {@link #next} has been read. */
   private volatile int position;
 
-  /** The changes that were read from that revision. They are delivered once it is complete. */
+  /**
+   * The changes read so far from revision {@link #next}. They are delivered once the whole revision
+   * has been read.
+   */
   private final List<KeyChange> begun = new ArrayList<>();
 
   Watch(SynodClient client, byte[] prefix, Listener listener) {

@@ -40,7 +40,10 @@ public record WriteOptions(
     return new WriteOptions(condition, true, lease, timeout);
   }
 
-  /** Attaches the key to a lease, whose end deletes it. A later put without a lease detaches it. */
+  /**
+   * Attaches the key to a lease, so that the key is deleted when the lease ends. A later put
+   * without a lease detaches the key.
+   */
   public WriteOptions withLease(Lease owner) {
     return new WriteOptions(condition, previous, owner.id(), timeout);
   }

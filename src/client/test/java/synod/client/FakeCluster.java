@@ -28,9 +28,9 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 
-/** Simulates gateways, connections and the clock for a client that starts with n1. */
+/** Simulates gateways, connections and the clock for a client that first connects to n1. */
 public final class FakeCluster implements ClientCore.Shell {
-  /** The time to live that the client's keep-alives assume. */
+  /** The session TTL that the client's keep-alives assume. */
   public static final Duration TTL = Duration.ofSeconds(60);
 
   public final List<ClientSettings.Failover> failovers = new ArrayList<>();
@@ -120,7 +120,7 @@ public final class FakeCluster implements ClientCore.Shell {
     ticking = true;
   }
 
-  /** The next message to a node. */
+  /** Returns the next message that the client sent to a node. */
   public Message receive(String node) {
     assertThat(received.get(node)).as("messages to " + node).isNotEmpty();
     return received.get(node).remove();

@@ -20,7 +20,10 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 
-/** A simulated node for clients: answers batches over HTTP with a test's function. */
+/**
+ * A fake node for client tests. It serves batches over HTTP and computes each reply with a function
+ * that the test supplies.
+ */
 public final class RemoteGateway implements AutoCloseable {
   /** Number of requests received. */
   public final AtomicInteger requests = new AtomicInteger();
@@ -30,7 +33,7 @@ public final class RemoteGateway implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /**
-   * @param answer null for none
+   * @param answer computes the outcome of a request, or returns null to send no reply
    */
   RemoteGateway(Function<Request, Outcome> answer) {
     try {
@@ -43,17 +46,17 @@ public final class RemoteGateway implements AutoCloseable {
     server.start();
   }
 
-  /** A gateway with a store, which accepts any session. */
+  /** Creates a gateway that is backed by a fake store and accepts any session. */
   public static RemoteGateway store() {
     return new RemoteGateway(new FakeStore());
   }
 
-  /** Receives requests and never answers. */
+  /** Creates a gateway that receives requests but never answers. */
   public static RemoteGateway silent() {
     return new RemoteGateway(request -> null);
   }
 
-  /** Answers reads and opens sessions, but never answers a write. */
+  /** Creates a gateway that answers reads and opens sessions, but never answers a write. */
   static RemoteGateway mute() {
     FakeStore store = new FakeStore();
     return new RemoteGateway(request -> request.session() == null ? store.apply(request) : null);
@@ -75,7 +78,7 @@ public final class RemoteGateway implements AutoCloseable {
     }
     exchange.sendResponseHeaders(200, 0);
     OutputStream body = exchange.getResponseBody();
-    // Sends each reply in a list of its own, and splits the lists at arbitrary bytes.
+    // Send each reply in a separate list, and split the lists at arbitrary byte offsets.
     for (Reply reply : replies) {
       byte[] list = ClientCodec.encodeReplies(List.of(reply));
       body.write(ByteBuffer.allocate(Integer.BYTES).putInt(list.length).array());

@@ -30,7 +30,7 @@ import synod.model.Query.PageAnswer;
 import synod.model.RequestLimits;
 import synod.model.request.Outcome.Reason;
 
-/** The client with simulated nodes over real connections. */
+/** Tests the client against simulated nodes over real connections. */
 class SynodClientTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<Failover> failovers = new CopyOnWriteArrayList<>();
@@ -153,7 +153,7 @@ class SynodClientTest {
     RemoteGateway second = RemoteGateway.store();
     opened.addAll(List.of(first, second));
     SynodClient client = open(SynodClient.connect(settings(first.port(), second.port())));
-    // If connecting takes long, the first request may go to both.
+    // If connecting is slow, the first request may be sent to both nodes.
     int firsts;
     int seconds;
     do {

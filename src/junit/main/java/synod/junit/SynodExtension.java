@@ -34,7 +34,7 @@ public final class SynodExtension
 
   private final int count;
 
-  /** Number of test classes, including nested classes, and tests that are using the cluster. */
+  /** Number of tests and test classes, including nested classes, that are using the cluster. */
   private int users;
 
   private volatile @Nullable TestCluster cluster;

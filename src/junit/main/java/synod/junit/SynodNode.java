@@ -17,7 +17,7 @@ import synod.node.status.NodeStatus;
 
 /**
  * A node in the cluster of a {@link SynodExtension}, with fault injection for its peer connections.
- * Clients can still reach a node that is cut off from its peers. Thread-safe.
+ * Clients can still reach a node that is partitioned from its peers. Thread-safe.
  */
 public final class SynodNode {
   private final String name;
@@ -27,11 +27,11 @@ public final class SynodNode {
   private volatile boolean isCutOff;
   private volatile Duration delay = Duration.ZERO;
 
-  /** Null while the node is stopped. */
+  /** The running node; null while the node is stopped. */
   private volatile @Nullable Synod replica;
 
   /**
-   * @param all nodes of the cluster, by name
+   * @param all all nodes of the cluster, by name
    */
   SynodNode(String name, int port, Config config, Map<String, SynodNode> all) {
     this.name = name;
@@ -110,12 +110,12 @@ public final class SynodNode {
         name + " is not ready: it and a majority of the nodes must be running and connected");
   }
 
-  /** Empty while the node is stopped. */
+  /** Returns the node's status; empty while the node is stopped. */
   Optional<NodeStatus.View> view() {
     return Optional.ofNullable(replica).map(running -> running.services().status().view());
   }
 
-  /** Null while the node is stopped. */
+  /** Returns the running node; null while the node is stopped. */
   Synod replica() {
     return requireNonNull(replica, "the node is stopped");
   }

@@ -88,7 +88,7 @@ final class TestCluster implements AutoCloseable {
             directory.toString(),
             "synod.limits.low-space-bytes",
             0,
-            // Tests need no time for clients to move to another node.
+            // Tests do not need a shutdown delay for clients to move to another node.
             "synod.timing.drain-time",
             "1 ms"));
   }
@@ -121,7 +121,8 @@ final class TestCluster implements AutoCloseable {
             nodes.values().stream()
                 .flatMap(node -> node.view().stream())
                 .filter(NodeStatus.View::leading)
-                // A partitioned leader takes a moment to notice its successor.
+                // Choose the highest ballot, because a partitioned leader takes a moment to notice
+                // its successor.
                 .max(Comparator.comparing(NodeStatus.View::leader))
                 .map(view -> nodes.get(view.node())),
         "there is no leader: a majority of the nodes must be running and connected");

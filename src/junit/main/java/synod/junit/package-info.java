@@ -1,4 +1,4 @@
-/** A cluster inside the JVM of an application's tests. */
+/** Runs a Synod cluster inside the JVM of an application's tests. */
 @NullMarked
 package synod.junit;
 

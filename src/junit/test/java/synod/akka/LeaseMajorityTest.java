@@ -107,7 +107,7 @@ class LeaseMajorityTest {
     await(() -> up(nodes.get(1)) == 2 && up(nodes.get(2)) == 2);
   }
 
-  /** The singleton. */
+  /** Returns the behavior of the singleton actor. */
   private Behavior<Void> till() {
     return Behaviors.setup(
         context -> {

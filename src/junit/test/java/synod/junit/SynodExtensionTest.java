@@ -45,7 +45,7 @@ class SynodExtensionTest {
     }
   }
 
-  /** With the test above, these are the calls of jetcd's example program. */
+  /** Together with the previous test, covers the calls that jetcd's example program makes. */
   @Test
   void jetcdReadsAndWatchesThePast() throws Exception {
     try (Client etcd = etcd(synod.clientEndpoints())) {

@@ -22,7 +22,7 @@ class AdmissionClusterTest {
 
   @Test
   void aFullIndexRefusesOnlyNewKeysAndRecoversAfterADelete() throws Exception {
-    // The index is full at 4.7 MiB.
+    // With this heap limit, the key index is full at 4.7 MiB.
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
       for (int i = 0; i < 5; i++) {

@@ -14,7 +14,7 @@ import synod.storage.DataDirectory;
 import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore;
 
-/** A replica whose state was changed by something other than the log. */
+/** Tests a cluster in which one replica's state was modified outside the log. */
 class AgreementClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 
-/** The threads of Akka's connections and membership, as application.conf sets them up. */
+/** Tests the threads that application.conf configures for Akka's connections and membership. */
 class DispatcherTest {
-  /** More than the dispatcher's maximum number of threads. */
+  /** Number of busy tasks; exceeds the dispatcher's maximum number of threads. */
   private static final int BUSY = 32;
 
   @Test
@@ -39,7 +39,7 @@ class DispatcherTest {
     }
   }
 
-  /** Like an actor whose mailbox is never empty. */
+  /** Keeps the pool busy, like an actor whose mailbox is never empty. */
   private static void keepBusy(Executor pool, AtomicBoolean over) {
     if (!over.get()) {
       pool.execute(() -> keepBusy(pool, over));

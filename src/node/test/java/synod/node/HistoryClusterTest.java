@@ -23,8 +23,8 @@ class HistoryClusterTest {
   @CsvSource({"50, 1000000", "1000, 2048"})
   void theLeaderCompactsTheOlderHalfWhenThereIsMoreThanConfigured(long revisions, long bytes)
       throws Exception {
-    // Compacted changes are deleted as later entries are applied. In an idle store, these are the
-    // nodes' reports.
+    // Compacted changes are deleted as later entries are applied. In an idle store, the only new
+    // entries are the nodes' reports.
     String limits =
         """
         synod.history { max-revisions = %d, max-bytes = %d }

@@ -20,8 +20,8 @@ import synod.node.message.Envelope;
 import synod.node.message.Fragment;
 
 /**
- * Messages to a role whose actor hasn't started yet, which happens whenever a node restarts, are
- * lost; all later ones must arrive.
+ * Messages sent to a role before its actor has started are lost, which happens whenever a node
+ * restarts. All later messages must arrive.
  */
 class LateActorTest {
   @Test
@@ -51,7 +51,7 @@ class LateActorTest {
       AtomicLong heardLate = new AtomicLong();
       there.system().systemActorOf(counting(heardLate), "late", Props.empty());
       long start = System.nanoTime();
-      // Much longer than the interval at which Artery would compress actor addresses.
+      // Run for much longer than the interval at which Artery would compress actor addresses.
       while (System.nanoTime() - start < 1_500_000_000L) {
         send(late, sent);
         long before = heardLate.get();
@@ -88,7 +88,9 @@ class LateActorTest {
         });
   }
 
-  /** The shipped settings, with the interval shortened in which Artery advertises its tables. */
+  /**
+   * Returns the default settings, except that Artery advertises its compression tables more often.
+   */
   private static Config config(int port) {
     return ConfigFactory.parseString(
             """

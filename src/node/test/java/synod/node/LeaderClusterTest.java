@@ -33,7 +33,7 @@ class LeaderClusterTest {
         .join();
   }
 
-  /** n4 has no vote and no proposer. */
+  /** Node n4 neither votes nor runs a proposer. */
   @Test
   void anyNodeMovesLeadershipToAnyProposer() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 4, 1, PATIENT).startAll()) {

@@ -14,7 +14,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
 
-/** Leases in a cluster to which nobody writes. */
+/** Tests leases in a cluster that receives no client writes. */
 class LeaseClusterTest {
   private static final long TTL = 2_000;
 
@@ -22,7 +22,7 @@ class LeaseClusterTest {
 
   @Test
   void leasedKeysExpireOnTimeWithoutWrites() throws Exception {
-    // The nodes don't write reports to compare their replicas either.
+    // Also keep the nodes from writing the reports that they use to compare replicas.
     String quiet = "synod.compare-interval = 1 h";
     try (TestCluster cluster = new TestCluster(directory, 3, quiet).startAll()) {
       long before = System.nanoTime();
@@ -44,7 +44,7 @@ class LeaseClusterTest {
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.compare-interval = 1 h").startAll()) {
       write(cluster, new Command.GrantLease(7, TTL, ""));
-      // The entry that is due meanwhile is lost with the gateway.
+      // The log entry that becomes due while the gateway is down is lost.
       cluster.kill("n1", Role.GATEWAY, Duration.ofMillis(TTL + 500));
       TestCluster.await(() -> !cluster.status("n1").isUp(Role.GATEWAY), "the gateway is down");
       TestCluster.await(() -> cluster.status("n1").isUp(Role.GATEWAY), "the gateway is back");

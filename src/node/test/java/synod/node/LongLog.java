@@ -13,7 +13,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** An endless log with commands of every kind, in which a slot's entry is always the same. */
+/** An endless, deterministic log with commands of every kind: a slot always has the same entry. */
 public final class LongLog {
   private static final SessionId SESSION = new SessionId(1, 0);
 

@@ -29,7 +29,7 @@ import synod.node.status.NodeStatus;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
-/** Members of a cluster of real nodes are replaced while it stays available. */
+/** Tests that the members of a real cluster can be replaced while the cluster stays available. */
 @Tag("slow")
 class MembersClusterTest {
   @TempDir Path directory;
@@ -55,7 +55,7 @@ class MembersClusterTest {
       assertDone(cluster.change("n1", nodes));
       isChanged.set(true);
       writer.get(10, TimeUnit.SECONDS);
-      // Until then, the machines that a change removes would still be needed.
+      // Until the new epoch has a leader, the machines that a change removes are still needed.
       assertThat(cluster.status("n1").leader().epoch()).as("a leader of epoch 1").isEqualTo(1);
       long written = cluster.status("n2").appliedSlot();
       cluster.join(n4, cluster.members("n1"));
@@ -76,11 +76,12 @@ class MembersClusterTest {
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.REMOVED, "n3 is out");
       assertThat(cluster.status("n3").ready()).isFalse();
-      // It cannot read any more, but must still show its status to the operator.
+      // The removed node can no longer serve reads, but must still report its status to the
+      // operator.
       TestCluster.await(
           () -> cluster.node("n3").services().status().knowsAccess(), "n3 knows of no users");
 
-      // The node that is asked may be the one that leaves.
+      // The node that receives the request may be the node that is removed.
       assertDone(cluster.change("n2", List.of(n4)));
     }
   }
@@ -113,7 +114,7 @@ class MembersClusterTest {
       cluster.stop("n1");
       put(cluster, "n3", "after");
 
-      // The same holds after a restart with the admitted disk.
+      // n3 also remains a member after a restart with the admitted disk.
       cluster.stop("n3");
       cluster.start("n3");
       put(cluster, "n2", "at last");
@@ -125,7 +126,7 @@ class MembersClusterTest {
     try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
       NodeServices services = cluster.node("n1").services();
       CompletableFuture<MembersMessage.Seen> atEntry = new CompletableFuture<>();
-      // Holds the learner between its entry into the epoch and the update of the node's status.
+      // Pause the learner after it enters the epoch and before it updates the node's status.
       services
           .events()
           .listen(
@@ -178,7 +179,7 @@ class MembersClusterTest {
   @Test
   void concurrentRequestsForTheMembersShareOnePoll() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 1, "")) {
-      cluster.start("n1"); // n2 stays away, so that the round lasts until others have asked
+      cluster.start("n1"); // n2 stays down, so that all requests arrive during one poll
       NodeServices services = cluster.node("n1").services();
       List<CompletableFuture<MembersMessage.Seen>> answers =
           Stream.generate(() -> look(services)).limit(10).toList();

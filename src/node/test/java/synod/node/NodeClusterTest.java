@@ -94,7 +94,7 @@ class NodeClusterTest {
     }
   }
 
-  /** In the log, each of these would stop every replica permanently. */
+  /** Each of these commands would permanently stop every replica if it reached the log. */
   @Test
   void commandsThatNoReplicaCouldApplyNeverReachTheLog() throws Exception {
     SessionCommand raise =

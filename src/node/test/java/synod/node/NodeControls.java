@@ -24,7 +24,7 @@ import synod.node.status.Reachability;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
-/** Lets tests of the modules above act as the node's actors: set its status, publish its events. */
+/** Lets tests in dependent modules set a node's status and publish its events, as its actors do. */
 public final class NodeControls {
   private NodeControls() {}
 
@@ -32,7 +32,7 @@ public final class NodeControls {
     events.publish(event);
   }
 
-  /** The relay of a node of this configuration. */
+  /** Returns the relay actor's behavior for a node with this configuration. */
   public static Behavior<RelayMessage> relay(NodeConfig config) {
     return RelayActor.create(config, () -> Members.of(config));
   }
@@ -68,18 +68,18 @@ public final class NodeControls {
     return view.withRole(role, before -> state);
   }
 
-  /** The leader has fallen silent, as for a node that was cut off. */
+  /** Returns the view of a node that no longer hears from the leader, as in a network partition. */
   public static View unheard(View view) {
     return view.withLearner(
         view.leader(), false, view.progress().chosenSlot(), view.appliedSlot(), view.revision());
   }
 
-  /** The node is shutting down. */
+  /** Returns the view of a node that is shutting down. */
   public static View stopping(View view) {
     return view.withStopping();
   }
 
-  /** The node was removed from the cluster. */
+  /** Returns the view of a node that was removed from the cluster. */
   public static View removed(View view) {
     return view.withMembership(Membership.REMOVED, "c1d2");
   }
@@ -88,7 +88,7 @@ public final class NodeControls {
     return new RoleView(state, 0, 0, 0, "");
   }
 
-  /** The members that the configuration names. */
+  /** Returns the members that are listed in the configuration. */
   public static Members members(NodeConfig config) {
     return Members.of(config);
   }

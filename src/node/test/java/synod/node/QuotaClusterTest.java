@@ -12,7 +12,7 @@ import synod.model.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** While a node is over its disk quota, all nodes refuse puts, and nothing else. */
+/** While any node exceeds its disk quota, all nodes refuse puts but serve other requests. */
 class QuotaClusterTest {
   @TempDir private Path directory;
 

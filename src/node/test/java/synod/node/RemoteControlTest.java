@@ -35,7 +35,10 @@ class RemoteControlTest {
       akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
       """;
 
-  /** Any actor class on the node's class path would do. */
+  /**
+   * The actor that the test tries to deploy. An attacker could use any actor class on the class
+   * path.
+   */
   public static final class Payload extends AbstractActor {
     @Override
     public Receive createReceive() {
@@ -58,7 +61,7 @@ class RemoteControlTest {
       Deploy onNode = new Deploy(new RemoteScope(AddressFromURIString.parse(address)));
       ActorRef payload =
           intruder.actorOf(Props.create(Payload.class).withDeploy(onNode), "payload");
-      // This request follows the deployment on Akka's control stream.
+      // This request is sent after the deployment request, on the same Akka control stream.
       assertThat(find(intruder.actorSelection(address + "/system/cluster/heartbeatReceiver")))
           .isPresent();
       assertThat(find(node.actorSelection(payload.path().toStringWithoutAddress()))).isEmpty();

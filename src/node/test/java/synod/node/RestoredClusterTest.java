@@ -24,9 +24,7 @@ import synod.paxos.Snapshot;
 import synod.storage.Restore;
 import synod.storage.snapshot.SnapshotFile;
 
-/**
- * Session ids and revisions from one cluster, used at another that was restored from its backup.
- */
+/** Tests session ids and revisions from one cluster in a cluster restored from its backup. */
 class RestoredClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

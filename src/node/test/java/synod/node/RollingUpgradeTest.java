@@ -14,7 +14,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
 
-/** Nodes whose programs support different format versions, in one cluster. */
+/** Tests a cluster whose nodes support different format versions. */
 class RollingUpgradeTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

@@ -55,8 +55,8 @@ class SnapshotClusterTest {
                               && taken.slot() == installed),
           "a snapshot of slot " + installed);
 
-      // No node has the beginning of the log any more: new leaders continue after the trimmed
-      // slots.
+      // No node has the beginning of the log any more, so new leaders must continue after the
+      // trimmed slots.
       for (String name : NAMES) {
         cluster.stop(name);
       }
@@ -95,7 +95,9 @@ class SnapshotClusterTest {
     return events;
   }
 
-  /** Whether neither the node's acceptor nor its learner has the beginning of the log. */
+  /**
+   * Returns whether both the node's acceptor and its learner have trimmed the beginning of the log.
+   */
   private static boolean hasForgottenItsFirstSlots(Queue<ProtocolEvent> events) {
     long snapshots =
         events.stream().filter(event -> event instanceof ProtocolEvent.SnapshotTaken).count();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Programs;
 
-/** Anybody may connect to the Akka port of a node without TLS, and send anything. */
+/** Without TLS, anyone can connect to a node's Akka port and send arbitrary bytes. */
 @Timeout(120)
 class StrangersTest {
   @TempDir Path temporary;
@@ -114,11 +114,11 @@ class StrangersTest {
           throw new IllegalStateException("a stranger got an answer");
         }
       } catch (SocketException reset) {
-        // This also means that the connection has ended.
+        // A reset also means that the connection was closed.
       }
     }
 
-    /** The beginning of a connection with one frame. */
+    /** Returns the first bytes of a connection: Akka's connection header and one frame. */
     private static byte[] frame(int stream, int length, int sent) {
       return ByteBuffer.allocate(9 + sent)
           .order(ByteOrder.LITTLE_ENDIAN)
@@ -135,13 +135,13 @@ class StrangersTest {
       return bytes;
     }
 
-    /** Leaves the connection open. */
+    /** Sends the bytes on a new connection and leaves the connection open. */
     private static Socket send(byte[] bytes) throws IOException {
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
       try {
         socket.getOutputStream().write(bytes);
       } catch (IOException e) {
-        // The node has ended the connection.
+        // The node has closed the connection.
       }
       return socket;
     }

@@ -42,7 +42,10 @@ import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
 import synod.paxos.Role;
 
-/** Whole nodes, with real actors, disks and sockets, in this process and on free ports. */
+/**
+ * A cluster of complete nodes with real actors, disks and sockets. The nodes run in this process
+ * and listen on free ports.
+ */
 public final class TestCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -52,14 +55,14 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, Node> running = new LinkedHashMap<>();
 
   /**
-   * @param overrides settings beyond the shipped ones, in HOCON
+   * @param overrides HOCON settings that override the defaults
    */
   public TestCluster(Path directory, int size, String overrides) throws IOException {
     this(directory, size, 0, overrides);
   }
 
   /**
-   * @param learners this many of the nodes, the last ones, have no vote: they learn and serve
+   * @param learners the number of non-voting nodes, which come last and only learn and serve
    *     clients
    */
   TestCluster(Path directory, int size, int learners, String overrides) throws IOException {
@@ -128,12 +131,12 @@ public final class TestCluster implements AutoCloseable {
     return start(name, FormatVersion.LATEST);
   }
 
-  /** Overrides settings of one node from its next start on. */
+  /** Overrides the settings of one node. The overrides take effect at the node's next start. */
   void configure(String name, String overrides) {
     configs.put(name, ConfigFactory.parseString(overrides).withFallback(config));
   }
 
-  /** Starts a node that acts as a program of this format version. */
+  /** Starts a node that behaves like a release with this format version. */
   Node start(String name, int formatVersion) {
     Config own = configs.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);
@@ -142,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
     return started;
   }
 
-  /** A node that isn't in the cluster's configuration, with all roles. */
+  /** Describes a new node that has all roles and is not in the cluster's configuration. */
   static NodeConfig.Node newNode(String name) {
     List<Integer> ports = FreePorts.find(3);
     return new NodeConfig.Node(
@@ -154,7 +157,10 @@ public final class TestCluster implements AutoCloseable {
         Set.of(Role.values()));
   }
 
-  /** Starts a new node with a configuration that names these members, and itself as an acceptor. */
+  /**
+   * Starts a new node whose configuration lists the given members, plus the new node as an
+   * acceptor.
+   */
   Node join(NodeConfig.Node newcomer, Members present) {
     List<Map<String, Object>> nodes = new ArrayList<>();
     Stream.concat(

@@ -34,8 +34,8 @@ import synod.storage.file.StorageFailure;
 import synod.wire.MessageCodec;
 
 /**
- * A whole node as production starts it, but on a disk, clocks, randomness and an actor system that
- * a simulation owns, and outside of any Akka cluster.
+ * A complete node, started as in production but outside any Akka cluster. A simulation supplies its
+ * disk, clocks, randomness and actor system.
  */
 public final class VirtualNode {
   private static final Duration ANY = Duration.ofSeconds(1);
@@ -75,7 +75,7 @@ public final class VirtualNode {
     return node.status().view();
   }
 
-  /** Delivers a message to an actor under the guardian, as from the network. */
+  /** Delivers a message to a child of the guardian actor, as if it came from the network. */
   public void deliver(String actor, Object message) {
     ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
     classic
@@ -85,9 +85,9 @@ public final class VirtualNode {
   }
 
   /**
-   * Has the gateway answer a request, as for its HTTP server.
+   * Sends a request to the gateway, as the node's HTTP server does.
    *
-   * @param replyTo the path of the actor that gets the {@link GatewayMessage.Replies}
+   * @param replyTo the path of the actor that receives the {@link GatewayMessage.Replies}
    */
   public void ask(String replyTo, Request request) {
     roles
@@ -122,7 +122,10 @@ public final class VirtualNode {
         new NodeGuardian.StorageFailed(new StorageFailure("the disk refused a write", null)));
   }
 
-  /** The protocol message in a message between nodes, if it has a complete one. */
+  /**
+   * Extracts the protocol message from a message between nodes; empty if there is no complete
+   * protocol message.
+   */
   public static Optional<Message> fromElsewhere(Object sent) {
     return sent instanceof Envelope envelope && envelope.fragment().count() == 1
         ? Optional.of(MessageCodec.decode(envelope.fragment().bytes()))

@@ -175,7 +175,7 @@ class DataDirectoryTest {
       assertRefused(this::open)
           .hasMessageContainingAll(
               path.toString(), "in use by process " + ProcessHandle.current().pid());
-      // The refused attempt must not have given the lock up.
+      // The failed attempt to open the directory must not have released the lock.
       assertThat(openInAnotherProcess())
           .contains("in use by process " + ProcessHandle.current().pid());
     }
@@ -216,7 +216,7 @@ class DataDirectoryTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** Opens a directory and holds it until its input ends. */
+  /** A program that opens a data directory and keeps it locked until standard input is closed. */
   static final class Holder {
     public static void main(String[] arguments) throws IOException {
       try (DataDirectory directory =

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Operations on directories that tests do without the storage's knowledge. */
+/** Directory operations with which tests bypass the storage layer. */
 public final class Directories {
   private Directories() {}
 
   /**
-   * Copies a directory as it is, including open databases, as if the process had crashed now. A
-   * database that merges files meanwhile is copied again, since a crash happens at one moment. The
-   * copy replaces the target's contents.
+   * Copies a directory, including open databases, as if the process had crashed now. If a database
+   * merges files during the copy, the copy is repeated, because a crash captures a single moment.
+   * The copy replaces the target's contents.
    */
   public static Path copy(Path source, Path target) {
     try {
@@ -43,12 +43,15 @@ public final class Directories {
     try {
       Files.copy(source, target);
     } catch (NoSuchFileException e) {
-      // It will be missed in the next listing, too.
+      // The file was deleted, so the next listing will not contain it either.
       Files.deleteIfExists(target);
     }
   }
 
-  /** All files and directories below one, by their relative paths, each before what is in it. */
+  /**
+   * Returns the sizes of all files and directories under a directory, by relative path. A directory
+   * precedes its contents.
+   */
   private static Map<String, Long> sizes(Path directory) throws IOException {
     Map<String, Long> sizes = new TreeMap<>();
     Files.walkFileTree(
@@ -89,7 +92,7 @@ public final class Directories {
     }
   }
 
-  /** The files whose name matches, in the order of their names. */
+  /** Returns the files whose names match the pattern, sorted by name. */
   public static List<Path> files(Path directory, String name) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.getFileName().toString().matches(name)).sorted().toList();

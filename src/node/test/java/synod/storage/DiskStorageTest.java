@@ -92,8 +92,8 @@ class DiskStorageTest {
   }
 
   /**
-   * The database that is opened after a failure holds less than the one before had taken: nothing
-   * that was in memory of that one may be mixed with it.
+   * A database that is reopened after a failure may have lost recent writes. In-memory state from
+   * before the failure must not be mixed with the reopened database.
    */
   @Test
   void aStateThatComesBackWithLessIsSoundAndGoesOnFromThere() throws Exception {
@@ -110,7 +110,7 @@ class DiskStorageTest {
         }
       }
       failForWantOfAFile(storage);
-      // As is found there after an installation that was interrupted.
+      // Create the directory that an interrupted snapshot installation leaves behind.
       Path node = directory.resolve("a/n1");
       copy(node.resolve("checkpoints/" + earlier.slot() + "/state"), node.resolve("state.new"));
 
@@ -126,7 +126,7 @@ class DiskStorageTest {
     storage.close();
   }
 
-  /** The names that the next tables would have are taken. */
+  /** Makes a flush fail by occupying the file names that the next SST files would use. */
   private void failForWantOfAFile(DiskStorage storage) throws IOException {
     storage.state().commit(List.of(new Change(new byte[] {0}, new byte[0])));
     Path state = directory.resolve("a/n1/state");

@@ -18,8 +18,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A disk in memory whose writes end when the test says so; may be used by the test's thread and the
- * actors'.
+ * In-memory storage whose writes complete when the test allows it. Both the test's thread and the
+ * actors' threads may use it.
  */
 public final class FakeStorage implements NodeStorage {
   private final MemoryAcceptorLog log = new MemoryAcceptorLog();
@@ -67,7 +67,7 @@ public final class FakeStorage implements NodeStorage {
   }
 
   /**
-   * @param action run before each read of the log that may wait for the disk, by its thread
+   * @param action runs on the reading thread before each log read that may block on the disk
    */
   public void beforeRead(Runnable action) {
     beforeRead = action;
@@ -106,7 +106,7 @@ public final class FakeStorage implements NodeStorage {
     write(List.of(), onEnd);
   }
 
-  /** From now on writes stay in flight until {@link #release}. */
+  /** Keeps subsequent writes in flight until {@link #release} is called. */
   public synchronized void hold() {
     held = true;
   }
@@ -137,7 +137,7 @@ public final class FakeStorage implements NodeStorage {
     return state;
   }
 
-  /** Whether the learner's state can't be opened now. */
+  /** Sets whether opening the learner's state fails for lack of file descriptors. */
   public void lackFiles(boolean lacks) {
     lacksFiles = lacks;
   }

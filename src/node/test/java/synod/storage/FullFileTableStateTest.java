@@ -23,10 +23,10 @@ import synod.storage.snapshot.SnapshotStore;
 import synod.store.KvStateMachine;
 import synod.testkit.Programs;
 
-/** A process that really runs out of file descriptors while its learner's state is in use. */
+/** Tests a real process that runs out of file descriptors while its learner's state is in use. */
 @Timeout(120)
 class FullFileTableStateTest {
-  /** More than a process with its storage needs. */
+  /** The limit on open files; more than the process and its storage need. */
   private static final int MOST = 400;
 
   private static final int ROUNDS = 10;
@@ -50,7 +50,7 @@ class FullFileTableStateTest {
     private static final Deque<FileInputStream> HELD = new ArrayDeque<>();
     private static DiskStorage storage;
 
-    /** Null after a failure. */
+    /** The state machine; null after a failure. */
     private static KvStateMachine machine;
 
     public static void main(String[] arguments) throws Exception {
@@ -64,7 +64,7 @@ class FullFileTableStateTest {
         }
         leave(MOST);
         while (!attempt(() -> LongLog.apply(machine, 5))) {
-          // A flush in the background had failed, which only the next write reports.
+          // A background flush had failed, and only the next write reports such a failure.
         }
         requireSound();
       }
@@ -73,7 +73,10 @@ class FullFileTableStateTest {
       System.out.println("sound");
     }
 
-    /** As a learner's incarnations do. */
+    /**
+     * Runs a step and, like a restarted learner, first reopens the state if the previous step
+     * failed.
+     */
     private static boolean attempt(Runnable step) {
       try {
         if (machine == null) {
@@ -140,7 +143,7 @@ class FullFileTableStateTest {
           HELD.push(new FileInputStream("/dev/null"));
         }
       } catch (IOException full) {
-        // That was the last one.
+        // No file descriptors are left.
       }
     }
   }

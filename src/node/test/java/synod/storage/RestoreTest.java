@@ -71,7 +71,7 @@ class RestoreTest {
     }
   }
 
-  /** As {@code etcdctl snapshot save} writes it. */
+  /** Uses a backup in the format that {@code etcdctl snapshot save} writes. */
   @Test
   void aBackupWithEtcdsEndIsRestoredToo() throws Exception {
     byte[] plain = Files.readAllBytes(backup);

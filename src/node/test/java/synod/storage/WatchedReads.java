@@ -12,7 +12,7 @@ public final class WatchedReads implements AcceptorLog {
   private final Runnable beforeRead;
 
   /**
-   * @param beforeRead run by the thread that reads
+   * @param beforeRead runs on the reading thread
    */
   public WatchedReads(AcceptorLog log, Runnable beforeRead) {
     this.log = log;

@@ -21,7 +21,7 @@ public final class Messages {
   private Messages() {}
 
   /**
-   * @param valueBytes the size of the values in them
+   * @param valueBytes the size of the values in the messages
    */
   public static Stream<Message> ofEveryKind(int valueBytes) {
     byte[] value = new byte[valueBytes];

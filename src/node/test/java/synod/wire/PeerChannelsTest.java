@@ -36,7 +36,7 @@ import synod.testkit.Certificates;
 class PeerChannelsTest {
   private static final String HOST = "127.0.0.1";
 
-  /** One node, which keeps the messages that it receives. */
+  /** A node that records the messages it receives. */
   private final class Peer implements PeerChannels.Local {
     final NodeLoop loop;
     final PeerChannels channels;
@@ -86,7 +86,7 @@ class PeerChannelsTest {
       return channels.send(to, Role.ACCEPTOR, new Message.ProgressQuery());
     }
 
-    /** The slots of the accepts that arrived. */
+    /** Returns the slots of the accept messages that were received. */
     List<Long> slots() {
       return received.stream()
           .filter(Message.Accept.class::isInstance)
@@ -227,8 +227,8 @@ class PeerChannelsTest {
   }
 
   /**
-   * Messages arrive complete and only once, wherever the connection breaks: tried at every byte of
-   * the hello and the messages.
+   * Each delivered message is complete and arrives only once, wherever the connection breaks. The
+   * test breaks the connection at every byte of the hello and the messages.
    */
   @Test
   void aConnectionCutAtAnyByteDeliversWholeMessagesOnceOrNot() throws Exception {
@@ -359,7 +359,7 @@ class PeerChannelsTest {
                     out.write(buffer, 0, read);
                   }
                 } catch (IOException broken) {
-                  // The other direction has ended too.
+                  // The opposite direction of the connection has been closed too.
                 }
               },
               "relay");
@@ -376,8 +376,8 @@ class PeerChannelsTest {
   @Test
   void aPeerThatStopsReadingLosesMessagesAndIsReconnected() throws IOException {
     Peer a = new Peer("a", "cluster");
-    // It has another address, so that it can't connect to the other node directly and reveal a way
-    // around the relay.
+    // Peer b uses a different address, so that it cannot connect to the other node directly and
+    // bypass the relay.
     Peer b = new Peer("b", "cluster", "127.0.0.2");
     try (Relay relay = new Relay(b.channels.port())) {
       a.channels.listens("b", relay.server.getLocalPort());
@@ -385,7 +385,8 @@ class PeerChannelsTest {
       int before = relay.connections.get();
       relay.stalled = true;
 
-      // Thirty times the limit on waiting bytes, which would exceed the test's heap.
+      // Send thirty times the limit on queued bytes. Queuing all of it would exceed the test's
+      // heap.
       for (int slot = 1;
           slot <= 120 && a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20)); ) {
         slot++;

@@ -90,7 +90,7 @@ import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.storage.snapshot.SnapshotFile;
 
-/** A node serves etcd clients over gRPC, which most of them use, and over JSON. */
+/** A node serves etcd clients over both gRPC, which most clients use, and JSON. */
 @Tag("slow")
 class EtcdServerTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
@@ -361,7 +361,7 @@ class EtcdServerTest {
         .isEqualTo(bytes("2"));
   }
 
-  /** "etcdctl defrag" does this if its endpoint has a scheme. */
+  /** "etcdctl defrag" sends a whole URL as the authority if its endpoint has a scheme. */
   @Test
   void aClientMayNameAWholeUrlAsTheAuthority() {
     StatusResponse status =
@@ -778,7 +778,7 @@ class EtcdServerTest {
           .hasMessageContaining(
               "refuses user bob: there is no such user, or the password is wrong");
 
-      // Tokens are signed with a new key from then on.
+      // After authentication is disabled, tokens are signed with a new key.
       ask("auth/disable", "{}", token("root"));
       ask("auth/enable", "{}");
       assertThat(bob.put("user", "2").await().isApplied()).isTrue();

@@ -221,7 +221,10 @@ class HostileClientsTest {
     assertThat(client.endings()).isEmpty();
   }
 
-  /** Leaves only this many bytes available to this address; returns a task that undoes that. */
+  /**
+   * Reserves request memory until only the given number of bytes is available to this client
+   * address. Returns a task that releases the reservation.
+   */
   private static Runnable leaveRequestMemory(long bytes) throws Exception {
     RequestMemory memory = resources.requests();
     long taken =

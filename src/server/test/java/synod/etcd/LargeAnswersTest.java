@@ -48,7 +48,7 @@ import synod.http.io.Json;
 import synod.node.Synod;
 import synod.node.config.Ports;
 
-/** Responses of many slices, from a real node. */
+/** Tests responses that a real node sends in many slices. */
 class LargeAnswersTest {
   private static final int KEYS = 600;
   private static final int VALUE_BYTES = 10_000;
@@ -138,7 +138,7 @@ class LargeAnswersTest {
 
     long overwritten = fill("slow/", 'b', 0);
     compact(overwritten);
-    // Later entries sweep what the compaction has freed.
+    // Applying later entries deletes the data that the compaction has made obsolete.
     fill("slow/", 'c', 0);
 
     stream.forEachRemaining(message -> merged.mergeFrom(message.getRangeResponse()));

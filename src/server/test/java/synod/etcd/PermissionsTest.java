@@ -53,8 +53,8 @@ import synod.node.config.Ports;
 import synod.server.SharedResources;
 
 /**
- * Which callers may make which calls while users are enabled. The expected results are those of
- * etcd 3.5.30.
+ * Tests which callers may make which calls while authentication is enabled. The expected results
+ * are those of etcd 3.5.30.
  */
 @Timeout(60)
 class PermissionsTest {
@@ -64,17 +64,18 @@ class PermissionsTest {
   private static final String TOKENS =
       "root %s\nwrite %s\nwrite,admin,members,chaos %s\n".formatted(OPERATOR, WRITER, ALMOST_ALL);
 
-  /** Hashed at the lowest cost, so that logins are quick. */
+  /** A password hash with the lowest bcrypt cost, so that logins are fast. */
   private static final String HASH = BCrypt.hashpw("secret", BCrypt.gensalt(4));
 
   private static final String DENIED = "etcdserver: permission denied";
 
-  /** The watch stream refuses each watch separately, which another test checks. */
+  /**
+   * Calls that need no login. The watch stream authorizes each watch separately, which another test
+   * checks.
+   */
   private static final Set<String> FOR_STRANGERS = Set.of("Check", "Authenticate", "Watch");
 
-  /**
-   * Roles control access to the keys of these calls. Every call not listed here is for root only.
-   */
+  /** Calls for which roles control access to keys. Every call that is not listed requires root. */
   private static final Set<String> FOR_USERS =
       Set.of(
           ("Range RangeStream Put DeleteRange Txn LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive"
@@ -342,7 +343,7 @@ class PermissionsTest {
       put("app/after", 0);
 
       assertThat(seen.take()).isEqualTo("app/after");
-      // etcd's clients retry this status, and authenticate before they do.
+      // etcd's clients respond to this status by authenticating and then retrying.
       assertThat(rest(anonymous))
           .contains(EtcdError.RECONNECT.getMessage())
           .doesNotContain(base64("app/after"));

@@ -53,7 +53,9 @@ final class RawHttp2 implements AutoCloseable {
     frame(Http2FrameTypes.SETTINGS, 0, 0, settings);
   }
 
-  /** Sends the headers of a request; further headers are given as names and values. */
+  /**
+   * Sends the headers of a request. Additional headers are given as alternating names and values.
+   */
   int open(String method, String path, String... more) throws IOException, Http2Exception {
     Http2Headers headers = new DefaultHttp2Headers().method(method).authority("localhost");
     if (!method.equals("CONNECT")) {
@@ -96,7 +98,9 @@ final class RawHttp2 implements AutoCloseable {
     out.write(payload);
   }
 
-  /** Waits for the end of a stream: "reset" and the error code, or gRPC's status and message. */
+  /**
+   * Waits for a stream to end. Returns "reset" and the error code, or the gRPC status and message.
+   */
   String ending(int stream) throws IOException, Http2Exception {
     while (!endings.containsKey(stream)) {
       read();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.server.MemoryBudget;
 
-/** Requests take bounded memory, also after their clients have disconnected. */
+/** Requests use bounded memory, even after their clients have disconnected. */
 class AbandonedRequestsHttpTest {
   /** A number of large requests that exceeds the memory limit of one client address. */
   private static final int TOO_MANY = 400;
@@ -67,7 +67,7 @@ class AbandonedRequestsHttpTest {
       int status = status(invalid);
       for (int i = 0; i < 2 * TOO_MANY && status == 400; i++) {
         Socket login = send("POST /v1/token?timeout=60s");
-        status = status(invalid); // The server reads the login meanwhile.
+        status = status(invalid); // gives the server time to read the login request
         login.close();
       }
       assertThat(status).isEqualTo(503);

@@ -20,7 +20,7 @@ import synod.http.ServerFixture.Answer;
 import synod.node.config.NodeConfig;
 import synod.node.security.AccessTokens;
 
-/** Requests with no token, a wrong one, and each kind of token. */
+/** Tests requests with no token, with an invalid token, and with each kind of valid token. */
 class AuthorizationHttpTest {
   private static final String READ = "reader-0123456789";
   private static final String WRITE = "writer-0123456789";

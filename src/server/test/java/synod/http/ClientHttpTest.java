@@ -188,7 +188,7 @@ class ClientHttpTest {
             "watch/",
             first,
             (changes, revision) -> {
-              // A listener may wait for the store.
+              // A listener may block on a request to the store.
               client.get("watch/a").await();
               reported.add(new Notification(changes, revision));
             })) {
@@ -393,7 +393,7 @@ class ClientHttpTest {
   @Test
   void aWatchFailsOverWhenItsNodeDies() throws Exception {
     int port = node.uri("/").getPort();
-    // The client connects to n1, since the node reports that n1 leads.
+    // The client connects to n1, because the node reports n1 as the leader.
     try (Cable dies = new Cable(port);
         Cable lives = new Cable(port);
         SynodClient watching =
@@ -434,14 +434,14 @@ class ClientHttpTest {
     }
   }
 
-  /** The examples in docs/java.md are excerpts from programs that run. */
+  /** The examples in docs/java.md must be excerpts from working programs. */
   @Test
   void theGuidesExamplesWork() throws Exception {
     Path source = Path.of("examples/client/src/main/java/example/Tour.java");
     String program =
         withoutSpaces(
             Files.readString(source)
-                // EmbeddingTest runs these.
+                // EmbeddingTest runs these example programs.
                 + Files.readString(Path.of("examples/service/src/main/java/example/Greeter.java"))
                 + Files.readString(
                     Path.of("examples/service/src/test/java/example/GreeterTest.java"))

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is downed in Akka's cluster, as happens to an unreachable former member. */
+/**
+ * Tests a node that Akka Cluster has marked as down, as happens to an unreachable former member.
+ */
 class DownedNodeTest {
   @Test
   void itKeepsReportingItsStatus(@TempDir Path directory) throws Exception {

@@ -31,13 +31,13 @@ public final class FakeGateway {
   /** Overrides the state machine's answers; null to use the state machine. */
   public volatile Function<Request, Outcome> answer;
 
-  /** Whether it gives no answers, like a stopped gateway. */
+  /** Whether the gateway ignores requests, as if it were stopped. */
   public volatile boolean silent;
 
   /** Number of messages that contained requests. */
   volatile int messages;
 
-  /** Number of requests in those messages. */
+  /** Total number of requests received. */
   public volatile int requests;
 
   private final KvStateMachine machine;

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
 
-/** Without tokens, other web sites can't use a node through a browser on the same machine. */
+/**
+ * Even when no tokens are required, other websites cannot use a node through a browser on the same
+ * machine.
+ */
 class ForeignPagesHttpTest {
   private static ServerFixture server;
 

@@ -45,7 +45,7 @@ class HttpsTest {
         Certificates.certs(directory, "--renew", "n1=127.0.0.1");
         TestCredentials.renew(security);
 
-        // The same context would resume its TLS session.
+        // Use a new context, because the old context would resume its TLS session.
         try (SSLSocket second = connect(Tls.trusting(lab.ca()), server.port)) {
           assertThat(second.getSession().getPeerCertificates()[0]).isNotEqualTo(before);
           assertThat(status(second)).startsWith("HTTP/1.1 200 ");
@@ -97,7 +97,8 @@ class HttpsTest {
       assertRefused(Tls.trusting(lab.ca()), server.port);
 
       Path list = lab.revoke("stolen");
-      // An invalid key must not delay the revocation, nor may an empty list undo it.
+      // An invalid key file must not delay the revocation, and an empty revocation list must not
+      // undo it.
       Files.writeString(lab.key("n1"), "");
       TestCredentials.renew(security);
       Files.writeString(list, "");

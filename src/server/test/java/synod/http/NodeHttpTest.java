@@ -34,7 +34,7 @@ import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
-/** A node's status over HTTP, and its chaos scheduler. */
+/** Tests the HTTP endpoints for a node's status and its chaos scheduler. */
 class NodeHttpTest {
   private ServerFixture server;
 

@@ -66,7 +66,7 @@ public final class OneNode {
   }
 
   /**
-   * @param headers names and values alternate
+   * @param headers alternating header names and values
    */
   public HttpResponse<String> send(String method, String target, String body, String... headers) {
     HttpRequest.Builder request =

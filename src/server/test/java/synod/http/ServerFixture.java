@@ -174,7 +174,7 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   /**
-   * @param headers names and values alternate
+   * @param headers alternating header names and values
    */
   public Answer send(String method, String target, BodyPublisher body, String... headers) {
     HttpRequest.Builder request = HttpRequest.newBuilder(uri(target)).method(method, body);
@@ -219,7 +219,7 @@ public final class ServerFixture implements AutoCloseable {
     }
   }
 
-  /** Sends bytes as they are and reads until the server closes the connection. */
+  /** Sends raw bytes and reads the response until the server closes the connection. */
   String raw(byte[] bytes) {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(bytes);
@@ -318,7 +318,10 @@ public final class ServerFixture implements AutoCloseable {
       return response.headers().firstValue(name).orElse(null);
     }
 
-    /** The problem's type without its scheme; checks that the body is a problem. */
+    /**
+     * Asserts that the body is a problem details object, and returns its type without the URI
+     * scheme.
+     */
     public String problem() {
       JsonNode body = json();
       if (!"application/problem+json".equals(header("Content-Type"))

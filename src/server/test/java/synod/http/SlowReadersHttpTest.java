@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.io.Json;
 
 /**
- * Clients that request much and read nothing, or wait for a revision that never comes, don't block
- * others.
+ * Other clients are not blocked by a client that never reads its large responses, or that waits for
+ * a revision that never arrives.
  */
 @Timeout(120)
 @Tag("slow")
@@ -98,7 +98,7 @@ class SlowReadersHttpTest {
     assertThat(node.send("GET", "/v1/kv?prefix=big/&timeout=60s", "").statusCode()).isEqualTo(200);
   }
 
-  /** Otherwise the response stays in memory although its reservation is released. */
+  /** Otherwise the response would stay in memory after its reservation was released. */
   @Test
   void anEvictedReaderIsDisconnectedBeforeItReadsAgain() throws IOException {
     String more = "GET /v1/kv/big/1?timeout=60s HTTP/1.1\r\nHost: x\r\n\r\n".repeat(20);

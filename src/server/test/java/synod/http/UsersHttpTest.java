@@ -33,7 +33,7 @@ import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
 
-/** Permission checks on a node that learns about users and roles late. */
+/** Tests permission checks on a node that does not yet know the current users and roles. */
 class UsersHttpTest {
   private final ServerFixture server = new ServerFixture();
 
@@ -100,7 +100,7 @@ class UsersHttpTest {
     return server.send(words[0], words[1], "", headers).status();
   }
 
-  /** A route that is not listed here is for root only. */
+  /** Any route that is not listed here requires root. */
   @Test
   @Timeout(60)
   void everyRouteIsRefusedUnlessItIsListedForTheCaller() {
@@ -147,7 +147,7 @@ class UsersHttpTest {
     assertThat(status("GET /v1/status")).isEqualTo(200);
   }
 
-  /** Users may be enabled between two reads of the access state. */
+  /** Authentication may be enabled between two reads of the access state. */
   @Test
   void aClientsWriteIsNeverSentInTheNodesName() throws Exception {
     CompletableFuture<Operation> sent = new CompletableFuture<>();

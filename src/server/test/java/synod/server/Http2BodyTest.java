@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 
-/** Over HTTP/2, which a port shared with the etcd API supports, a body ends with its stream. */
+/**
+ * Tests request bodies over HTTP/2, where a body ends when its stream ends. A port that is shared
+ * with the etcd API supports HTTP/2.
+ */
 class Http2BodyTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;

@@ -27,7 +27,7 @@ class PasswordsTest {
 
   private static final Principal ANN = new Principal("ann", 1);
 
-  /** A hash of the same password, at the lowest cost. */
+  /** A hash of "annpw" with the lowest bcrypt cost. */
   private static final String QUICK = BCrypt.hashpw("annpw", BCrypt.gensalt(4));
 
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
@@ -47,7 +47,7 @@ class PasswordsTest {
         onLoop(() -> passwords.matches(password, ANN, hash, "client")).toCompletableFuture());
   }
 
-  /** Starts checks at the same moment. */
+  /** Starts several password checks concurrently. */
   private List<CompletableFuture<Optional<Boolean>>> together(
       int count, IntFunction<CompletionStage<Optional<Boolean>>> check) {
     return onLoop(
@@ -99,7 +99,7 @@ class PasswordsTest {
     assertThat(guesses.subList(0, 18)).allMatch(CompletableFuture::isDone);
   }
 
-  /** This happens when a node restarts and all clients on a host log in again. */
+  /** Many simultaneous logins occur when a node restarts and all clients on a host log in again. */
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
   void clientsThatConnectTogetherAllGetIn(int users) {

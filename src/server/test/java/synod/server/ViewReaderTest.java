@@ -23,7 +23,7 @@ import synod.store.KvStateMachine;
 import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
 
-/** The scheduling of reads, and the limits on the views that they pin. */
+/** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final Query GET = new Query.Get(new byte[] {1});

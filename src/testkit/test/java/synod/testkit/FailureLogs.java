@@ -25,7 +25,7 @@ public final class FailureLogs implements TempDirFactory, AfterEachCallback, Aft
   /** Excludes write-ahead logs, whose names are numbers. */
   private static final Pattern TEXT_LOG = Pattern.compile(".*\\D.*\\.log");
 
-  /** The temporary directories that exist. Each JVM runs one test at a time. */
+  /** The temporary directories that currently exist. Each JVM runs one test at a time. */
   private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
 
   @Override

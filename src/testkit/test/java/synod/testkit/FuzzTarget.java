@@ -14,7 +14,7 @@ public record FuzzTarget(
     int bytesPerInputByte,
     int fixedBytes,
     Parser parser) {
-  /** Covers an exception with a deep stack trace, and its message. */
+  /** An allocation allowance that covers an exception with its message and a deep stack trace. */
   public static final int SMALL = 32 << 10;
 
   /** Parses one input. */
@@ -23,7 +23,8 @@ public record FuzzTarget(
   }
 
   /**
-   * Whether the parser accepts the input. Throws an {@link AssertionError} if it fails otherwise.
+   * Returns whether the parser accepts the input. Throws an {@link AssertionError} if the parser
+   * fails with an undeclared exception.
    */
   public boolean accepts(byte[] input) {
     try {
@@ -40,8 +41,8 @@ public record FuzzTarget(
   /**
    * Parses an input and checks the contract.
    *
-   * @param usual a result above this fraction is measured again, since a first run also loads
-   *     classes
+   * @param usual the expected fraction of the allowed allocation. A run that exceeds it is
+   *     repeated, because the first run also loads classes
    * @return the fraction of the allowed allocation that was used, at most 1
    */
   public double check(byte[] input, double usual) {

@@ -24,7 +24,10 @@ import java.util.zip.ZipEntry;
  * the classes under test whenever they are newer, so tests do not depend on Maven's package phase.
  */
 public final class PackagedNodes {
-  /** The class path of new processes; read again at each start. */
+  /**
+   * The system property with the class path for new processes. It is read each time a process
+   * starts.
+   */
   private static final String CLASS_PATH = "java.class.path";
 
   private static final List<Path> TESTED =
@@ -49,7 +52,8 @@ public final class PackagedNodes {
   }
 
   /**
-   * Returns the package, laid out like an installation but using the tests' library jars in place.
+   * Returns the package directory. It is laid out like an installation, but refers to the tests'
+   * library jars instead of copying them.
    */
   public static synchronized Path directory() throws IOException, InterruptedException {
     Files.createDirectories(PACKAGE.resolve(SCRIPTS));

@@ -69,7 +69,7 @@ public record ClientSettings(
       require(port > 0 && port < 65536, "the port of node " + name + " is " + port);
     }
 
-    /** A node whose name isn't known yet. */
+    /** Creates a node from its address when its name is not yet known. */
     static Node at(String address) {
       return at(address, address);
     }
@@ -211,7 +211,7 @@ public record ClientSettings(
       return this;
     }
 
-    /** See {@link #tls()}. */
+    /** Sets the TLS context; see {@link #tls()}. */
     public Builder tls(SSLContext value) {
       tls = Optional.of(value);
       return this;

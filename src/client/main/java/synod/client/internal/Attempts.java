@@ -41,7 +41,8 @@ final class Attempts {
       long limit = attemptLimit(call).toNanos();
       Call.Attempt attempt = start(call, node, batch, now, limit);
       call.sent(attempt);
-      // The node needn't keep working on an attempt for long after a retry elsewhere.
+      // Limit the node's timeout, so that it stops working on this attempt soon after the call is
+      // retried on another node.
       long useful = Math.min(2 * limit, call.remainingNanos(now));
       longest = Math.max(longest, useful);
       requests.add(call.request(attempt.id(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(useful))));
@@ -50,14 +51,14 @@ final class Attempts {
   }
 
   /**
-   * The timeout of the next attempt. It grows if nodes are alive but slow: retries would only add
-   * load.
+   * Returns the timeout of the next attempt. The timeout grows if nodes are alive but slow, because
+   * retries would only add load.
    */
   private Duration attemptLimit(Call call) {
     return timeout.multipliedBy(1L << Math.min(call.slowAttempts(), ClientCore.DOUBLINGS));
   }
 
-  /** Sends a long poll in a batch of its own, which does not count as in flight. */
+  /** Sends a long poll in a separate batch that does not count toward the in-flight limit. */
   void poll(Call call, Node node, long now, Duration wait) {
     Batch batch = outbox.begin();
     Call.Attempt attempt = start(call, node, batch, now, Long.MAX_VALUE);

@@ -56,7 +56,10 @@ final class Call {
     this.whenDone = whenDone;
   }
 
-  /** Returns the reason why an application may not submit this operation, if there is one. */
+  /**
+   * Validates an operation from the application. Returns the reason if the operation is not
+   * allowed.
+   */
   static Optional<String> check(Operation operation) {
     if (operation instanceof Operation.Write write) {
       Command command = write.command();
@@ -183,7 +186,7 @@ final class Call {
     pausedUntil = until;
   }
 
-  /** Whether a backoff has ended; true only once. */
+  /** Returns whether the call's backoff has ended. Returns true only once per backoff. */
   boolean resumes(long now) {
     if (paused && now - pausedUntil >= 0) {
       paused = false;

@@ -50,7 +50,7 @@ public final class ClientCore {
   /** Resolution of timeouts. */
   public static final Duration TICK = Duration.ofMillis(25);
 
-  /** First backoff after all nodes have refused a call; doubles each time. */
+  /** Initial backoff after all nodes have refused a call. The backoff doubles each time. */
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
   /** Maximum number of times that a timeout or backoff doubles. */
@@ -138,8 +138,8 @@ public final class ClientCore {
   }
 
   /**
-   * Long-polls the current node for the read's revision. The poll does not delay other operations,
-   * and its timeout does not count as a node failure.
+   * Long-polls the current node until it reaches the read's revision. The poll does not delay other
+   * operations, and its timeout does not count as a node failure.
    *
    * @param timeout the time after which the read is refused
    * @param whenDone called once, on the client's thread
@@ -219,8 +219,8 @@ public final class ClientCore {
   }
 
   /**
-   * Like {@link #finished(Batch, boolean, String)}, but every node would refuse the batch until the
-   * client's settings are corrected.
+   * Like {@link #finished(Batch, boolean, String)}, for a batch that every node would refuse until
+   * the client's settings are corrected.
    */
   public void rejected(Batch batch, String why) {
     finished(batch, invalid(why));
@@ -277,7 +277,9 @@ public final class ClientCore {
     }
   }
 
-  /** The store refuses to open a session, so waiting writes can't be sent. */
+  /**
+   * Handles the store's refusal to open a session, without which the waiting writes cannot be sent.
+   */
   private void onNoSession(Outcome.Refused refusal) {
     outbox.writesWaiting().forEach(call -> finish(call, refusal));
     outbox.purge();

@@ -6,9 +6,9 @@ import synod.model.SessionId;
 import synod.model.request.Request;
 
 /**
- * The sequence numbers of one open session: the next number, and the number up to which the client
- * has all results. Keeps the numbers in use within the store's deduplication window. Confined to
- * the client's thread.
+ * Tracks the sequence numbers of one open session: the next number to assign, and the number up to
+ * which the client has received all results. Keeps the numbers in use within the store's
+ * deduplication window. Confined to the client's thread.
  */
 final class ClientSession {
   private final SessionId id;
@@ -49,7 +49,7 @@ final class ClientSession {
     return new Request.Stamp(id, sequence, acknowledged());
   }
 
-  /** Notes that the store answered in this session at this time, in nanoseconds. */
+  /** Records the time, in nanoseconds, at which the store answered a request in this session. */
   void heard(long now) {
     heardAt = now;
   }

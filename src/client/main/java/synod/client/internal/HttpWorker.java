@@ -92,7 +92,8 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     execute(
         () -> {
           core.await(read, timeout, whenDone);
-          // A dead node may leave its connection open, and ticks do not cover long polls.
+          // This poll needs its own timer: a dead node may leave its connection open, and ticks do
+          // not check long polls.
           long late = timeout.plus(ClientCore.GRACE).plus(ClientCore.TICK).toNanos();
           thread.schedule(this::endLate, late, TimeUnit.NANOSECONDS);
         });

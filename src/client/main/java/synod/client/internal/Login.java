@@ -5,9 +5,9 @@ import java.util.Base64;
 import synod.client.config.ClientSettings.User;
 
 /**
- * The token obtained with the user's password, shared by all connections because it is valid on
- * every node. Each node expires it a few minutes after its last use there, so a node may reject it
- * after a failover. Confined to the client's thread.
+ * Holds the token obtained with the user's password. All connections share the token, because it is
+ * valid on every node. Each node expires the token a few minutes after its last use on that node,
+ * so a node may reject it after a failover. Confined to the client's thread.
  */
 final class Login {
   /** The endpoint that issues tokens; see docs/http.md. */
@@ -15,7 +15,7 @@ final class Login {
 
   private final User user;
 
-  /** Null before login; empty if the cluster has no users and needs no token. */
+  /** The token. Null before login; empty if the cluster has no users and needs no token. */
   private String token;
 
   Login(User user) {

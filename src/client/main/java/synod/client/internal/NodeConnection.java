@@ -44,7 +44,10 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The resource for batches: see docs/http.md. */
   private static final String PATH = "/v1/batch";
 
-  /** Header that requests, and in the response lists, the nodes that serve clients. */
+  /**
+   * In a request, this header asks for the nodes that serve clients. In the response, it lists
+   * them.
+   */
   private static final String NODES = "Synod-Nodes";
 
   private static final Duration NODES_INTERVAL = Duration.ofMinutes(1);
@@ -57,7 +60,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int TOO_LARGE = 413;
   private static final int SERVER_ERROR = 500;
 
-  /** The statuses with which a node refuses a batch that a retry would not help. */
+  /** HTTP status codes for which retrying the batch would not help. */
   private static final Set<Integer> REJECTIONS =
       Set.of(BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE);
 
@@ -73,13 +76,13 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final Node node;
   private final Consumer<NodeConnection> whenEnded;
 
-  /** Null while connecting. The request is written once the channel is active. */
+  /** The channel; null while connecting. The request is written once the channel is active. */
   private Channel channel;
 
   private boolean ended;
   private long nodesAskedAt = System.nanoTime() - 2 * NODES_INTERVAL.toNanos();
 
-  // The unanswered batch; null if there is none
+  // State of the unanswered batch; null if no batch is in flight
 
   private ClientCore core;
   private Batch batch;

@@ -37,7 +37,10 @@ final class NodeSelector {
   /** The last node that answered; null before the first. */
   private Node served;
 
-  /** Why the client left {@link #served}; null while that is the current node. */
+  /**
+   * The reason why the client switched away from {@link #served}; null while that node is still in
+   * use.
+   */
   private String reason;
 
   /** Description of the most recent node failure. */
@@ -134,7 +137,8 @@ final class NodeSelector {
   }
 
   /**
-   * Records that a node was unresponsive or unavailable, and leaves it if it is the current node.
+   * Records that a node was unresponsive or unavailable. If it is the current node, switches to
+   * another node.
    */
   void failed(Node node, String why, long now) {
     failedAt.put(node, now);

@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Splits the response to a batch into lists of replies, each prefixed with its length in four
- * bytes.
+ * Splits the response to a batch into lists of replies. Each list has a four-byte length prefix.
  */
 public final class RepliesReader {
   /** Maximum length of a list, larger than any list that a node sends. */
@@ -14,7 +13,10 @@ public final class RepliesReader {
 
   private static final byte[] NOTHING = {};
 
-  /** The bytes received so far of the length prefix or the list. Grows as bytes arrive. */
+  /**
+   * Holds the part of the length prefix or list that has been received so far. Grows as bytes
+   * arrive.
+   */
   private byte[] buffer = NOTHING;
 
   private int filled;

@@ -60,7 +60,7 @@ public final class Cache implements AutoCloseable {
   private final Pending<Cache> ready = new Pending<>();
   private final CompletableFuture<Void> ended = new Pending<>();
 
-  // Guarded by this object
+  // The following fields are guarded by this object's monitor.
 
   private final NavigableMap<String, KeyValue> entries = new TreeMap<>();
   private final List<Awaited> awaited = new ArrayList<>();

@@ -41,7 +41,8 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Completes {@code turn} with this ownership, or releases it if the caller has given up.
+   * Completes {@code turn} with this ownership, or releases the ownership if the caller has given
+   * up.
    *
    * @return false, without completing {@code turn}, if the ownership is already lost because the
    *     store's response was late or this process was paused
@@ -92,9 +93,9 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Completes with the reason when ownership is lost; never completes after {@link #release}. This
-   * happens a quarter of the TTL before another process can take over, unless an operator has
-   * deleted the key. Callbacks run on separate threads and may block.
+   * Completes with the reason when ownership is lost; never completes after {@link #release}. The
+   * loss is reported a quarter of the TTL before another process can take over, unless an operator
+   * has deleted the key. Callbacks run on separate threads and may block.
    */
   public CompletionStage<String> lost() {
     return lost;

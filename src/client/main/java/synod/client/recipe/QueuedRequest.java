@@ -53,8 +53,8 @@ final class QueuedRequest {
     if (turn.isDone()) {
       return;
     }
-    // Read the predecessor first: predecessors can only disappear, so an empty result still holds
-    // when this request's key is read.
+    // Read the predecessor before this request's own key. Predecessors can only disappear, so an
+    // empty result is still valid at the time of the second read.
     CompletableFuture<RangeResult> previous = client.range(before);
     client
         .get(place.key())

@@ -143,8 +143,8 @@ class ClientCoreTest {
     cluster.reply(answered(first.requests().get(0)), answered(fourth));
     assertThat(cluster.receive("n1").requests()).hasSize(2);
 
-    // After the timeout the calls no longer count as in flight, and three of four go to the next
-    // node.
+    // After the timeout, the calls no longer count as in flight, and three of the four calls are
+    // sent to the next node.
     cluster.pass(ATTEMPT);
     assertThat(cluster.receive("n2").requests()).hasSize(3);
     cluster.expectNothing("n1");
@@ -183,7 +183,8 @@ class ClientCoreTest {
     cluster.reply(applied(cluster.receive("n1").only(), 1));
     outcome();
 
-    // A keep-alive every half of the time to live, until the session has been idle for long.
+    // The client sends a keep-alive every half TTL, until the session has been idle for a long
+    // time.
     Command sign = new Command.KeepAlive();
     long sequence = 1;
     while (sign.equals(new Command.KeepAlive())) {

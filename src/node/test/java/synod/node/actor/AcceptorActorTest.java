@@ -16,7 +16,10 @@ import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
-/** The acceptor as a proposer sees it. {@link RoleActorTest} covers failures in detail. */
+/**
+ * Tests the acceptor from a proposer's point of view. {@link RoleActorTest} covers failures in
+ * detail.
+ */
 class AcceptorActorTest {
   private static final Ballot LOW = new Ballot(1, "n1", 7);
   private static final Ballot HIGH = new Ballot(2, "n1", 7);

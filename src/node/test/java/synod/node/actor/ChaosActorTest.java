@@ -29,8 +29,8 @@ import synod.paxos.Role;
 import synod.storage.FakeStorage;
 
 /**
- * The chaos scheduler on manual time: it stops only the configured roles, at times that its seed
- * determines.
+ * Tests the chaos scheduler with a manual clock. The scheduler stops only the configured roles, at
+ * times determined by its seed.
  */
 class ChaosActorTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);

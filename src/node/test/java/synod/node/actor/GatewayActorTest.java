@@ -25,7 +25,7 @@ import synod.paxos.Role;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
-/** A linearizable read as the gateway routes it, with the test playing the other roles. */
+/** Tests how the gateway routes a linearizable read. The test plays the other roles. */
 class GatewayActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<ProposerMessage> leader = node.probe(node.roles.proposer());

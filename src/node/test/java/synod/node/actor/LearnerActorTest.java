@@ -21,7 +21,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** The learner as the gateway sees it. */
+/** Tests the learner from the gateway's point of view. */
 class LearnerActorTest {
   private static final byte[] KEY = {1};
   private static final byte[] VALUE = {42};

@@ -32,7 +32,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Upgrades and the scrub of a node's learner. */
+/** Tests how a node's learner handles upgrades and scrubs its replica. */
 class LearnerReplicaTest {
   private static final long NOW = 1_000_000_000L;
   private static final int NEXT_VERSION = FormatVersion.LATEST + 1;
@@ -55,7 +55,10 @@ class LearnerReplicaTest {
     assertThat(StoredPosition.read(disk).version()).isEqualTo(NEXT_VERSION);
   }
 
-  /** Under load the learner settles late, and responses take their revision from the status. */
+  /**
+   * Responses take their revision from the node's status, which a busy learner would otherwise
+   * update too late.
+   */
   @Test
   void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
     NodeContext node = node(new FakeStorage());
@@ -83,7 +86,9 @@ class LearnerReplicaTest {
     assertThat(toItselfAfterScrub(1, 3)).isEmpty();
   }
 
-  /** The messages that a learner with this many values of 4 KiB sends itself after one step. */
+  /**
+   * Returns the messages that a learner sends to itself after one scrub step over values of 4 KiB.
+   */
   private static List<LearnerMessage> toItselfAfterScrub(int values, int steps) {
     List<Command> puts = new ArrayList<>();
     for (int key = 0; key < values; key++) {
@@ -108,7 +113,7 @@ class LearnerReplicaTest {
     return firstEntry(List.of(new Command.RaiseVersion(version)));
   }
 
-  /** Opens a session for these commands. */
+  /** Returns a log entry that opens a session and runs these commands in it. */
   private static byte[] firstEntry(List<Command> commands) {
     List<SessionCommand> all = new ArrayList<>();
     all.add(new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)));

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import synod.node.message.Envelope;
 import synod.node.runtime.Peers;
 
-/** A node refuses the messages that an earlier program sends over Akka, and logs why. */
+/** A node refuses Akka messages from an older release, and logs the reason. */
 class PeerVersionTest {
   @RegisterExtension final SingleNode node = new SingleNode();
 

@@ -21,7 +21,7 @@ import synod.paxos.Role;
 import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
-/** One round of Paxos as the proposer runs it, with the test playing the other roles. */
+/** Tests how the proposer runs one round of Paxos. The test plays the other roles. */
 class ProposerActorTest {
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
@@ -31,7 +31,8 @@ class ProposerActorTest {
 
   @Test
   void becomesLeaderAndGetsACommandChosen() {
-    // The election timeout expires. The log is empty, and the acceptor hears no leader either.
+    // The election timeout expires. The log is empty, and the acceptor has not heard from a leader
+    // either.
     long nonce = node.passTimeUntil(acceptor, Message.PreCampaign.class).nonce();
     proposer.tell(paxos(new Message.Progress(1, 0, node.participation.members().configuration())));
     proposer.tell(paxos(new Message.PreCampaignReply(nonce, true, Ballot.NONE)));

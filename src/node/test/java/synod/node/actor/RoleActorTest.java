@@ -69,7 +69,10 @@ import synod.store.KvStateMachine;
 import synod.store.Renumbering;
 import synod.store.backend.MemoryStore;
 
-/** The lifecycle of a role's actor, on manual time: one role is real, the others are probes. */
+/**
+ * Tests the lifecycle of a role's actor with a manual clock. One role is real, and the other roles
+ * are probes.
+ */
 public class RoleActorTest {
   private static final Ballot LOW = new Ballot(1, "n1", 7);
   private static final Ballot HIGH = new Ballot(2, "n1", 7);
@@ -187,7 +190,10 @@ public class RoleActorTest {
         () -> node.status().view().roles().get(role).state() == state, role + " is " + state);
   }
 
-  /** A role that reads the clock while time passes may then stay down longer, never shorter. */
+  /**
+   * Advances the timers before the clock, so that a role that reads the clock in between may stay
+   * down too long, but never too briefly.
+   */
   private void pass(Duration duration) {
     time.timePasses(duration);
     nanos.addAndGet(duration.toNanos());
@@ -199,7 +205,8 @@ public class RoleActorTest {
   }
 
   /**
-   * The supervisor's delay, after which the next incarnation waits for the rest of the downtime.
+   * Advances time by the supervisor's restart delay. The restarted actor then waits for the rest of
+   * the downtime.
    */
   private void passRestart() {
     TestCluster.await(
@@ -252,7 +259,10 @@ public class RoleActorTest {
     assertThat(received()).isInstanceOf(Message.Promise.class);
   }
 
-  /** Reads of the acceptor's log in progress, by the thread that waits for each. */
+  /**
+   * Blocks each read of the acceptor's log until the test releases it, and records the reading
+   * thread.
+   */
   private final class HeldReads {
     private final BlockingQueue<CompletableFuture<Void>> begun = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
@@ -314,7 +324,7 @@ public class RoleActorTest {
     assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
   }
 
-  /** With a thread switch per message, a busy machine would never catch up. */
+  /** If every message needed a thread switch, a busy machine would never catch up. */
   @Test
   void whatArrivesDuringBlockingWorkIsDoneTogetherAfterIt() throws Exception {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
@@ -330,11 +340,12 @@ public class RoleActorTest {
     for (int i = 0; i < 3; i++) {
       assertThat(received()).isInstanceOf(Message.Promise.class);
     }
-    // The status is published between batches of blocking work, so not between those two messages.
+    // The status is published only between batches of blocking work, so both messages see the same
+    // status.
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
-  /** Otherwise its status would be stale and its timers would stop for as long as it is busy. */
+  /** Otherwise a busy role's status would be stale and its timers would not fire. */
   @Test
   void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
     BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
@@ -381,7 +392,7 @@ public class RoleActorTest {
     begun.poll(10, TimeUnit.SECONDS).complete(List.of());
   }
 
-  /** Closing frees native memory that the work may still use. */
+  /** Closing the handler frees native memory that blocking work may still be using. */
   @Test
   void aHandlerIsClosedOnlyWhenItsBlockingWorkHasEnded() {
     CompletableFuture<List<Effect>> work = new CompletableFuture<>();
@@ -474,8 +485,8 @@ public class RoleActorTest {
     storage.release();
     awaitResumed(Role.ACCEPTOR);
 
-    // The write took place, so its entry must be reported; its vote was lost with the incarnation
-    // that cast it.
+    // The write completed, so the promise must report its entry. The vote was lost when the actor
+    // restarted.
     acceptor.tell(prepare(HIGH));
     assertThat(received())
         .isEqualTo(new Message.Promise(HIGH, 1, List.of(new Entry(1, LOW, new byte[] {1})), 0, 1));

@@ -29,8 +29,8 @@ import synod.paxos.Role;
 import synod.storage.FakeStorage;
 
 /**
- * A one-node cluster with a fake disk and manual time, in which one role is a real actor and the
- * rest are probes.
+ * A single-node cluster with a fake disk and a manual clock. One role is a real actor, and the
+ * other roles are probes.
  */
 final class SingleNode implements AfterEachCallback {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -69,7 +69,7 @@ final class SingleNode implements AfterEachCallback {
     ManualTime.get(kit.system()).timePasses(duration);
   }
 
-  /** Lets time pass until the probe receives a message, and returns that message. */
+  /** Advances time until the probe receives a message, and returns that message. */
   <T> T passTimeUntil(TestProbe<?> probe, Class<T> type) {
     for (int step = 0; ; step++) {
       pass(STEP);
@@ -83,7 +83,7 @@ final class SingleNode implements AfterEachCallback {
     }
   }
 
-  /** Lets time pass until a role that was stopped is up again. */
+  /** Advances time until a stopped role is up again. */
   void awaitRestart(Role role) {
     TestCluster.await(() -> !context.status().view().isUp(role), role + " is down");
     TestCluster.await(
@@ -94,7 +94,7 @@ final class SingleNode implements AfterEachCallback {
         role + " is up again");
   }
 
-  /** Puts a probe in the place of a role. */
+  /** Replaces a role with a probe. */
   <M> TestProbe<M> probe(RoleRef<M> role) {
     TestProbe<M> probe = kit.createTestProbe();
     role.bind(probe.getRef());

@@ -20,9 +20,9 @@ import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz targets of the Akka port: its frames, and Synod's messages in them. */
+/** Fuzz targets for the Akka port: Akka's frames and the Synod messages that they contain. */
 public final class AkkaFuzzTargets implements AutoCloseable {
-  /** The first byte of an input selects the type. */
+  /** The message types. The first byte of an input selects one of them. */
   private static final List<Class<? extends CborSerializable>> MESSAGES =
       List.of(
           Envelope.class,

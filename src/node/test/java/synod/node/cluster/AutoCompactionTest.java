@@ -35,7 +35,10 @@ class AutoCompactionTest {
     assertThat(schedule.target(10, 9, true, 2 * SECOND)).isEqualTo(10);
   }
 
-  /** The compacted revisions by second, for a store that starts at 100 and gains one a second. */
+  /**
+   * Returns the compacted revisions by time in seconds, for a store that starts at revision 100 and
+   * gains one revision per second.
+   */
   private static Map<Long, Long> compactions(Retention retention, int seconds) {
     AutoCompaction schedule = new AutoCompaction(retention, 0);
     Map<Long, Long> done = new TreeMap<>();

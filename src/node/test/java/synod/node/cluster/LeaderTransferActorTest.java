@@ -29,7 +29,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.storage.FakeStorage;
 
-/** Leadership is transferred to n1, whose proposer is a probe, on manual time. */
+/** Tests a leadership transfer to n1 with a manual clock. The proposer of n1 is a probe. */
 class LeaderTransferActorTest {
   private static final Ballot OTHER = new Ballot(3, "n2", 7);
   private static final Ballot MINE = new Ballot(4, "n1", 8);

@@ -17,7 +17,7 @@ class ReclaimScheduleTest {
   private final ReclaimSchedule schedule = new ReclaimSchedule();
   private long now = -5;
 
-  /** The steps of the next five intervals. Sizes are in MiB. */
+  /** Returns the steps that the schedule chooses in the next five intervals. Sizes are in MiB. */
   private List<Step> steps(long data, boolean sweeping, long snapshots, boolean nearlyFull) {
     return Stream.generate(
             () -> schedule.next(data * MIB, sweeping, snapshots * MIB, nearlyFull, now += INTERVAL))

@@ -20,7 +20,7 @@ import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
 
-/** Nodes send reports to the nodes where somebody watches, and only then. */
+/** A node sends reports to another node only while a user is watching that node's live page. */
 @Timeout(60)
 class RelayTest {
   @TempDir private Path directory;
@@ -54,7 +54,7 @@ class RelayTest {
     }
   }
 
-  /** The reports come from the page's code, whose errors must not stop the relay. */
+  /** Reports are produced by the live page's code, whose errors must not stop the relay. */
   @Test
   void aFailureIsFollowedByTheNextReport() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, "")) {
@@ -76,7 +76,7 @@ class RelayTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** A node that shows its name. */
+  /** A fake live view whose reports contain the node's name. */
   private static final class Shown implements LiveView {
     private final String node;
     private final akka.actor.typed.ActorRef<RelayMessage> relay;

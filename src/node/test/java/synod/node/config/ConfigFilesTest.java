@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The priority of the configuration's sources, and the messages for unreadable files. */
+/** Tests the precedence of configuration sources, and the error messages for unreadable files. */
 class ConfigFilesTest {
   @TempDir private Path directory;
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.paxos.Role;
 
 /**
- * The shipped files form a valid configuration. All invalid settings are reported at once, each in
- * one sentence that names it.
+ * The default files form a valid configuration. All invalid settings are reported together, each in
+ * one sentence that names the setting.
  */
 class ConfigReaderTest {
   private static final Config SHIPPED = ConfigFiles.DEFAULT.load();

@@ -35,7 +35,7 @@ class HeapBudgetTest {
             Stream.of(HeapBudget.values()).map(HeapBudgetTest::row).toList());
   }
 
-  /** The row of a budget, without its description. */
+  /** Returns a budget's table row, without its description. */
   private static String row(HeapBudget budget) {
     StringBuilder row = new StringBuilder("| ");
     row.append(budget.name().toLowerCase(Locale.ROOT).replace('_', ' ')).append(" |");

@@ -115,7 +115,8 @@ class MembersTest {
     assertThat(members.admits("n1", "new", true)).isFalse();
     assertThat(members.admits("n4", "d4", true)).isFalse();
 
-    // Before the first membership change no disks are recorded, so the formation decides.
+    // No disks are recorded before the first membership change, so admission depends on whether the
+    // node took part in forming the cluster.
     Members first = members(Map.of(), node("n1"));
     assertThat(first.admits("n1", "d1", true)).isTrue();
     assertThat(first.admits("n1", "d1", false)).isFalse();
@@ -136,7 +137,7 @@ class MembersTest {
             "n3 has no learner, which every member needs");
     assertThat(MembersCheck.problems(List.of(node("n1")))).isEmpty();
 
-    // All nodes would read this from the log.
+    // Invalid addresses must be rejected, because all nodes would read them from the log.
     NodeConfig.Node odd =
         new NodeConfig.Node("n1", "a_b:1", 25520, 8080, new NodeConfig.EtcdPort(-1, true), ALL);
     assertThat(MembersCheck.problems(List.of(odd)))
@@ -144,7 +145,8 @@ class MembersTest {
   }
 
   /**
-   * Each node knows only its own client ports. The default etcd port may be another's peer port.
+   * Each node knows only its own client ports. The default etcd port may be another node's peer
+   * port.
    */
   @Test
   void nodesStartedByEtcdsFlagsNeedNoKnownPortsForClients() {
@@ -184,7 +186,7 @@ class MembersTest {
         .isEqualTo("n4 has the disk x" + why);
   }
 
-  /** An acceptor that votes now may be unable to reach the next epoch. */
+  /** An acceptor that votes in the current epoch may be unable to reach the next epoch. */
   @Test
   void theNewMembersMustHaveAHealthyQuorum() {
     Members next = members(Map.of("n1", "d1", "n2", "d2"), node("n1"), node("n2"));

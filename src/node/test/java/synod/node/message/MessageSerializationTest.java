@@ -37,8 +37,8 @@ import synod.wire.MessageCodec;
 import synod.wire.Messages;
 
 /**
- * Every message arrives as it was sent, at its smallest and at its largest, and never in a frame
- * that is too large.
+ * Every message survives serialization at both its minimum and maximum size, and never exceeds the
+ * frame size limit.
  */
 class MessageSerializationTest {
   private static final Config CONFIG =
@@ -52,7 +52,7 @@ class MessageSerializationTest {
       CONFIG.getBytes("akka.remote.artery.advanced.maximum-frame-size").intValue();
   private static final int BATCH_BYTES = CONFIG.getBytes("synod.limits.max-batch-bytes").intValue();
 
-  /** A batch that was almost full when the largest value came. */
+  /** The largest possible batch: an almost full batch plus a value of the maximum size. */
   private static final byte[] LARGEST =
       filled(BATCH_BYTES + RequestLimits.DEFAULT_BYTES + RequestLimits.KEY_ALLOWANCE + 1024);
 

@@ -17,7 +17,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
 
-/** Each actor gets a message that makes it fail, in a real node. */
+/** Sends each actor of a real node a message that makes the actor fail. */
 @Timeout(60)
 class SupervisionTest {
   @TempDir private Path directory;

@@ -77,7 +77,10 @@ class TlsTest {
     refused(lab.certificate("rsa"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not the key of");
   }
 
-  /** The formats that cfssl and kubeadm write, and a certificate and key in one file. */
+  /**
+   * Covers the key formats that cfssl and kubeadm write, and a file with both a certificate and its
+   * key.
+   */
   @Test
   void traditionalKeysAndCombinedFilesAreAccepted() throws IOException {
     lab.makeWithRsaKey("pkcs1");
@@ -157,7 +160,7 @@ class TlsTest {
     refused(lab.key("n1"), lab.key("n1"), lab.ca(), lab.key("n1"), "is not a certificate");
   }
 
-  /** A full disk or an interrupted copy can leave such files. */
+  /** A full disk or an interrupted copy can leave truncated or damaged files. */
   @Test
   void filesThatAreCutOffOrDamagedAreRefused() throws IOException {
     for (int percent : new int[] {0, 5, 50, 95}) {
@@ -194,7 +197,7 @@ class TlsTest {
     Path closed = secret("closed", Files.readAllBytes(lab.certificate("n1")));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("-w-------"));
     if (Files.isReadable(closed)) {
-      // Root may read every ordinary file, but not a write-only setting of the kernel.
+      // Root can read every ordinary file, so use a write-only kernel setting.
       closed = Path.of("/proc/sys/vm/drop_caches");
     }
 

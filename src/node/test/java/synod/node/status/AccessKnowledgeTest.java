@@ -21,7 +21,10 @@ import synod.node.config.FreePorts;
 import synod.node.service.LocalGateway;
 import synod.paxos.Role;
 
-/** When a node trusts its replica, for users and for stale reads. Node n2 is only an acceptor. */
+/**
+ * Tests when a node trusts its replica for user data and for stale reads. Node n2 is only an
+ * acceptor.
+ */
 @Tag("long")
 class AccessKnowledgeTest {
   @TempDir Path directory;

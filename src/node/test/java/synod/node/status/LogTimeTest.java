@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import synod.store.log.LogClock;
 
-/** When an entry is due because of leases. */
+/** Tests when leases require a new log entry to advance log time. */
 class LogTimeTest {
   private static final long MILLI = 1_000_000;
 

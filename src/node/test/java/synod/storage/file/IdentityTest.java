@@ -14,7 +14,7 @@ import synod.paxos.InvariantViolation;
 import synod.paxos.acceptor.Formation.Standing;
 
 class IdentityTest {
-  /** The road to each standing from the first. */
+  /** The allowed transitions: for each standing, the standings that may follow it. */
   private static final Map<Standing, Set<Standing>> NEXT =
       Map.of(
           Standing.UNFORMED,
@@ -55,7 +55,10 @@ class IdentityTest {
     }
   }
 
-  /** Others count on what the old disk had promised, so that the name alone must not be enough. */
+  /**
+   * Other nodes rely on the promises stored on the old disk, so the node's name alone must not
+   * identify an acceptor.
+   */
   @Test
   void whoeverLostSomethingHasAnotherDisk() {
     Identity identity = create();

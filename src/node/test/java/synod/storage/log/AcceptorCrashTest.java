@@ -17,7 +17,7 @@ import synod.paxos.Entry;
 import synod.storage.DataDirectory;
 import synod.testkit.Programs;
 
-/** A process that dies in the middle of writing: all that it acknowledged is there afterwards. */
+/** If a process dies while writing, every write that it acknowledged survives. */
 class AcceptorCrashTest {
   private static final int FLIGHT = 8;
 
@@ -56,8 +56,8 @@ class AcceptorCrashTest {
   }
 
   /**
-   * Writes entries with several writes in flight, prints each slot once it is durable, and halts
-   * after a number of them while others are being written.
+   * Writes entries with several writes in flight, and prints each slot once it is durable. After a
+   * given number of slots, halts the JVM while other writes are in flight.
    */
   static final class Writer {
     static final int HALTED = 3;
@@ -78,7 +78,7 @@ class AcceptorCrashTest {
             () -> {
               System.out.println(written);
               if (durable.incrementAndGet() == haltAfter) {
-                // Not from this thread, so that the next write is in flight.
+                // Halt from another thread, so that the next write is already in flight.
                 new Thread(() -> Runtime.getRuntime().halt(HALTED)).start();
               }
             });

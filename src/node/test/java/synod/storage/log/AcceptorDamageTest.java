@@ -23,12 +23,12 @@ import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * What an acceptor finds after a crash or on a bad disk. A write that never ended is forgotten; a
- * write that was acknowledged is there, or the log is refused.
+ * Tests an acceptor's recovery after a crash or disk corruption. An incomplete write is discarded.
+ * An acknowledged write is recovered, or else the log refuses to open.
  *
- * <p>Each test works on a copy that was taken while the log was open. The mark of acknowledged
- * writes is tested as a killed process leaves it (up to date) and as a power cut may leave it
- * (behind).
+ * <p>Each test works on a copy that was taken while the log was open. The marker of acknowledged
+ * writes is tested both up to date, as after a killed process, and outdated, as is possible after a
+ * power failure.
  */
 class AcceptorDamageTest {
   private static final Ballot BALLOT = new Ballot(1, "n1", 7);
@@ -115,7 +115,10 @@ class AcceptorDamageTest {
     }
   }
 
-  /** A client may store a copy of a node's files, whose writes have higher numbers. */
+  /**
+   * A client may store a copy of a node's log as a value. The writes in that copy may have higher
+   * numbers than the writes in the real log.
+   */
   @Test
   void aValueThatLooksLikeALogHidesNothingAndProvesNothing() {
     try (AcceptorStorage other = AcceptorStorage.open(temporary.resolve("other"), SMALL)) {
@@ -295,7 +298,7 @@ class AcceptorDamageTest {
     return Directories.read(Directories.only(original, LOG));
   }
 
-  /** Where the next write would begin. */
+  /** Returns the offset at which the next write would begin. */
   private int written() {
     return written(log());
   }

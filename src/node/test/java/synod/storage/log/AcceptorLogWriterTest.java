@@ -178,7 +178,10 @@ class AcceptorLogWriterTest {
     passed.await();
   }
 
-  /** A log whose writes end when the test lets them, and fail from a chosen one on. */
+  /**
+   * A log whose writes complete when the test allows it. All writes fail from a chosen write
+   * onward.
+   */
   private static final class SlowLog implements DurableLog {
     final Semaphore begun = new Semaphore(0);
     final Semaphore turns = new Semaphore(0);

@@ -20,7 +20,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.storage.Directories;
 
-/** The acceptor's storage does what a map in memory would, across clean restarts and crashes. */
+/** The acceptor's storage behaves like an in-memory map, across clean restarts and crashes. */
 class AcceptorStorageModelTest {
   private sealed interface Step {}
 
@@ -72,7 +72,7 @@ class AcceptorStorageModelTest {
         .ofMaxSize(40);
   }
 
-  /** The storage, and the map that it is compared with. */
+  /** The storage under test, and the map that serves as its model. */
   private static final class World implements AutoCloseable {
     private final Path base;
     private int life;
@@ -87,7 +87,7 @@ class AcceptorStorageModelTest {
       storage = open();
     }
 
-    /** With files so small that most steps need another one. */
+    /** Opens the storage with files so small that most steps need a new file. */
     private AcceptorStorage open() {
       return AcceptorStorage.open(path(), 50_000);
     }

@@ -21,10 +21,13 @@ import synod.storage.rocksdb.StateStorage;
 import synod.store.backend.OrderedStore.Change;
 import synod.testkit.Programs;
 
-/** A disk that really refuses a write in its middle, in a process of its own. */
+/** Tests a real disk write that fails partway through, in a separate process. */
 @Timeout(60)
 class FailingDiskTest {
-  /** More than the unpacked library has, less than the write that is to fail. */
+  /**
+   * The file size limit: larger than the unpacked native library, but smaller than the write that
+   * must fail.
+   */
   private static final long LIMIT = 20 << 20;
 
   private static final int MEBIBYTE = 1 << 20;
@@ -92,9 +95,9 @@ class FailingDiskTest {
             System.out.println("durable 1");
             durable.countDown();
           });
-      // Else both would be written, and fail, together.
+      // Without this wait, both writes would be batched and would fail together.
       durable.await();
-      // The log's file has its full size already.
+      // The log file is already at its full size, so the limit can be lowered now.
       limitFilesOfThisProcess(MEBIBYTE);
       writer.write(large, () -> System.out.println("durable, although it was refused"));
       writer.barrier(() -> System.out.println("behind a failed write"));

@@ -23,7 +23,8 @@ import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateNode;
 
 /**
- * Snapshots and an acceptor's log on a small disk in memory that fills up. Only root can make one.
+ * Tests snapshots and an acceptor's log on a small RAM disk that fills up. Creating the disk
+ * requires root.
  */
 class FullDiskTest {
   private static final int MEBIBYTE = 1 << 20;
@@ -53,7 +54,7 @@ class FullDiskTest {
   }
 
   /**
-   * @return what it said if it failed
+   * @return the command's output if the command failed
    */
   private static String run(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -62,7 +63,7 @@ class FullDiskTest {
     return process.waitFor() == 0 ? "" : said + " (exit code " + process.exitValue() + ")";
   }
 
-  /** Leaves this much free. */
+  /** Fills the disk until only the given number of bytes is free. */
   private Path fill(int left) throws IOException {
     Path filler = disk.resolve("filler");
     try (OutputStream out = Files.newOutputStream(filler)) {

@@ -18,10 +18,10 @@ import synod.paxos.Entry;
 import synod.storage.file.TransientStorageFailure;
 import synod.testkit.Programs;
 
-/** A process that really runs out of file descriptors while an acceptor's log is in use. */
+/** Tests a real process that runs out of file descriptors while an acceptor's log is in use. */
 @Timeout(120)
 class FullFileTableTest {
-  /** More than a process with one log needs, and how many of them are free at first. */
+  /** The limit on open files; more than a process with one log needs. */
   private static final int MOST = 400;
 
   private static final int FREE = 6;
@@ -46,11 +46,11 @@ class FullFileTableTest {
     private static long written;
 
     public static void main(String[] arguments) throws Exception {
-      // With files so small that every few writes need another one.
+      // Use files so small that a new file is needed every few writes.
       AcceptorStorage log = AcceptorStorage.open(Path.of(arguments[0]).resolve("log"), 1 << 16);
       log.write(List.of(new Promised(BALLOT)));
       for (int i = 0; i < 20; i++) {
-        isServed(log); // loads the classes, which are in files too
+        isServed(log); // loads the classes, which also needs file descriptors
       }
       for (int free = FREE; free >= 0; free--) {
         leave(free);
@@ -97,7 +97,7 @@ class FullFileTableTest {
           HELD.push(new FileInputStream("/dev/null"));
         }
       } catch (IOException full) {
-        // That was the last one.
+        // No file descriptors are left.
       }
     }
   }

@@ -20,7 +20,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.learner.ChosenRange;
 
-/** The learner's records in real files. The test decides when queued writes are made. */
+/** Tests the learner's records in real files. The test controls when queued writes are executed. */
 class LearnerLogTest {
   private static final Ballot LOW = new Ballot(1, "a", 0);
   private static final Ballot MIDDLE = new Ballot(2, "b", 0);

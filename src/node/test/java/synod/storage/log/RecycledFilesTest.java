@@ -22,7 +22,10 @@ import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StorageRefusedException;
 
-/** A log that overwrites its trimmed files. All frames have one size, so old and new ones align. */
+/**
+ * Tests a log that reuses its trimmed files. All frames have the same size, so old and new frames
+ * align.
+ */
 class RecycledFilesTest {
   private static final Ballot BALLOT = new Ballot(1, "n1", 7);
   private static final String LOG = "[0-9]+\\.log";
@@ -86,7 +89,9 @@ class RecycledFilesTest {
         .isInstanceOf(StorageRefusedException.class);
   }
 
-  /** A power failure may keep a part of the new header and lose the renames. */
+  /**
+   * After a power failure, part of the new header may be on disk although the renames were lost.
+   */
   @Test
   void aHalfOverwrittenFileUnderItsOldNameIsDeleted() {
     beginRecycledFile();
@@ -147,7 +152,7 @@ class RecycledFilesTest {
     assertThat(Files.size(lastFile())).isEqualTo(fileBytes);
   }
 
-  /** Returns the log's last file, which has just been begun and is otherwise full of old frames. */
+  /** Returns the log's last file, which has just been recycled and is still full of old frames. */
   private Path beginRecycledFile() {
     open(320, 10);
     while (Directories.files(directory, LOG).size() < 3) {

@@ -14,9 +14,9 @@ import synod.store.log.AppliedCommand;
 import synod.store.mvcc.Keys;
 
 /**
- * A state machine on RocksDB that measures the live heap while it applies an entry. The heap is
- * sampled after a full collection, at growing intervals between calls of the store, and at the
- * commit.
+ * A state machine on RocksDB that measures the live heap while it applies an entry. Each sample
+ * follows a full garbage collection. Samples are taken between calls to the store, at growing
+ * intervals, and at the commit.
  */
 final class MeasuredReplica {
   private static final long CONSTANT_BYTES = 6 << 20;
@@ -24,7 +24,10 @@ final class MeasuredReplica {
   /** A command of a few bytes becomes several objects when it is decoded, and has a result. */
   private static final int BYTES_PER_ENTRY_BYTE = 32;
 
-  /** The heap for the stored results of retries; a node sets it from its own heap. */
+  /**
+   * The heap budget for results that are stored for retries. A real node derives it from its heap
+   * size.
+   */
   private static final long REPEATED_BYTES = 4 << 20;
 
   private final Path directory;
@@ -61,8 +64,8 @@ final class MeasuredReplica {
   }
 
   /**
-   * Applies an entry up to its commit and checks the heap that this took. Then restarts, checks
-   * that nothing of the entry is left, and replays it.
+   * Applies an entry up to its commit and checks the heap usage. Then restarts, checks that the
+   * entry left no trace, and replays the entry.
    *
    * @param changedKeys how many keys the entry changes; the previous view retains their versions
    */

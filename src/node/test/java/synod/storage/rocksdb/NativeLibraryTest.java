@@ -16,7 +16,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 import synod.storage.file.StorageRefusedException;
 
-/** RocksDB's library is taken from a copy on disk, if that is whole. */
+/** RocksDB's native library is loaded from a copy on disk if that copy is intact. */
 class NativeLibraryTest {
   @TempDir private Path directory;
 
@@ -71,7 +71,7 @@ class NativeLibraryTest {
     }
   }
 
-  /** Loads the library in a process of its own. */
+  /** A program that loads the library in a separate process. */
   static final class Load {
     public static void main(String[] arguments) {
       try {
@@ -83,7 +83,7 @@ class NativeLibraryTest {
     }
   }
 
-  /** The one file that there is. */
+  /** Returns the unpacked library, which must be the only file. */
   private Path unpacked() throws Exception {
     String resource = Environment.getJniLibraryFileName("rocksdb");
     JarURLConnection jar =

@@ -28,7 +28,7 @@ import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreReader.Cursor;
 
-/** A node's data directory whose state tests fill by hand. */
+/** A node's data directory whose state is written directly by tests. */
 public final class StateNode implements AutoCloseable {
   public static final Duration HOLD = Duration.ofSeconds(10);
 
@@ -60,13 +60,13 @@ public final class StateNode implements AutoCloseable {
     incoming = new IncomingSnapshot(path, identity::clusterId, name -> step.accept(name));
   }
 
-  /** As after the death of the process. */
+  /** Closes and reopens the directory, as in a process restart. */
   public void reopen() {
     close();
     open();
   }
 
-  /** Applies one more slot, and whatever else is given. */
+  /** Writes the given keys and values, and applies one more slot. */
   public void apply(String... keysAndValues) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < keysAndValues.length; i += 2) {
@@ -79,7 +79,7 @@ public final class StateNode implements AutoCloseable {
     }
   }
 
-  /** Applies one more slot with this much that no compression shrinks. */
+  /** Writes an incompressible value of the given size, and applies one more slot. */
   public void applyBytes(String key, int bytes, int seed) {
     byte[] value = new byte[bytes];
     new java.util.Random(seed).nextBytes(value);
@@ -90,7 +90,10 @@ public final class StateNode implements AutoCloseable {
     }
   }
 
-  /** Asks once for deleted data to be dropped, and waits until the state is at most this large. */
+  /**
+   * Requests once that deleted data be dropped, and waits until the state has shrunk to the given
+   * size.
+   */
   public static void awaitSize(StateStorage state, Path data, long bytes) {
     state.dropDeleted();
     long deadline = System.nanoTime() + 20_000_000_000L;
@@ -109,7 +112,10 @@ public final class StateNode implements AutoCloseable {
     return checkpoints.create(state.pin().get());
   }
 
-  /** The state's contents without the state machine's own records: keys to digests of values. */
+  /**
+   * Returns a map from each key to the digest of its value, excluding the state machine's own
+   * records.
+   */
   public Map<String, String> content() {
     Map<String, String> content = new TreeMap<>();
     try (Cursor cursor = state.scan(new byte[] {'x'}, new byte[] {'y'})) {
@@ -120,7 +126,9 @@ public final class StateNode implements AutoCloseable {
     return content;
   }
 
-  /** Fetches another node's snapshot in parts of this size, up to a number of bytes. */
+  /**
+   * Fetches another node's snapshot in parts of {@code partBytes}, up to the offset {@code until}.
+   */
   public void fetch(Checkpoints source, Snapshot snapshot, int partBytes, long until) {
     long at = incoming.kept(snapshot);
     while (at < Math.min(until, snapshot.bytes())) {
@@ -130,7 +138,7 @@ public final class StateNode implements AutoCloseable {
     }
   }
 
-  /** As a learner does it. */
+  /** Installs a snapshot in the same way as a learner. */
   public void install(Snapshot snapshot) {
     incoming.verify(snapshot);
     state.close();
@@ -141,7 +149,7 @@ public final class StateNode implements AutoCloseable {
     }
   }
 
-  /** In a space of keys that nobody else uses. */
+  /** Returns the key with a prefix that no other code uses. */
   private static byte[] key(String key) {
     return ("x" + key).getBytes(UTF_8);
   }

@@ -81,7 +81,9 @@ class StateStorageTest {
     assertThat(keys).containsExactly("7f", "80", "8000");
   }
 
-  /** Every blob file keeps a value, so deleting whole files would free nothing. */
+  /**
+   * Every blob file still contains a live value, so deleting only whole files would free no space.
+   */
   @Test
   void theSpaceOfDeletedValuesIsFreed() {
     String value = "v".repeat(100_000);
@@ -145,7 +147,7 @@ class StateStorageTest {
     }
   }
 
-  /** As the latest changes, which come at one end and are deleted at the other. */
+  /** Mimics the history of changes, where new keys are appended and the oldest keys are deleted. */
   @Tag("long")
   @Test
   void shortLivedKeysDoNotPileUp() {
@@ -216,7 +218,10 @@ class StateStorageTest {
     assertThatThrownBy(cursor::next).isInstanceOf(IllegalStateException.class);
   }
 
-  /** The steps are larger than RocksDB's default memtable, and follow a flush in progress. */
+  /**
+   * The commit's steps are larger than RocksDB's default memtable, and are written while a flush is
+   * in progress.
+   */
   @Test
   void anIncompleteCommitSurvivesNeitherACrashNorClosing() {
     commit("a", "1", "v", "1");
@@ -258,7 +263,7 @@ class StateStorageTest {
     assertThat(get("a")).isEqualTo("1");
   }
 
-  /** Enough to flush several times. */
+  /** Writes enough data to cause several flushes. */
   @Test
   void muchStateIsKept() {
     byte[] value = new byte[1 << 20];
@@ -275,7 +280,10 @@ class StateStorageTest {
     }
   }
 
-  /** A flush takes effect with its records in the manifest, which a power cut may tear. */
+  /**
+   * A flush takes effect when its records are written to the manifest. A power failure may tear
+   * that write.
+   */
   @Test
   void aFlushThatWasCutShortLosesBothColumnFamilies() {
     commit("a", "1", "v", "1");

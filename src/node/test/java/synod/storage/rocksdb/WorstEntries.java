@@ -24,8 +24,8 @@ import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
 
 /**
- * Generates legal entries that touch far more than the heap holds, in random order, and has a
- * {@link MeasuredReplica} apply them. The tables of sessions and leases are full meanwhile.
+ * Generates valid entries that touch far more data than fits in the heap, and applies them to a
+ * {@link MeasuredReplica} in random order. The session and lease tables are full throughout.
  */
 final class WorstEntries {
   private static final int LARGE_VALUES = 160;
@@ -64,7 +64,10 @@ final class WorstEntries {
     assertThat(replica.machine().scrub(Long.MAX_VALUE)).contains(true);
   }
 
-  /** Every session and lease belongs to another client, with the longest address. */
+  /**
+   * Fills the tables. Every session and lease belongs to a different client, whose address has the
+   * maximum length.
+   */
   private void fillTables() {
     long before = MeasuredReplica.liveBytes();
     SessionCommand[] openings =
@@ -116,7 +119,8 @@ final class WorstEntries {
   private void rangeDeletes() {
     byte[] value = new byte[200];
     putSmallKeys(i -> new Transaction.Put(key("R", i), value, false));
-    // One delete covers all keys; the others meet what their predecessors have left.
+    // One delete covers all keys. Each of the other deletes sees only the keys that earlier deletes
+    // have left.
     int whole = random.nextInt(500);
     IntFunction<Transaction.Step> part =
         any -> {
@@ -138,7 +142,8 @@ final class WorstEntries {
     putSmallKeys(i -> new Transaction.Put(key("E", i), new byte[9], 1 + i % HUGE_LEASES, false));
     time += LogClock.MAX_STEP_MILLIS;
     long revision = replica.machine().revision();
-    // Granting an expired lease again ends it at once, so all of them end in this entry.
+    // Granting an expired lease again ends the old lease immediately, so all these leases end in
+    // one entry.
     measure(
         "huge leases end together",
         HUGE_LEASES,
@@ -148,7 +153,10 @@ final class WorstEntries {
     sweep("sweep of leased keys");
   }
 
-  /** A renewal has the largest result. Its retry may be a much smaller command. */
+  /**
+   * Measures retries of lease renewals, which have the largest results. A retry may be a much
+   * smaller command than the original.
+   */
   private void retries() {
     List<Long> ids = LongStream.range(200, 200 + KvLimits.MAX_RENEWALS).boxed().toList();
     long first = sequence;

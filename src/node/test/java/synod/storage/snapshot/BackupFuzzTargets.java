@@ -6,7 +6,7 @@ import java.util.List;
 import synod.storage.file.Sha256;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz target of the header of a snapshot or a backup. */
+/** Fuzz target for the header of a snapshot or backup. */
 public final class BackupFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
@@ -15,7 +15,10 @@ public final class BackupFuzzTargets {
 
   private BackupFuzzTargets() {}
 
-  /** An input without a digest gets the correct one, which anyone can compute but no fuzzer. */
+  /**
+   * Adds the correct digest to an input that has none. An attacker can compute the digest, but a
+   * fuzzer cannot guess it.
+   */
   private static void header(byte[] input) {
     byte[] header = input;
     if (SnapshotContents.length(input, input.length).isEmpty()) {

@@ -56,7 +56,7 @@ class CheckpointsTest {
     assertThat(node.applied()).isEqualTo(3);
   }
 
-  /** Large enough that files are written and deleted all the time. */
+  /** The state is large enough that files are created and deleted continuously. */
   @Test
   void isWholeAlthoughTheStateIsWrittenMeanwhile() throws Exception {
     for (int i = 0; i < 12; i++) {
@@ -182,7 +182,7 @@ class CheckpointsTest {
     Snapshot whole = next();
     Path checkpoints = node.path.resolve("checkpoints");
     Directories.copy(checkpoints.resolve("2"), checkpoints.resolve("next.tmp"));
-    // Deleted in part.
+    // Simulate a partially deleted checkpoint.
     Files.delete(Directories.files(checkpoints.resolve("1/state"), ".*\\.sst").get(0));
     node.reopen();
     assertThat(checkpointFiles()).containsExactly("2");

@@ -66,7 +66,7 @@ class IncomingSnapshotTest {
       target.fetch(source.checkpoints, snapshot, 700, stop);
       assertThat(target.incoming.kept(snapshot)).isEqualTo(stop);
       target.reopen();
-      // The list of files is kept once it is whole.
+      // The list of files survives a restart only once it has been received completely.
       assertThat(target.incoming.kept(snapshot)).isEqualTo(stop < 5_000 ? 0 : stop);
     }
     target.incoming.verify(snapshot);
@@ -110,7 +110,10 @@ class IncomingSnapshotTest {
         .isInstanceOf(IllegalStateException.class);
   }
 
-  /** Every region of the stream: the contents, each kind of file, the last byte. */
+  /**
+   * Corrupts every region of the stream: the table of contents, each kind of file, and the last
+   * byte.
+   */
   @Test
   void aWrongByteIsFoundAndTheFileIsNamed() {
     byte[] stream = source.checkpoints.read(snapshot, 0, (int) snapshot.bytes()).orElseThrow();

@@ -6,11 +6,11 @@ import java.util.function.LongConsumer;
 import synod.paxos.Snapshot;
 import synod.store.MemorySnapshots;
 
-/** Snapshots on a disk in memory; subclasses add the state and the time that tasks take. */
+/** An in-memory snapshot store. Subclasses supply the state and simulate the duration of tasks. */
 public abstract class MemorySnapshotStore implements SnapshotStore {
   public final MemorySnapshots disk = new MemorySnapshots();
 
-  /** Runs an action that takes a disk some time. */
+  /** Runs an action that would take some time on a real disk. */
   protected abstract void later(Runnable action);
 
   @Override
@@ -20,7 +20,7 @@ public abstract class MemorySnapshotStore implements SnapshotStore {
 
   @Override
   public void dropDeleted() {
-    // Nothing deleted is left in memory.
+    // Nothing to do: deleted data is not retained in memory.
   }
 
   @Override

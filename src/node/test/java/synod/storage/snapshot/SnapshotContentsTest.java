@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import synod.storage.file.Identity;
 
 class SnapshotContentsTest {
-  /** A node trims its log after writing a snapshot, so it must be readable. */
+  /**
+   * A node trims its log after writing a snapshot, so every snapshot that was written must be
+   * readable.
+   */
   @Test
   void allEncodedContentsCanBeDecodedAndOthersAreRefused() {
     SnapshotContents large = contents(30_000);

@@ -10,7 +10,7 @@ import synod.model.AccessControl;
 import synod.model.AccessControl.Grant;
 import synod.model.KeyRange;
 
-/** Clients match on these error texts. */
+/** Checks the exact error messages, because clients match on them. */
 class AuthDraftTest {
   private static final KeyRange KEY = KeyRange.of(new byte[] {'a'});
 

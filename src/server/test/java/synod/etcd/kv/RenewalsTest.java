@@ -16,7 +16,7 @@ import synod.model.Result;
 
 /** Renewals are batched into commands, and are delayed only when there are many. */
 class RenewalsTest {
-  /** The leases of each command. */
+  /** The lease IDs in each command that was sent. */
   private final List<List<Long>> sent = new ArrayList<>();
 
   private final Deque<Runnable> timers = new ArrayDeque<>();

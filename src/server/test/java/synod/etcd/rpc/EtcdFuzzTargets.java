@@ -47,7 +47,7 @@ public final class EtcdFuzzTargets {
     try {
       read(new GrpcFormat(RequestLimits.DEFAULT), Buffer.buffer(), input);
     } catch (EtcdError e) {
-      // Few inputs begin with their own length.
+      // Ignored: few random inputs begin with a valid length prefix.
     }
     read(
         new GrpcFormat(RequestLimits.DEFAULT),

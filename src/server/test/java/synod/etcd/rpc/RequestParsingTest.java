@@ -21,7 +21,10 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.model.RequestLimits;
 
-/** A request of legal length cannot become a large graph of objects, in either format. */
+/**
+ * A request within the size limit cannot expand into a large object graph, in either protobuf or
+ * JSON.
+ */
 class RequestParsingTest {
   private static final Format GRPC = new GrpcFormat(RequestLimits.DEFAULT);
   private static final Format JSON = new JsonFormat(RequestLimits.DEFAULT);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The status with which a failed call ends. */
+/** Tests the status that a failed call returns. */
 class RpcCallFailureTest {
   @Test
   void anErrorKeepsItsStatusWhenSeveralStagesHaveWrappedIt() {

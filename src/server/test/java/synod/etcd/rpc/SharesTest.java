@@ -15,7 +15,7 @@ class SharesTest {
     assertThat(shares.giverTo("other")).contains("greedy");
     assertThat(shares.giverTo("greedy")).isEmpty();
 
-    // With shares of two and one, a transfer would only swap them.
+    // If the clients held two shares and one share, a transfer would only swap their counts.
     shares.add("greedy", -1);
     assertThat(shares.giverTo("other")).isEmpty();
     assertThat(shares.giverTo("new")).contains("greedy");

@@ -43,7 +43,7 @@ final class FakeChanges implements ChangeSource {
   /** Whether reads fail, as they do while a learner restarts. */
   boolean isAway;
 
-  /** Whether reads of changes wait, as they do while there is no memory for them. */
+  /** Whether reads of changes are blocked, as they are when no memory is available. */
   boolean holdsReads;
 
   int reads;
@@ -114,7 +114,10 @@ final class FakeChanges implements ChangeSource {
     }
   }
 
-  /** Reading a slice and passing it on are separate requests, as they are on separate threads. */
+  /**
+   * Reading a slice and delivering it are separate requests, because in production they run on
+   * separate threads.
+   */
   @Override
   public <T> CompletionStage<Void> send(
       boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {

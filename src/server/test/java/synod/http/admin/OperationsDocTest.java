@@ -25,8 +25,8 @@ import synod.http.ServerFixture;
 import synod.http.io.Json;
 
 /**
- * docs/operations.md explains exactly the metrics that a node exposes; the alert rules and the
- * dashboard use only these, and every rule has its section.
+ * Checks that docs/operations.md documents exactly the metrics that a node exposes. The alert rules
+ * and the dashboard may use only these metrics, and every rule must have a section in the document.
  */
 class OperationsDocTest {
   private static final Path OPERATIONS = Path.of("docs/operations.md");
@@ -45,7 +45,7 @@ class OperationsDocTest {
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
-    // Some metrics appear only after a first event.
+    // Some metrics appear only after the first event that they measure.
     node.send("PUT", "/v1/kv/a", "1");
     ServerFixture.await(
         () -> {

@@ -15,12 +15,12 @@ import synod.model.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 
-/** Request bodies are limited in size, in total, and in time. */
+/** Request bodies have an individual size limit, a total size limit and a timeout. */
 class BodiesTest {
   private static final EventLoop LOOP = new EventLoop();
   private static final String CLIENT = "::1";
 
-  /** Has room for 1,000 bytes of one client. */
+  /** Allows each client 1,000 bytes of request bodies. */
   private final Bodies bodies =
       new Bodies(LOOP, new RequestMemory(1334), Duration.ofMillis(200), RequestLimits.DEFAULT);
 
@@ -156,7 +156,7 @@ class BodiesTest {
     return answer;
   }
 
-  /** Sends a body once the server reads it. */
+  /** Sends a request body once the server starts to read it. */
   private interface Arrival {
     void at(HttpRequest.Reader reader);
   }

@@ -32,7 +32,10 @@ import synod.model.request.Outcome;
 import synod.node.NodeControls;
 import synod.paxos.Ballot;
 
-/** Keys over HTTP: values are read back byte for byte, and every outcome has its status. */
+/**
+ * Tests keys over HTTP: values are read back byte for byte, and every outcome maps to the right
+ * status code.
+ */
 class KeyHttpTest {
   private static ServerFixture server;
 

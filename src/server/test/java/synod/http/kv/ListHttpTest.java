@@ -139,7 +139,7 @@ class ListHttpTest {
     JsonNode past = server.get("/v1/kv?prefix=user/&count=true&revision=11").json();
     assertThat(past.path("count").asInt()).isEqualTo(10);
     assertThat(past.path("revision").asLong()).isEqualTo(11);
-    // More keys than a replica reads at once.
+    // Write more keys than a replica reads at once.
     for (int i = 0; i < 32; i++) {
       server.json("POST", "/v1/txn", "{\"then\":[" + puts(i) + "]}");
     }

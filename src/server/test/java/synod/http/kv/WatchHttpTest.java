@@ -31,7 +31,7 @@ class WatchHttpTest {
   @TempDir static Path directory;
   private static OneNode node;
 
-  /** An event as it was sent. */
+  /** A server-sent event, as the client received it. */
   private record Event(String id, String type, JsonNode data) {}
 
   @BeforeAll

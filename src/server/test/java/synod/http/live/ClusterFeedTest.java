@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Readers get events in order. A slow reader costs nothing but misses some events. */
+/**
+ * Readers receive events in order. A slow reader uses no extra resources, but misses some events.
+ */
 class ClusterFeedTest {
   private final ClusterFeed feed = new ClusterFeed(0);
 

@@ -24,7 +24,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** Reports are bounded, however many events occur, and events left out are counted. */
+/** Reports have a bounded size however many events occur, and omitted events are counted. */
 class EventCollectorTest {
   private final NodeEvents events = new NodeEvents();
   private final EventCollector collector = new EventCollector(events);

@@ -23,7 +23,7 @@ import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
-/** {@code /v1/events}, as a reader of a simulated node sees it. */
+/** Tests {@code /v1/events} from the point of view of a client of a simulated node. */
 @Timeout(30)
 class EventsHttpTest {
   private final ServerFixture server = new ServerFixture();
@@ -147,7 +147,7 @@ class EventsHttpTest {
       this.lines = lines;
     }
 
-    /** The next event of this kind; null for any kind. */
+    /** Returns the next event of the given kind, or of any kind if {@code kind} is null. */
     private Event next(String kind) throws IOException {
       String id = null;
       while (true) {
