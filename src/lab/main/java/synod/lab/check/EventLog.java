@@ -21,8 +21,10 @@ abstract class EventLog implements Lines.Parser {
   private final Map<Integer, Subject.Line> lines = new HashMap<>();
 
   /**
-   * @param what the operation without its outcome, as the log writes it
-   * @param open the operation with an unknown outcome, null if it would constrain nothing
+   * An operation that has started but not yet ended.
+   *
+   * @param what the operation without its outcome, as written in the log
+   * @param open the operation with an unknown outcome, or null if it would impose no constraint
    */
   private record Started(String part, String what, Op open, long line) {}
 
@@ -40,7 +42,9 @@ abstract class EventLog implements Lines.Parser {
   }
 
   /**
-   * @param operation the operation with its outcome, null if it constrains nothing
+   * Records the end of an operation.
+   *
+   * @param operation the operation with its outcome, or null if it imposes no constraint
    */
   final void end(String process, String part, String what, Op operation, long line) {
     Started started = started(process, part, what);
@@ -50,7 +54,10 @@ abstract class EventLog implements Lines.Parser {
     }
   }
 
-  /** Records that the outcome stays unknown; the process issues no further operations. */
+  /**
+   * Records that the outcome of the process's current operation remains unknown. The process issues
+   * no further operations.
+   */
   final void giveUp(String process, String part, String function) {
     Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().startsWith(function)) {

@@ -27,14 +27,14 @@ public final class HistoryFiles {
   /**
    * Checks a file with the default budget.
    *
-   * @throws HistoryFormatException naming the invalid line and the reason
-   * @throws IOException if it can't be read
+   * @throws HistoryFormatException if a line is invalid; the message gives the line and the reason
+   * @throws IOException if the file cannot be read
    */
   public static Verdict check(Path file) throws IOException {
     return check(file, Budget.DEFAULT);
   }
 
-  /** Checks a file, within the budget for each key. */
+  /** Checks a file. The budget applies to each key separately. */
   public static Verdict check(Path file, Budget budget) throws IOException {
     String beginning = beginning(file);
     if (beginning.startsWith("{\"") || beginning.equals("{")) {

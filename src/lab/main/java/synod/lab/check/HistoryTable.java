@@ -10,7 +10,7 @@ import synod.lab.search.Subject;
 final class HistoryTable {
   private HistoryTable() {}
 
-  /** One row per line under a header; empty columns are omitted. */
+  /** Formats the table with a header and one row per operation. Empty columns are omitted. */
   static String of(List<Subject.Line> lines, String timeUnit) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("from (" + timeUnit + ")", "to", "process", "node", "operation"));
@@ -39,14 +39,17 @@ final class HistoryTable {
     return String.format(Locale.ROOT, (" %" + (column < 2 ? "" : "-") + width + "s "), content);
   }
 
-  /** Nanoseconds as seconds from the origin; empty for {@link OperationHistory#NEVER}. */
+  /**
+   * Formats a time in nanoseconds as seconds since the origin. Returns an empty string for {@link
+   * OperationHistory#NEVER}.
+   */
   static String seconds(long nanos, long origin) {
     return nanos == OperationHistory.NEVER
         ? ""
         : String.format(Locale.ROOT, "%.6f", (nanos - origin) / 1e9);
   }
 
-  /** The table's line for an operation of a history, with a prefix before its text. */
+  /** Returns the table row for an operation, with the given prefix before its description. */
   static Subject.Line line(OperationHistory.Entry entry, long origin, String prefix) {
     return new Subject.Line(
         seconds(entry.invokedAt(), origin),

@@ -151,7 +151,10 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     return a.covers(b);
   }
 
-  /** Revisions never decrease: an operation that reports an older one can't come this late. */
+  /**
+   * Returns whether the operation reports a revision that the key has already passed. Revisions
+   * never decrease, so such an operation cannot be linearized here or later.
+   */
   @Override
   public boolean lost(KeyState state, Op op) {
     if (op.outcome() instanceof Response.Applied applied) {
@@ -183,9 +186,10 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /**
-   * Operations that must follow an acknowledged write: those called after its return, changes with
-   * a higher revision, and reads that saw its revision or a higher one. All other operations come
-   * before it or change nothing, so they may be left out. Open operations may follow it too.
+   * Returns the operations that must follow an acknowledged write: operations called after the
+   * write returned, changes with a higher revision than the write's, and reads that saw the write's
+   * revision or a later one. Open operations may also follow the write. All other operations
+   * precede the write or change nothing, so they can be omitted.
    */
   @Override
   public Optional<Continuation<KeyState, Op>> after(

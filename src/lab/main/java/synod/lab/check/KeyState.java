@@ -7,15 +7,16 @@ import synod.lab.history.Bytes;
 
 /**
  * The possible states of a key: absent, or a value at one of a set of mod revisions. If a client
- * saw the revision, the set contains only that revision. After a write of unknown outcome it
- * contains every revision from a lower bound on, except revisions that later failed conditions
- * ruled out. Methods that narrow the state return null if no state is left.
+ * saw the revision, the set contains only that revision. After a write with an unknown outcome, the
+ * set contains every revision at or above a lower bound, except revisions that failed conditions
+ * have since ruled out. Methods that narrow the state return null if no possible state remains.
  *
- * @param value null if absent
+ * @param value the value, or null if the key is absent
  * @param lowest the lower bound of the latest change's revision
- * @param exact whether the lower bound is the only possible revision; false if absent, where it
- *     makes no difference
- * @param ruledOut excluded revisions above the lower bound, ascending; empty if exact or absent
+ * @param exact whether the lower bound is the only possible revision; false for an absent key,
+ *     where it makes no difference
+ * @param ruledOut the excluded revisions above the lower bound, in ascending order; empty if the
+ *     revision is exact or the key is absent
  */
 record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
   static final KeyState INITIAL = new KeyState(null, 0, false, List.of());
@@ -28,17 +29,21 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
     return content.equals(value);
   }
 
-  /** The state after a put or, if the value is null, a deletion at this revision. */
+  /**
+   * Returns the state after a put at the given revision, or after a deletion if the value is null.
+   */
   KeyState changedAt(long revision, Bytes newValue) {
     return revision > lowest ? new KeyState(newValue, revision, newValue != null, List.of()) : null;
   }
 
-  /** The state after a put or, if the value is null, a deletion at an unknown revision. */
+  /**
+   * Returns the state after a put at an unknown revision, or after a deletion if the value is null.
+   */
   KeyState changed(Bytes newValue) {
     return new KeyState(newValue, lowest + 1, false, List.of());
   }
 
-  /** Narrows to a value at this revision. */
+  /** Narrows the state to the case in which the key exists with the given mod revision. */
   KeyState at(long revision) {
     if (absent() || !mayBeAt(revision)) {
       return null;
@@ -46,7 +51,10 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
     return exact ? this : new KeyState(value, revision, true, List.of());
   }
 
-  /** Narrows to an absent key or a value at another revision. */
+  /**
+   * Narrows the state to the cases in which the key is absent or its mod revision differs from the
+   * given one.
+   */
   KeyState notAt(long revision) {
     if (absent() || !mayBeAt(revision)) {
       return this;
@@ -69,12 +77,15 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
     return exact ? revision == lowest : revision >= lowest && !ruledOut.contains(revision);
   }
 
-  /** The value, which is the same in all states that this one covers. */
+  /** Returns the key's value. A state can cover only states that have the same value. */
   Object shape() {
     return Objects.requireNonNullElse(value, INITIAL);
   }
 
-  /** Whether every possible revision of the other state is also possible in this one. */
+  /**
+   * Returns whether every revision that is possible in {@code other} is also possible in this
+   * state.
+   */
   boolean covers(KeyState other) {
     if (!Objects.equals(value, other.value)) {
       return false;

@@ -35,7 +35,7 @@ public final class LinearizabilityChecker {
     return check(history, Budget.DEFAULT);
   }
 
-  /** Checks a history, within the budget for each key. */
+  /** Checks a history. The budget applies to each key separately. */
   public static Verdict check(OperationHistory history, Budget budget) {
     List<OperationHistory.Entry> entries = SeenTransactions.applyTo(history.entries());
     List<OperationHistory.Event> events = OperationHistory.events(entries);

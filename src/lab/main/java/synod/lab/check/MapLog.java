@@ -7,8 +7,9 @@ import synod.lab.check.TextModel.Op;
 import synod.lab.history.Bytes;
 
 /**
- * porcupine's log of a map of strings: {@code {:process P, :type :invoke|:ok, :f :get|:put|:append,
- * :key "K", :value "V"}}. A key that was never written reads as the empty string.
+ * Parses porcupine's log of a map of strings: {@code {:process P, :type :invoke|:ok, :f
+ * :get|:put|:append, :key "K", :value "V"}}. A key that was never written reads as the empty
+ * string.
  */
 final class MapLog extends EventLog {
   private static final String TEXT = "\"((?:[^\"\\\\]|\\\\.)*)\"";

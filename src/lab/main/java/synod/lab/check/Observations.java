@@ -14,17 +14,19 @@ import synod.lab.history.Seen;
 import synod.lab.search.Interval;
 
 /**
- * Infers outcomes of a key's puts of unknown outcome from the operations that saw their values.
+ * Infers what happened to a key's puts with unknown outcomes, using the operations that saw their
+ * values.
  *
  * <ul>
  *   <li>If exactly one put wrote a value, and an operation saw that value at a revision, then the
- *       put took effect at that revision, before that operation returned: it counts as acknowledged
- *       then.
+ *       put took effect at that revision, before the operation returned. The put is treated as
+ *       acknowledged at that time.
  *   <li>If no operation saw the value, the value is irrelevant, and such puts are interchangeable.
- *       They may still have taken effect: a failed condition may imply one.
+ *       They may still have taken effect, which a failed condition can reveal.
  * </ul>
  *
- * The history is linearizable exactly if it is with these outcomes, but the search is much smaller.
+ * <p>The inferred outcomes do not change whether the history is linearizable, but they make the
+ * search much smaller.
  */
 final class Observations {
   private final Map<Bytes, Integer> writers = new HashMap<>();

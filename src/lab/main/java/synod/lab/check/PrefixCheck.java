@@ -19,14 +19,14 @@ import synod.lab.history.Seen;
 
 /**
  * Checks stale reads and reads that report the store's revision. A stale read may see any earlier
- * state that really existed, but none older than its {@code min-revision}. A read that reports the
- * store's revision must have seen the key as it was at that revision. Stale reads aren't part of
- * the linearization.
+ * state that actually existed, but none older than its {@code min-revision}. A read that reports
+ * the store's revision must have seen the key as it was at that revision. Stale reads are not part
+ * of the linearization.
  */
 final class PrefixCheck {
   private final Map<Bytes, KeyHistory> keys = new HashMap<>();
 
-  /** Everything known about a key from all operations together. */
+  /** Everything that the operations reveal about one key. */
   private static final class KeyHistory {
     final TreeMap<Long, Version> versions = new TreeMap<>();
     final List<OperationHistory.Entry> open = new ArrayList<>();
@@ -34,14 +34,16 @@ final class PrefixCheck {
   }
 
   /**
-   * @param value null if the key was deleted
-   * @param by the operation that reported this
+   * One version of a key.
+   *
+   * @param value the value, or null if the key was deleted
+   * @param by the operation that reported the version
    */
   private record Version(Bytes value, OperationHistory.Entry by) {}
 
   private PrefixCheck() {}
 
-  /** The first conflict, if there is any. */
+  /** Returns the first conflict, if any. */
   static Optional<Conflict> firstConflict(List<OperationHistory.Entry> entries) {
     PrefixCheck check = new PrefixCheck();
     return entries.stream()
@@ -123,7 +125,7 @@ final class PrefixCheck {
         && begunBefore(write, reader);
   }
 
-  /** A conflict if the read missed a newer version than the one that it saw. */
+  /** Returns a conflict if the read should have seen a newer version of the key than it did. */
   private static Optional<Conflict> missed(
       KeyHistory key, Response.Read read, long asOf, OperationHistory.Entry reader) {
     Map.Entry<Long, Version> latest = key.versions.floorEntry(asOf);
@@ -142,7 +144,10 @@ final class PrefixCheck {
         : Optional.empty();
   }
 
-  /** Whether a deletion at an unknown or later revision may explain that the key was absent. */
+  /**
+   * Returns whether a deletion at an unknown or later revision could explain why the key was
+   * absent.
+   */
   private static boolean mayBeDeleted(
       KeyHistory key, Response.Read read, long asOf, OperationHistory.Entry reader) {
     return key.open.stream()

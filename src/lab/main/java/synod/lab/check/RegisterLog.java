@@ -6,9 +6,10 @@ import synod.lab.check.TextModel.Kind;
 import synod.lab.check.TextModel.Op;
 
 /**
- * Jepsen's log of one register: {@code INFO jepsen.util - PROCESS :TYPE :FUNCTION VALUE}. Type
- * {@code :fail} means no effect, so that a failed compare-and-set excludes a value; {@code :info}
- * means an unknown outcome.
+ * Parses Jepsen's log of a single register: {@code INFO jepsen.util - PROCESS :TYPE :FUNCTION
+ * VALUE}. The type {@code :fail} means that the operation had no effect, so a failed
+ * compare-and-set shows that the register did not hold the expected value. The type {@code :info}
+ * means that the outcome is unknown.
  */
 final class RegisterLog extends EventLog {
   private static final Pattern LINE =

@@ -36,7 +36,7 @@ final class RevisionCheck {
   /** Two contradictory operations. */
   record Conflict(String what, OperationHistory.Entry one, OperationHistory.Entry other) {}
 
-  /** The first conflict, if there is any. */
+  /** Returns the first conflict, if any. */
   static Optional<Conflict> firstConflict(List<OperationHistory.Event> events) {
     RevisionCheck check = new RevisionCheck();
     events.stream()
@@ -113,7 +113,7 @@ final class RevisionCheck {
         : Optional.empty();
   }
 
-  /** The revisions at which the key changed, as reported by this operation. */
+  /** Returns the revisions at which the key changed, according to the given operation. */
   private static List<Long> revisionsOfKey(OperationHistory.Entry entry) {
     List<Long> revisions = new ArrayList<>();
     if (entry.outcome() instanceof Response.Applied applied) {

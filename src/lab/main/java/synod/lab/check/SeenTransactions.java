@@ -14,14 +14,15 @@ import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
 /**
- * Infers the outcomes of transactions that received no response. If an operation saw a value that
- * only one such transaction wrote, then all of that transaction's puts took effect at that
- * revision. Its deletes stay unknown, because they change nothing if their keys didn't exist.
+ * Infers the outcomes of transactions that received no response. Suppose that an operation saw a
+ * value at some revision, and only one such transaction wrote that value. Then all puts of the
+ * transaction took effect at that revision. The outcomes of its deletes remain unknown, because
+ * deleting an absent key changes nothing.
  */
 final class SeenTransactions {
   private record Value(Bytes key, Bytes value) {}
 
-  /** The first operation that saw a value, and at which revision. */
+  /** The first operation that saw a value, and the revision at which it saw the value. */
   private record Sighting(long revision, OperationHistory.Entry by) {}
 
   private SeenTransactions() {}
@@ -46,7 +47,7 @@ final class SeenTransactions {
     return known;
   }
 
-  /** The first sighting of each transaction, by transaction id. */
+  /** Maps the id of each transaction to the first operation that saw one of its values. */
   private static Map<Long, Sighting> sightings(List<OperationHistory.Entry> entries) {
     Map<Value, OperationHistory.Entry> writers = new HashMap<>();
     Set<Value> ambiguous = new HashSet<>();

@@ -2,7 +2,9 @@ package synod.lab.check;
 
 import synod.lab.search.Model;
 
-/** One register of Jepsen's logs, or one key of the map in porcupine's logs. */
+/**
+ * Model of a single register in Jepsen's logs, or of a single key of the map in porcupine's logs.
+ */
 record TextModel(String initial) implements Model<String, TextModel.Op> {
   enum Kind {
     READ,

@@ -22,13 +22,13 @@ public record Verdict(
     int keys,
     long steps,
     List<String> notes) {
-  /** The three verdicts. */
+  /** The possible results of a check. */
   public enum Status {
     /** The history is linearizable, and its revisions and stale reads are correct. */
     OK,
     /** The history is not linearizable, or a revision or stale read is wrong. */
     VIOLATION,
-    /** The budget was exhausted before a decision. */
+    /** The search budget was exhausted before the checker could decide. */
     UNDECIDED
   }
 
@@ -40,7 +40,7 @@ public record Verdict(
     return status == Status.OK;
   }
 
-  /** A summary in one line. */
+  /** Returns a one-line summary. */
   public String summary() {
     String what =
         switch (status) {

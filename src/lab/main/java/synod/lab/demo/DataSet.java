@@ -2,9 +2,9 @@ package synod.lab.demo;
 
 import java.util.List;
 
-/** The demo's data: capitals, each with its last visitor. */
+/** The demo's data set: capital cities, each stored with its most recent visitor. */
 final class DataSet {
-  /** A key and its first value. */
+  /** A key and its initial value. */
   record Item(String key, String value) {}
 
   static final List<Item> ITEMS =

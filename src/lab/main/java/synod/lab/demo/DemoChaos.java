@@ -16,14 +16,14 @@ import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
 /**
- * Stops roles according to a plan. During a run it stops every role of every node once, as many
- * acceptors at once as the cluster tolerates, and the leader's proposer. If the demo owns the
- * cluster, each node's chaos scheduler also stops random roles. In a shared cluster a quorum of
- * acceptors always stays up, and the schedulers stay off so that no chaos continues if this program
- * dies.
+ * Stops roles according to a plan. During a run, the plan stops every role of every node once, as
+ * many acceptors simultaneously as the cluster tolerates, and the leader's proposer. If the demo
+ * owns the cluster, each node's chaos scheduler also stops random roles. In a shared cluster, a
+ * quorum of acceptors always stays up, and the schedulers remain disabled so that no roles are
+ * stopped after this program dies.
  */
 final class DemoChaos {
-  /** Roles to stop. */
+  /** Selects which roles are stopped. */
   enum Mode {
     ACCEPTORS,
     ALL,
@@ -36,8 +36,8 @@ final class DemoChaos {
   static final int LONGEST_MILLIS = 1_500;
 
   /**
-   * Fraction of the duration in which planned stops happen, so that the last roles have restarted
-   * before the end.
+   * Fraction of the run during which planned stops occur. The remainder lets the last roles restart
+   * before the run ends.
    */
   private static final double LAST_SHOT = 0.85;
 
@@ -50,7 +50,10 @@ final class DemoChaos {
   private final Deque<Shot> plan = new ConcurrentLinkedDeque<>();
   private long intervalNanos;
 
-  /** The next stop's planned time, and the earliest time for it or its retry. */
+  /**
+   * The time for which the next stop is planned, and the earliest time at which it may be attempted
+   * or retried.
+   */
   private long dueAt;
 
   private long nextShotAt;
@@ -58,8 +61,8 @@ final class DemoChaos {
   private boolean togetherHit;
 
   /**
-   * A planned stop of one role. The node is null if it depends on the current leader or on which
-   * nodes are up.
+   * A planned stop of one role. The node is null if the choice of node depends on the current
+   * leader or on which nodes are up.
    */
   private record Shot(HttpNode node, String role) {}
 
@@ -107,7 +110,8 @@ final class DemoChaos {
       }
     }
     Collections.shuffle(shots, random);
-    // Stops with a precondition come first, so that they have the whole run to meet it.
+    // Stops that have a precondition come first, so that the whole run is available for the
+    // precondition to be met.
     plan.add(new Shot(null, "acceptor"));
     if (mode == Mode.ALL) {
       plan.add(new Shot(null, "proposer"));
@@ -121,7 +125,7 @@ final class DemoChaos {
     }
   }
 
-  /** Ends the random stops; roles that are down restart by themselves. */
+  /** Disables random role stops. Roles that are down restart automatically. */
   void stop() throws IOException {
     if (mode != Mode.OFF && !isShared) {
       schedule(List.of());
@@ -149,8 +153,8 @@ final class DemoChaos {
   }
 
   /**
-   * Performs the next planned stop if it is due. A stop that isn't possible yet is retried soon,
-   * and later stops make up for the delay.
+   * Performs the next planned stop if it is due. A stop that is not yet possible is retried
+   * shortly, and later stops make up for the delay.
    */
   void proceed(long now, NodeStatuses statuses) {
     if (plan.isEmpty() || now < nextShotAt) {
@@ -177,7 +181,7 @@ final class DemoChaos {
     return shot.role().equals("proposer") ? killLeader(statuses) : killTogether(statuses);
   }
 
-  /** Whether a quorum remains if this many more acceptors stop. */
+  /** Returns whether a quorum would remain if the given number of additional acceptors stopped. */
   private boolean canTolerate(int more, NodeStatuses statuses) {
     return quorums.size() - statuses.upAcceptors().size() + more <= tolerable(quorums);
   }
@@ -223,9 +227,9 @@ final class DemoChaos {
   }
 
   /**
-   * The planned stops that never happened; empty if all did.
+   * Returns the planned stops that were never performed, if any.
    *
-   * @param stops how often each role was stopped, by names such as {@code n3 acceptor}
+   * @param stops how often each role was stopped, keyed by names such as {@code n3 acceptor}
    */
   List<String> missed(Map<String, Long> stops) {
     List<String> missed = new ArrayList<>();

@@ -15,11 +15,11 @@ import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 
 /**
- * One client of the demo. It puts, gets and deletes capitals, and updates pairs of them in
- * transactions.
+ * One client of the demo. It puts, gets and deletes the keys of capital cities, and updates pairs
+ * of keys in transactions.
  */
 final class DemoClient {
-  /** Minimum number of operations of each kind, however short the demo. */
+  /** Minimum number of operations of each kind, regardless of the demo's duration. */
   private static final int AT_LEAST = 5;
 
   private static final List<Tally.Kind> MIX =
@@ -58,7 +58,10 @@ final class DemoClient {
     this.random = random;
   }
 
-  /** Performs random operations while the run lasts, and reports each success as a sample. */
+  /**
+   * Performs random operations until the run ends, and reports each successful operation as a
+   * sample.
+   */
   void run(Pace pace, BooleanSupplier goesOn, Consumer<Sample> samples) {
     List<Tally.Kind> first = new ArrayList<>();
     for (Tally.Kind kind : Tally.Kind.values()) {
@@ -75,7 +78,7 @@ final class DemoClient {
     }
   }
 
-  /** Sets the first value of a key. */
+  /** Writes the initial value of a key. */
   void populate(DataSet.Item item) {
     client.write(put(item, item.value()), nodes);
   }
@@ -97,7 +100,7 @@ final class DemoClient {
     };
   }
 
-  /** A put of a value that is unique to this write. */
+  /** Returns a put whose value no other write uses. */
   private Invocation visit(DataSet.Item item) {
     return put(item, item.value() + ", visit " + ++visits + " of " + name);
   }

@@ -22,8 +22,8 @@ import synod.node.config.Ports;
 import synod.storage.file.DurableFiles;
 
 /**
- * {@code synod demo}: a cluster of real processes serves concurrent clients while roles fail and
- * restart; then checks that nothing was lost.
+ * {@code synod demo}: runs concurrent clients against a cluster of real processes while roles fail
+ * and restart, then checks that no data was lost.
  */
 @Command(
     name = "demo",

@@ -34,18 +34,24 @@ import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
 
 /**
- * Runs concurrent clients against a cluster while chaos stops roles. Prints events as they happen
- * and records every operation for the linearizability check. Used by both the demo and the
- * exercise.
+ * Runs concurrent clients against a cluster while fault injection stops roles. Prints events as
+ * they happen and records every operation for the linearizability check. Used by the {@code demo}
+ * and {@code exercise} commands.
  */
 final class DemoRun {
-  /** Timeout of administrative requests, and the margin of the clients' requests. */
+  /**
+   * Timeout of administrative requests. Also the extra time that clients wait beyond a node's own
+   * timeout.
+   */
   static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
 
   private static final double WANTED_SUCCESS = 0.95;
   private static final long WANTED_GAP_MILLIS = 4_000;
 
-  /** Chaos stops roles, not nodes, so a node may answer again right after a timeout. */
+  /**
+   * Client timeouts. Fault injection stops roles, not nodes, so a node may respond again
+   * immediately after a timeout.
+   */
   static final Failover.Timeouts CLIENT_TIMEOUTS =
       new Failover.Timeouts(
           Duration.ofMillis(1_500), HTTP_TIMEOUT, Duration.ofSeconds(8), Duration.ZERO);
@@ -65,7 +71,9 @@ final class DemoRun {
   private final Explanation explanation;
   private double perSecond;
 
-  /** How often chaos has stopped each role during this run; valid after {@link #finish}. */
+  /**
+   * How often fault injection has stopped each role during this run. Valid after {@link #finish}.
+   */
   private final Map<String, Long> stops = new TreeMap<>();
 
   /**
@@ -99,7 +107,7 @@ final class DemoRun {
     return acknowledged;
   }
 
-  /** Populates the store, then runs the clients and chaos for the configured duration. */
+  /** Populates the store, then runs the clients and injects faults for the configured duration. */
   void play(DemoChaos chaos) throws IOException, InterruptedException {
     DataSet.ITEMS.forEach(client("setup", new Tally(), 0)::populate);
     out.printf(
@@ -107,7 +115,8 @@ final class DemoRun {
         DataSet.ITEMS.size(), prefix, DataSet.ITEMS.get(0).key(), DataSet.ITEMS.get(0).value());
     long start = System.nanoTime();
     long end = start + options.duration().toNanos();
-    // A stop may have to wait until other roles are back, so the plan can outlast a short duration.
+    // A planned stop may have to wait for other roles to restart, so the plan can take longer than
+    // a short configured duration.
     BooleanSupplier goesOn =
         () ->
             System.nanoTime() - end < (chaos.isDone() ? 0 : NodeStatuses.HEALTH_TIMEOUT.toNanos());
@@ -177,7 +186,10 @@ final class DemoRun {
     return new DemoClient(name, prefix, gateways, client, random);
   }
 
-  /** Waits until the cluster has recovered from chaos, then reads every key through every node. */
+  /**
+   * Waits until the cluster has recovered from the injected faults, then reads every key through
+   * every node.
+   */
   void finish(Predicate<NodeStatuses> recovered) {
     NodeStatuses.await(nodes, http, recovered)
         .stops()
@@ -185,7 +197,10 @@ final class DemoRun {
     DataSet.ITEMS.forEach(client("reader", new Tally(), 0)::readEverywhere);
   }
 
-  /** Checks the clients' success, the history, and that chaos performed all planned stops. */
+  /**
+   * Checks the clients' success rate and the history, and verifies that all planned role stops were
+   * performed.
+   */
   RunReport report(DemoChaos chaos) {
     RunReport report = new RunReport(options);
     long gap = tally.longestGapWithQuorumMillis();
@@ -222,7 +237,10 @@ final class DemoRun {
     return total == 0 ? "nothing" : total + " times (" + each + ")";
   }
 
-  /** Prints the report, with the explanation if nothing was lost, and returns the exit code. */
+  /**
+   * Prints the report and returns the exit code. If no data was lost, also prints an explanation of
+   * the run.
+   */
   int publish(RunReport report) throws IOException {
     return report.publish(
         out::println,

@@ -79,7 +79,9 @@ public final class ExerciseCommand implements AddedCommand {
     }
   }
 
-  /** Sends a GET request and returns the response body. Fails unless it succeeds. */
+  /**
+   * Sends a GET request and returns the response body. Throws an exception if the request fails.
+   */
   private JsonNode ask(HttpNode node, String path, Http http) {
     try {
       HttpAnswer answer = http.get(node.url() + path);

@@ -11,9 +11,9 @@ import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
 /**
- * Explains a run in plain words: which nodes led, which acceptors were down, whether a quorum
- * remained, and why nothing was lost. The example is a slot that was chosen just before some of its
- * voters stopped.
+ * Explains a run in plain language: which nodes were the leader, which acceptors were down, whether
+ * a quorum remained, and why no data was lost. As an example, it uses a slot that was chosen just
+ * before some of the acceptors that voted for it stopped.
  */
 final class Explanation {
   private final Quorums quorums;
@@ -24,10 +24,10 @@ final class Explanation {
 
   private Slot latest;
 
-  /** The slot with the most voters down at the same time. */
+  /** The slot for which the most voting acceptors were down at the same time. */
   private Slot example;
 
-  /** The example slot's voters that were down. */
+  /** The acceptors that voted for the example slot and were then down. */
   private Set<String> lost = Set.of();
 
   /** A chosen slot, and the acceptors whose votes were counted. */
@@ -47,7 +47,8 @@ final class Explanation {
       worst = down;
     }
     if (latest != null) {
-      // The slot comes from the previous poll, so it may be the last one with these voters.
+      // The slot comes from the previous poll, so it may be the last slot that these acceptors
+      // voted for before they stopped.
       Set<String> gone = new TreeSet<>(latest.voters());
       gone.retainAll(down);
       if (gone.size() > lost.size()) {
@@ -64,7 +65,10 @@ final class Explanation {
     return new Slot(json.path("slot").asText(), voters);
   }
 
-  /** Returns the explanation, one or two sentences per line. Valid only if nothing was lost. */
+  /**
+   * Returns the explanation, with one or two sentences per line. It is valid only if no data was
+   * lost.
+   */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -15,8 +15,8 @@ import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
 
 /**
- * Reports events as they happen: changes of the leader, roles that stop and restart, the votes for
- * a slot, and sample operations. On a terminal a progress bar follows the last line.
+ * Reports events as they happen: leader changes, role stops and restarts, the votes for a slot, and
+ * sample operations. On a terminal, a progress bar is shown below the last line.
  */
 final class Narrator {
   private static final int BAR = 30;
@@ -38,7 +38,7 @@ final class Narrator {
     this.durationNanos = durationNanos;
   }
 
-  /** Offers an operation for the next summary. Thread-safe. */
+  /** Submits an operation as a candidate for the next summary. Thread-safe. */
   void offer(DemoClient.Sample sample) {
     latestSample.set(sample);
   }

@@ -1,5 +1,5 @@
 /**
- * The demo: five nodes, concurrent clients and chaos.
+ * The demo, which runs concurrent clients against five nodes while faults are injected.
  *
  * <p>Internal API: may change in any release.
  */

@@ -9,19 +9,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ties the reference history to the requests. Each revision needs an author: an acknowledged write,
- * the end of a lease, or a write with an unknown outcome. No write is the author of two revisions.
- * Several unknown deletes may fit one revision, so unknown writes are assigned by bipartite
- * matching, which finds an assignment whenever one exists.
+ * Matches the revisions of the reference history to the requests that caused them. Each revision
+ * must have an author: an acknowledged write, the expiry or revocation of a lease, or a write with
+ * an unknown outcome. No write may be the author of two revisions. Several deletes with unknown
+ * outcomes may match the same revision, so such writes are assigned by bipartite matching, which
+ * finds an assignment whenever one exists.
  */
 final class Authorship {
-  /** A failed search tries every unknown write, so the check stops after this many failures. */
+  /**
+   * Number of failed searches after which the check stops. A failed search is expensive because it
+   * tries every write with an unknown outcome.
+   */
   private static final int MAX_FAILURES = 20;
 
   private final BitSet acknowledged = new BitSet();
   private final List<Observation> unknown = new ArrayList<>();
 
-  /** The revision that is assigned to each unknown write, by the write's index. */
+  /** Maps the index of each write with an unknown outcome to the revision assigned to it. */
   private final Map<Integer, Long> assigned = new HashMap<>();
 
   private final RevisionModel model;
@@ -34,7 +38,7 @@ final class Authorship {
     this.findings = findings;
   }
 
-  /** Records that a write was acknowledged as the author of the revision in its header. */
+  /** Records an acknowledged write as the author of the revision in its response header. */
   void acknowledge(Observation write) {
     findings.require(
         !acknowledged.get((int) write.revision()), "two writes have the same revision", write);
@@ -46,7 +50,7 @@ final class Authorship {
     unknown.add(write);
   }
 
-  /** Finds the authors of all revisions that no acknowledged write has claimed. */
+  /** Finds the write or lease that caused each revision not claimed by an acknowledged write. */
   void check(LeaseRules leases) {
     unknown.sort(Comparator.comparingLong(Observation::start));
     int failures = 0;
@@ -68,13 +72,19 @@ final class Authorship {
         (index, revision) -> findings.count("writes with unknown outcome that were applied"));
   }
 
-  /** Some faults put keys of their own, outside the clients' prefix. */
+  /**
+   * Returns whether a fault injector created the revision. Some faults write their own keys,
+   * outside the clients' prefix.
+   */
   private boolean isForeign(long revision) {
     return model.events(revision).stream()
         .noneMatch(event -> event.getKv().getKey().startsWith(RandomRequests.PREFIX));
   }
 
-  /** Searches for an augmenting path. The latest writes come first because they usually fit. */
+  /**
+   * Searches for an augmenting path in the bipartite matching. The most recent writes are tried
+   * first because they usually match.
+   */
   private boolean assign(long revision, BitSet tried) {
     long seen = knowledge.firstSeen(revision);
     for (int i = unknown.size() - 1; i >= 0; i--) {

@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Checks a recorded run. The first pass builds the model from the reference watch, and the second
- * compares every observation with the model. Header revisions give the order of all calls, so no
- * search for a linearization is needed: memory grows with the number of revisions, and time with
- * the number of observations.
+ * Checks a recorded run. The first pass builds a model of the store from the reference watch, and
+ * the second pass compares every observation with the model. The revisions in the response headers
+ * determine the order of all calls, so no search for a linearization is needed. Memory use grows
+ * with the number of revisions, and running time with the number of observations.
  */
 final class EtcdChecker {
   /** The name prefix of the reference watches, which together receive every revision. */
@@ -47,7 +47,8 @@ final class EtcdChecker {
   static Findings check(Path history) throws IOException {
     EtcdChecker checker = new EtcdChecker();
     ObservationLog.read(history, checker::learn);
-    // Without a complete model, every later response would be reported as well.
+    // Skip the second pass if the model is incomplete, because every later response would also be
+    // reported as a violation.
     if (checker.findings.problems().isEmpty()) {
       ObservationLog.read(history, checker::check);
       checker.authors.check(checker.leases);
@@ -93,7 +94,8 @@ final class EtcdChecker {
       } else if (transaction != null) {
         checkKeys(call, transaction);
       } else {
-        // Like etcd, a node takes the header of a renewal from its own replica, which may lag.
+        // As in etcd, the header of a lease renewal comes from the node's local replica, which may
+        // lag.
         if (!(call.request() instanceof LeaseKeepAliveRequest)) {
           requireCurrent(call, call.revision());
         }
@@ -107,7 +109,10 @@ final class EtcdChecker {
     }
   }
 
-  /** Real-time order: no revision after the one that a call acted on was known at its start. */
+  /**
+   * Checks real-time order: when the call started, no client may have seen a revision later than
+   * {@code base}, the revision on which the call operated.
+   */
   private void requireCurrent(Observation call, long base) {
     findings.require(
         knowledge.firstSeen(base + 1) >= call.start(),
@@ -172,7 +177,7 @@ final class EtcdChecker {
   }
 
   /**
-   * @param transaction null if the call is not about keys
+   * @param transaction the request as a transaction, or null if the call does not access keys
    */
   private void checkError(Observation call, TxnRequest transaction) {
     List<RequestOp> operations =

@@ -32,14 +32,17 @@ import synod.lab.workload.Poll;
 import synod.lab.workload.Tally;
 
 /**
- * The clients of a torture run through etcd's interface. The store must be empty at the start, and
- * must not compact its history by itself. One thread calls the methods, in the order of their
- * declaration.
+ * The clients of a torture run that uses the etcd API. The store must be empty at the start, and
+ * automatic compaction must be disabled. A single thread must call the methods in the order in
+ * which they are declared.
  */
 public final class EtcdWorkload {
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Longer than the pause of a leader, so that some clients get answers when it resumes. */
+  /**
+   * Exceeds the time for which a fault pauses the leader, so that some clients receive responses
+   * after the leader resumes.
+   */
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(12);
 
   private static final int LONG_TIMEOUT_ONE_IN = 8;
@@ -47,7 +50,9 @@ public final class EtcdWorkload {
   private static final int LEASE_HOLDERS = 3;
   private static final int WATCHERS = 3;
 
-  /** The large keys hold about 8 MB together, and sort before all other keys. */
+  /**
+   * Number of keys with large values. They hold about 8 MB in total and sort before all other keys.
+   */
   private static final int LARGE_KEYS = 64;
 
   private static final int LARGE_VALUE_BYTES = 128 << 10;
@@ -63,24 +68,27 @@ public final class EtcdWorkload {
   /** The highest revision in any response. */
   private final AtomicLong revision = new AtomicLong(1);
 
-  /** The first revision that the reference watch has not received. Compaction stays below it. */
+  /**
+   * The first revision that the reference watch has not received. Compactions use only earlier
+   * revisions.
+   */
   private final AtomicLong referencePosition = new AtomicLong(1);
 
   private final AtomicLong leaseIds = new AtomicLong();
   private volatile long recentLease;
   private volatile boolean ended;
 
-  /** One step of a client, which is repeated while the run lasts. */
+  /** One step of a client, which is repeated until the run ends. */
   private interface Step {
     void run(RecordingClient client, RandomRequests requests, Random random);
   }
 
   /**
-   * Starts the reference watch.
+   * Creates the workload and starts the reference watch.
    *
-   * @param nodes gives the addresses of the current members; called from any thread
-   * @param ca the file with the CA's certificate, if the nodes use TLS
-   * @param file receives the history
+   * @param nodes supplies the addresses of the current members; may be called from any thread
+   * @param ca the CA certificate file, if the nodes use TLS
+   * @param file the file to which the history is written
    * @param acknowledged receives the {@link System#nanoTime} of each acknowledged put
    */
   public EtcdWorkload(
@@ -133,10 +141,10 @@ public final class EtcdWorkload {
   }
 
   /**
-   * The clients, each of which needs a thread.
+   * Returns the clients, each of which needs its own thread.
    *
    * @param count the number of clients that use the small keys; nine more clients are added
-   * @param intervalNanos the time between the starts of two operations of such a client
+   * @param intervalNanos the interval at which each client of the small keys starts operations
    */
   public List<Runnable> clients(int count, long intervalNanos, BooleanSupplier working) {
     List<Runnable> clients = new ArrayList<>();
@@ -195,7 +203,9 @@ public final class EtcdWorkload {
     }
   }
 
-  /** Grants a lease, attaches keys and renews it, then revokes it or lets it expire. */
+  /**
+   * Grants a lease, attaches keys to it and renews it. Then revokes the lease or lets it expire.
+   */
   private void holdLease(RecordingClient client, RandomRequests requests, Random random) {
     long id = leaseIds.incrementAndGet();
     if (client.call(
@@ -206,7 +216,8 @@ public final class EtcdWorkload {
     }
     recentLease = id;
     for (int left = random.nextInt(1, 4); left > 0; left--) {
-      // Other clients attach the small keys too, but overwrite most of them before the lease ends.
+      // Use dedicated keys. Other clients attach the small keys to leases too, but most of those
+      // keys are overwritten before the lease ends.
       ByteString key = RandomRequests.text("t/leased/" + random.nextInt(64));
       client.call(KVGrpc.getPutMethod(), requests.put(0).setKey(key).setLease(id).build());
       Poll.pause(random.nextInt(1_500));
@@ -244,7 +255,10 @@ public final class EtcdWorkload {
     return RandomRequests.text("t/big/" + number / 10 + number % 10);
   }
 
-  /** Creates a missing large key. If all exist, overwrites one or rarely deletes 3 MB of them. */
+  /**
+   * Creates a missing large key. If all large keys exist, overwrites one of them or, rarely,
+   * deletes 3 MB of them.
+   */
   private static void writeLargeKeys(
       RecordingClient client, RandomRequests requests, Random random) {
     RangeResponse existing =
@@ -283,7 +297,10 @@ public final class EtcdWorkload {
         requests.put(0).setKey(largeKey(number)).setValue(value).setLease(0).build());
   }
 
-  /** Lists megabytes of large keys together with the busy small keys, and watches from there. */
+  /**
+   * Lists several megabytes of large keys together with the frequently updated small keys, then
+   * watches for changes after the list's revision.
+   */
   private static void listThenWatch(
       RecordingClient client, RandomRequests requests, Random random) {
     ByteString from = largeKey(random.nextBoolean() ? 0 : random.nextInt(LARGE_KEYS * 3 / 4));
@@ -316,9 +333,9 @@ public final class EtcdWorkload {
   }
 
   /**
-   * Waits until all leases have expired, and lists the final state at every node.
+   * Waits until all leases have expired, and lists the final state on every node.
    *
-   * @throws CommandFailedException if that does not succeed in time
+   * @throws CommandFailedException if these steps do not complete in time
    */
   public void readEverywhere() {
     try (RecordingClient client = new RecordingClient("final", shared, seeds, LONG_TIMEOUT)) {
@@ -341,9 +358,10 @@ public final class EtcdWorkload {
   }
 
   /**
-   * Waits until the reference watch has every revision that a client saw, and closes the history.
+   * Waits until the reference watch has received every revision that a client saw, and closes the
+   * history file.
    *
-   * @throws CommandFailedException if the watch does not get that far in time
+   * @throws CommandFailedException if the watch does not catch up in time
    */
   public void finish() throws IOException, InterruptedException {
     try (log) {
@@ -359,7 +377,7 @@ public final class EtcdWorkload {
     }
   }
 
-  /** Checks the history. The nodes are not needed for this. */
+  /** Checks the recorded history. The nodes do not need to be running. */
   public Findings check() throws IOException {
     return EtcdChecker.check(file);
   }

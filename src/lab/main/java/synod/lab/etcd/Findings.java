@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The checker's result: what it checked, and the rules that were broken. */
+/** The checker's result: what was checked and which rules were violated. */
 public final class Findings {
   private final Map<String, Long> checked = new TreeMap<>();
   private final Map<String, Long> broken = new LinkedHashMap<>();
@@ -42,12 +42,15 @@ public final class Findings {
     return condition;
   }
 
-  /** How many things of each kind were checked. */
+  /** Returns the number of items checked in each category. */
   public Map<String, Long> checked() {
     return Collections.unmodifiableMap(checked);
   }
 
-  /** One line for each broken rule, with its first example; empty if the history is correct. */
+  /**
+   * Returns one line for each violated rule, with the first example of the violation. The list is
+   * empty if the history is correct.
+   */
   public List<String> problems() {
     return broken.entrySet().stream()
         .map(

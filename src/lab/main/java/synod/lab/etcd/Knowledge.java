@@ -7,14 +7,15 @@ import java.util.TreeMap;
 
 /** What clients knew about revisions and compactions at each time. Times are in nanoseconds. */
 final class Knowledge {
-  /** A number that only grows, with the times at which it grew. */
+  /** A high-water mark that records the time of each increase. */
   static final class HighWater {
     private final NavigableMap<Long, Long> times = new TreeMap<>();
 
     void raise(long value, long time) {
       if (time < reached(value)) {
         times.put(value, time);
-        // Observations are recorded only roughly in the order of their times.
+        // Observations may be recorded slightly out of order, so remove smaller values that were
+        // not seen earlier than the new value.
         while (times.lowerKey(value) != null && times.lowerEntry(value).getValue() >= time) {
           times.remove(times.lowerKey(value));
         }
@@ -22,7 +23,8 @@ final class Knowledge {
     }
 
     /**
-     * The first time at which the number was at least this value; Long.MAX_VALUE if it never was.
+     * Returns the first time at which the high-water mark reached the given value, or
+     * Long.MAX_VALUE if it never did.
      */
     long reached(long value) {
       Map.Entry<Long, Long> first = times.ceilingEntry(value);
@@ -44,17 +46,23 @@ final class Knowledge {
     }
   }
 
-  /** The time at which any response first proved that this revision exists. */
+  /** Returns the earliest time at which a response showed that the given revision exists. */
   long firstSeen(long revision) {
     return seen.reached(revision);
   }
 
-  /** Whether a compaction that discards this revision was requested before the time. */
+  /**
+   * Returns whether a compaction that discards the given revision was requested before the given
+   * time.
+   */
   boolean mayBeCompacted(long revision, long time) {
     return compactionsSent.reached(revision + 1) < time;
   }
 
-  /** Whether a compaction that discards this revision was acknowledged before the time. */
+  /**
+   * Returns whether a compaction that discards the given revision was acknowledged before the given
+   * time.
+   */
   boolean isCompacted(long revision, long time) {
     return compactionsDone.reached(revision + 1) < time;
   }

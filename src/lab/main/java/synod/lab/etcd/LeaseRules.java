@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Checks leases. A lease lasts until it is revoked or until its TTL has passed since the last
- * acknowledged renewal was sent. It then deletes all its keys in one revision and never returns.
+ * Checks leases. A lease lasts until it is revoked or its TTL has elapsed, measured from when the
+ * last acknowledged renewal was sent. All keys of the lease are then deleted in a single revision,
+ * and the lease never reappears.
  */
 final class LeaseRules {
   static final String NOT_FOUND = "requested lease not found";
 
-  /** Times are in nanoseconds, and Long.MAX_VALUE means never. */
+  /** The lifetime of one lease. Times are in nanoseconds, and Long.MAX_VALUE means never. */
   private static final class Life {
     long promisedUntil;
     long revokeSent = Long.MAX_VALUE;
@@ -47,7 +48,9 @@ final class LeaseRules {
     return leases.computeIfAbsent(lease, id -> new Life());
   }
 
-  /** Must see all observations before anything is checked. */
+  /**
+   * Records what a call reveals about leases. Must be called for all observations before any check.
+   */
   void learn(Observation call) {
     if (call.response() instanceof LeaseGrantResponse granted) {
       promise(granted.getID(), granted.getTTL(), call);
@@ -104,15 +107,15 @@ final class LeaseRules {
     }
   }
 
-  /** Checks a call that succeeded in using a lease. */
+  /** Checks that the lease could have been alive when the call used it successfully. */
   void requireAlive(long lease, Observation call) {
     findings.require(
         lease == 0 || call.start() < life(lease).endSeen, "a lease is used after its end", call);
   }
 
-  /** Checks a call that failed because one of these leases does not exist. */
+  /** Checks a call that failed because one of the given leases does not exist. */
   void requireEnded(LongStream named, Observation call) {
-    // A revocation that finds no lease cannot itself be the reason.
+    // A revocation that fails with "lease not found" cannot itself have ended the lease.
     findings.require(
         named
             .filter(lease -> lease != 0)
@@ -127,7 +130,10 @@ final class LeaseRules {
         call);
   }
 
-  /** Whether a revision is exactly the deletion of the keys of a lease that was allowed to end. */
+  /**
+   * Returns whether the revision deletes exactly the keys of a lease that may have expired or been
+   * revoked.
+   */
   boolean explains(long revision) {
     List<Event> events = model.events(revision);
     KeyValue first = model.get(events.get(0).getKv().getKey(), revision - 1);

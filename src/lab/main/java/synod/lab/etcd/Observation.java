@@ -40,7 +40,8 @@ record Observation(
   }
 
   /**
-   * Whether the error may be caused by a fault, and leaves open whether the request was applied.
+   * Returns whether the error could result from an injected fault, in which case it is unknown
+   * whether the request was applied.
    */
   boolean hasUnknownOutcome() {
     return switch (error.split(":")[0]) {
@@ -51,12 +52,12 @@ record Observation(
     };
   }
 
-  /** A message on one line, cut off with "..." if it is long. */
+  /** Formats a message on one line. Long messages are truncated with "...". */
   static String show(Message message) {
     return excerpt(text(message), 0);
   }
 
-  /** The parts of two messages around their first difference. */
+  /** Returns excerpts of two messages around their first difference. */
   static String difference(Message actual, Message expected) {
     String one = text(actual);
     String other = text(expected);

@@ -41,7 +41,7 @@ import java.util.zip.CRC32C;
  * The checker reads the file sequentially, so responses never accumulate in memory. Thread-safe.
  */
 final class ObservationLog implements Closeable {
-  /** Values of at least this many bytes are replaced. */
+  /** Values of at least this many bytes are replaced by their length and checksum. */
   private static final int LARGE = 1_000;
 
   private static final Pattern DIGEST = Pattern.compile("(\\d+) bytes, CRC \\d+");
@@ -98,7 +98,10 @@ final class ObservationLog implements Closeable {
     out.write(message.toByteArray());
   }
 
-  /** Passes the observations of a closed log to the reader, in the order of their recording. */
+  /**
+   * Passes the observations of a closed log to the reader, in the order in which they were
+   * recorded.
+   */
   static void read(Path file, Consumer<Observation> reader) throws IOException {
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       while (in.available() > 0) {
@@ -119,7 +122,7 @@ final class ObservationLog implements Closeable {
     return TYPES.get(in.readByte()).getParserForType().parseFrom(in.readNBytes(in.readInt()));
   }
 
-  /** The original length of a recorded value. */
+  /** Returns the length that a value had before it was recorded. */
   static long length(ByteString value) {
     Matcher digest = DIGEST.matcher(value.toStringUtf8());
     return digest.matches() ? Long.parseLong(digest.group(1)) : value.size();

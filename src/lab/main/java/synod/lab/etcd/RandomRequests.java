@@ -20,11 +20,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Generates the requests of one client. All clients share 64 small keys in 8 groups, so they
- * conflict often. Every value is unique, which identifies the write that made it. Not thread-safe.
+ * Generates the requests of one client. All clients share 64 small keys in 8 groups, so their
+ * requests often conflict. Every value is unique and therefore identifies the write that stored it.
+ * Not thread-safe.
  */
 final class RandomRequests {
-  /** All keys of the clients start with this. */
+  /** The prefix of all keys that the clients use. */
   static final ByteString PREFIX = text("t/");
 
   static final ByteString PREFIX_END = text("t0");
@@ -38,12 +39,15 @@ final class RandomRequests {
   private final LongSupplier lease;
   private long values;
 
-  /** A key as this client last read it. Guards on it sometimes hold and sometimes fail. */
+  /**
+   * A key as this client last read it. Transaction conditions based on this state sometimes hold
+   * and sometimes fail.
+   */
   private KeyValue known = KeyValue.newBuilder().setKey(text("t/k0/0")).build();
 
   /**
-   * @param revision gives the highest revision that any client has seen
-   * @param lease gives a recently granted lease, or 0
+   * @param revision supplies the highest revision that any client has seen
+   * @param lease supplies the id of a recently granted lease, or 0
    */
   RandomRequests(String client, Random random, LongSupplier revision, LongSupplier lease) {
     this.client = client;
@@ -72,12 +76,12 @@ final class RandomRequests {
     return text("t/k" + group + "/" + random.nextInt(KEYS_PER_GROUP));
   }
 
-  /** Either no range end or the end of the group. */
+  /** Returns the range end of the key group, or an empty range end for a single-key request. */
   private ByteString end(int group, boolean isRange) {
     return isRange ? text("t/k" + group + "0") : ByteString.EMPTY;
   }
 
-  /** A unique value with this many random bytes at its end. */
+  /** Returns a unique value that ends with {@code padding} random bytes. */
   ByteString value(int padding) {
     byte[] bytes = new byte[padding];
     random.nextBytes(bytes);
@@ -108,13 +112,18 @@ final class RandomRequests {
         .setCountOnly(oneIn(8));
   }
 
-  /** A read at the current revision, a past one or, rarely, a future one. */
+  /**
+   * Returns a range request at the current revision, a past revision or, rarely, a future revision.
+   */
   RangeRequest read() {
     RangeRequest.Builder read = range(group());
     return (oneIn(4) ? read.setRevision(near(500, 20)) : read.setSerializable(oneIn(4))).build();
   }
 
-  /** A revision within these distances of the current revision. */
+  /**
+   * Returns a revision at most {@code back} before and at most {@code ahead} after the current
+   * revision.
+   */
   private long near(int back, int ahead) {
     return Math.max(1, revision.getAsLong() + random.nextInt(-back, ahead + 1));
   }
@@ -142,7 +151,7 @@ final class RandomRequests {
       RequestOp.Builder op = RequestOp.newBuilder();
       int dice = random.nextInt(20);
       if (dice < 7) {
-        // The range is in the group of the preceding write, whose effect it must show.
+        // Read the key group of the preceding write, so that the response must reflect that write.
         op.setRequestRange(range(group).setRevision(oneIn(8) ? near(100, 0) : 0));
       } else if (dice < 8) {
         op.setRequestTxn(transaction(groups));
@@ -174,7 +183,10 @@ final class RandomRequests {
         .build();
   }
 
-  /** A watch of a key or a range that starts now, in the past or in the future. */
+  /**
+   * Returns a request to watch a key or a range, starting at the current, a past or a future
+   * revision.
+   */
   WatchCreateRequest watch() {
     int group = group();
     WatchCreateRequest.Builder watch =

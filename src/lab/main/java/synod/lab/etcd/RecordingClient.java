@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 import synod.lab.workload.Poll;
 
 /**
- * One client with a gRPC connection to each node. It records every response, and never repeats a
+ * A client with a gRPC connection to each node. It records every response and never retries a
  * request. Not thread-safe.
  */
 final class RecordingClient implements AutoCloseable {
@@ -49,10 +49,10 @@ final class RecordingClient implements AutoCloseable {
           .build();
 
   /**
-   * What all clients share.
+   * State shared by all clients.
    *
    * @param recorder receives every observation, on the client's thread
-   * @param clock gives the time in nanoseconds since the start of the run
+   * @param clock supplies the time in nanoseconds since the start of the run
    */
   record Shared(
       Supplier<List<InetSocketAddress>> nodes,
@@ -76,7 +76,9 @@ final class RecordingClient implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Calls a different node than last time, and returns null if the call fails. */
+  /**
+   * Sends a request to a node other than the previously used one. Returns null if the call fails.
+   */
   <Q extends Message, A extends Message> A call(MethodDescriptor<Q, A> method, Q request) {
     return call(nextNode(), method, request);
   }
@@ -103,8 +105,9 @@ final class RecordingClient implements AutoCloseable {
   }
 
   /**
-   * Watches at a different node than last time, and requests progress regularly. Returns when the
-   * time is up, the stream fails or the watch is cancelled.
+   * Opens a watch on a node other than the previously used one, and periodically requests progress
+   * notifications. Returns when the duration has elapsed, the stream fails or the watch is
+   * cancelled.
    *
    * @param positions receives the revision from which to resume, after each response
    */
@@ -149,7 +152,7 @@ final class RecordingClient implements AutoCloseable {
     }
   }
 
-  /** The next response, or null if none arrives soon. */
+  /** Returns the next response, or null if none arrives within a short timeout. */
   private static WatchResponse poll(BlockingClientCall<WatchRequest, WatchResponse> stream)
       throws InterruptedException, StatusException {
     try {

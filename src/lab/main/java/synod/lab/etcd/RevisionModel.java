@@ -15,10 +15,10 @@ import java.util.TreeMap;
 final class RevisionModel {
   static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
-  /** As the end of a range, this means that the range has no end. */
+  /** The range end that denotes a range with no upper bound. */
   static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[1]);
 
-  /** Indexed by revision. An empty store has revision 1. */
+  /** The events of each revision, indexed by revision. An empty store is at revision 1. */
   private final List<List<Event>> revisions = new ArrayList<>(List.of(List.of(), List.of()));
 
   private final NavigableMap<ByteString, NavigableMap<Long, Event>> keys = new TreeMap<>(KEY_ORDER);
@@ -36,7 +36,7 @@ final class RevisionModel {
     }
   }
 
-  /** The changes of a revision, without previous values. */
+  /** Returns the events of a revision, without previous values. */
   List<Event> events(long revision) {
     return revisions.get((int) revision);
   }
@@ -50,7 +50,7 @@ final class RevisionModel {
         : latest.getValue().getKv();
   }
 
-  /** A new map with the keys of a range as of a revision. */
+  /** Returns a new map of the keys that were in the range at the given revision. */
   NavigableMap<ByteString, KeyValue> range(ByteString key, ByteString end, long revision) {
     NavigableMap<ByteString, KeyValue> found = new TreeMap<>(KEY_ORDER);
     for (ByteString each : keys.tailMap(key).keySet()) {
@@ -62,7 +62,7 @@ final class RevisionModel {
     return found;
   }
 
-  /** The keys that are attached to a lease as of a revision, in their order. */
+  /** Returns the keys that were attached to a lease at the given revision, in key order. */
   List<ByteString> attached(long lease, long revision) {
     return range(UNBOUNDED, UNBOUNDED, revision).values().stream()
         .filter(kv -> kv.getLease() == lease)
@@ -70,7 +70,7 @@ final class RevisionModel {
         .toList();
   }
 
-  /** Whether a key is in the range that a request gives by its key and range end. */
+  /** Returns whether a key is within the range defined by a request's key and range end. */
   static boolean contains(ByteString start, ByteString end, ByteString key) {
     return end.isEmpty()
         ? key.equals(start)

@@ -14,11 +14,14 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.stream.Stream;
 
-/** Turns puts, deletes and ranges into transactions, so that one set of rules covers all four. */
+/**
+ * Converts put, delete and range requests to transactions, so that one set of rules covers all four
+ * request types.
+ */
 final class Transactions {
   private Transactions() {}
 
-  /** The equivalent transaction; null if the request is not about keys. */
+  /** Returns the equivalent transaction, or null if the request does not access keys. */
   static TxnRequest request(Message request) {
     RequestOp.Builder only = RequestOp.newBuilder();
     if (request instanceof RangeRequest range) {
@@ -33,7 +36,9 @@ final class Transactions {
     return TxnRequest.newBuilder().addSuccess(only).build();
   }
 
-  /** The response of the equivalent transaction, with an empty outermost header. */
+  /**
+   * Converts a response to the equivalent transaction response, whose top-level header is empty.
+   */
   static TxnResponse response(Message response) {
     ResponseHeader header = header(Observation.revision(response));
     ResponseOp.Builder only = ResponseOp.newBuilder();
@@ -57,7 +62,10 @@ final class Transactions {
     return ResponseHeader.newBuilder().setRevision(revision).build();
   }
 
-  /** The operations of both branches, including those of nested transactions. */
+  /**
+   * Returns the operations of a transaction's success and failure branches, including the
+   * operations of nested transactions.
+   */
   static Stream<RequestOp> operations(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
         .flatMap(op -> op.hasRequestTxn() ? operations(op.getRequestTxn()) : Stream.of(op));

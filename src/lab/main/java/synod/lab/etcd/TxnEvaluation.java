@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The response and the events that etcd produces for a transaction at a given revision. It covers
- * the options that {@link RandomRequests} uses, and does not change the model.
+ * Computes the response and the events that etcd produces for a transaction at a given revision.
+ * Supports the options that {@link RandomRequests} uses, and does not modify the model.
  */
 final class TxnEvaluation {
   private final RevisionModel model;
@@ -65,7 +65,10 @@ final class TxnEvaluation {
     return answer.build();
   }
 
-  /** Guards see the state before the outermost transaction, even those of nested ones. */
+  /**
+   * Evaluates a comparison. All comparisons, including those in nested transactions, see the state
+   * before the outermost transaction.
+   */
   private boolean holds(Compare guard) {
     Collection<KeyValue> found = model.range(guard.getKey(), guard.getRangeEnd(), base).values();
     return found.isEmpty()

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * Checks the responses of watches. Each response with events must hold exactly the model's events
- * from the watch's position through a whole revision, which rules out gaps, duplicates, reordering
- * and split revisions. A progress response must not skip an event or move the position back.
+ * Checks watch responses. A response with events must contain exactly the model's events from the
+ * watch's current position up to the end of some revision. This rule excludes gaps, duplicates,
+ * reordering and split revisions. A progress notification must not skip an event or move the
+ * position backward.
  */
 final class WatchRules {
   /** For each watch, the first revision that it has not yet received. */
@@ -28,7 +29,7 @@ final class WatchRules {
     this.findings = findings;
   }
 
-  /** The position of a watch after a response; clients resume from it. */
+  /** Returns the revision from which a client resumes a watch after the given response. */
   static long positionAfter(long position, WatchResponse response) {
     if (response.getEventsCount() > 0) {
       return response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
@@ -90,7 +91,7 @@ final class WatchRules {
         .filter(
             event ->
                 RevisionModel.contains(watch.getKey(), watch.getRangeEnd(), event.getKv().getKey()))
-        // The number of a filter is the number of the event type that it removes.
+        // Each filter has the same enum value as the event type that it excludes.
         .filter(event -> !watch.getFiltersValueList().contains(event.getTypeValue()))
         .toList();
   }
@@ -103,7 +104,7 @@ final class WatchRules {
       findings.require(
           event.getPrevKv().equals(expected), "an event has the wrong prev_kv", event, "in", seen);
     } else {
-      // Like etcd, a store may omit a previous value that was compacted.
+      // As in etcd, the store may omit a previous value that has been compacted.
       findings.require(
           expected == null || knowledge.mayBeCompacted(revision - 1, seen.end()),
           "an event lacks prev_kv",

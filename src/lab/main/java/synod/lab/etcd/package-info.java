@@ -1,9 +1,9 @@
 /**
- * The clients and the checker of a torture run through etcd's interface. Clients write every
- * response to a file. One watch, the reference, receives every revision, from which the checker
- * builds a model of the store. Each revision must be the effect of exactly one request or of the
- * end of a lease, and each response must be the one that the model gives at the revision in its
- * header. The messages are generated from etcd's own definitions, not from Synod's.
+ * The clients and the checker for a torture run that uses the etcd API. Clients write every
+ * response to a file. A reference watch receives every revision, and the checker builds a model of
+ * the store from its events. Each revision must result from exactly one request or from the end of
+ * a lease. Each response must match the model at the revision in the response header. The message
+ * classes are generated from etcd's own definitions, not from Synod's.
  *
  * <p>Internal API: may change in any release.
  */

@@ -34,8 +34,8 @@ record ClockFaults(Lab lab, Clocks clocks) {
   private static final List<Long> JUMPS = List.of(-86_400L, -3_600L, -60L, 60L, 3_600L, 86_400L);
 
   /**
-   * A session TTL longer than the fault can last. An entry advances log time by at most 10 s, so a
-   * wrong clock would expire such a session only after several writes.
+   * A session TTL that exceeds the maximum duration of the fault. Each log entry advances log time
+   * by at most 10 s, so an incorrect clock would need several writes to expire such a session.
    */
   private static final Duration LONG_TTL = Duration.ofMinutes(5);
 
@@ -43,7 +43,7 @@ record ClockFaults(Lab lab, Clocks clocks) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The clocks of the leader and another node jump, and finally return to their earlier offsets.
+   * Makes the clocks of the leader and one other node jump, then restores their previous offsets.
    */
   Effect jump(Injection fault) {
     int millis = fault.random().nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
@@ -78,13 +78,14 @@ record ClockFaults(Lab lab, Clocks clocks) {
   }
 
   /**
-   * Moves one node's clock days ahead while the node leads, and leaves it there for the rest of the
-   * run. No session may expire early, and sessions must still expire once another node leads.
+   * Moves one node's clock several days ahead while that node is the leader, and keeps the offset
+   * for the rest of the run. No session may expire early, and sessions must still expire after
+   * another node becomes leader.
    */
   Effect stayAhead(Injection fault) {
     int millis = fault.random().nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
     int days = fault.random().nextInt(2, 60);
-    // The victim is always the same node, so that the other nodes' clocks stay correct.
+    // Always target the same node, so that the other nodes' clocks stay correct.
     LocalNode victim =
         lab.nodes().stream()
             .filter(node -> clocks.secondsAhead(node.name()) != 0)
@@ -102,7 +103,7 @@ record ClockFaults(Lab lab, Clocks clocks) {
         millis,
         () -> {
           if (!ledAhead.getAsBoolean()) {
-            // The victim may have lost leadership before its clock moved.
+            // The target node may have lost leadership before its clock was changed.
             fault.makeLead(victim);
             secondsAhead(victim).ifPresent(seen::set);
           }

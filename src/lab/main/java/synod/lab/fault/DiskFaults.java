@@ -17,29 +17,34 @@ import synod.lab.workload.Poll;
 
 /** Faults that cut the power of the nodes' disks or fill them up. */
 record DiskFaults(Lab lab, Disks disks) {
-  /** Free space that is left on the disks. */
+  /** How full the fault makes the disks. */
   enum Depth {
-    /** Free space is below the limit, but enough for writes made while new values are refused. */
+    /**
+     * Free space is below the low-space limit, but sufficient for the writes that a node still
+     * performs while it rejects new values.
+     */
     NEARLY,
-    /** No free space, reached faster than nodes check their disks. */
+    /** The disk fills up completely before the node's next free-space check. */
     FULL,
-    /** No free space, and the node is killed and restarted in this state. */
+    /** The disk is completely full, and the node is killed and restarted in this state. */
     STARTED_ON
   }
 
   private static final long LEFT_BYTES = Lab.LOW_SPACE_BYTES * 3 / 4;
   private static final long NOT_YET_LOW_BYTES = Lab.LOW_SPACE_BYTES * 5 / 4;
 
-  /** Time limit for a start on a full disk to succeed or fail. */
+  /** Maximum time to wait for a node with a full disk to either start or fail. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Several machines lose power at once: their processes die, and their disks lose everything that
-   * was not synced. A file that is written without a sync just before the cut proves the loss.
+   * Cuts the power of several machines at once: their processes die, and their disks lose all data
+   * that was not synced. To verify that data was lost, a file is written without a sync just before
+   * the power cut.
    */
   Effect cutPower(Injection fault, int count) {
     List<LocalNode> victims = fault.shuffledNodes().subList(0, count);
-    // Pause first: a running node would see disk errors, which never happens in a real power loss.
+    // Pause the nodes first, because a running node would see disk errors, which never happens in a
+    // real power loss.
     victims.parallelStream().forEach(LocalNode::pause);
     victims.forEach(node -> disks.cutPower(node.name()));
     victims.parallelStream().forEach(LocalNode::kill);
@@ -52,9 +57,9 @@ record DiskFaults(Lab lab, Disks disks) {
 
   /**
    * Fills up the disks of several nodes. Below the free-space limit, nodes reject new values and
-   * must later recover by themselves. On a completely full disk a write or a start may fail. The
-   * node then stays down until the fault frees the space and restarts it, and such restarts are
-   * counted.
+   * must later recover without intervention. On a completely full disk, a write or the node's
+   * startup may fail. The node then stays down until this method frees the space and restarts it.
+   * Such restarts are counted.
    */
   Effect fill(Injection fault, int count, Depth depth) {
     int millis = fault.random().nextInt(3_500, 6_000);
@@ -99,7 +104,10 @@ record DiskFaults(Lab lab, Disks disks) {
     nodes.forEach(lab::start);
   }
 
-  /** Adds the node to the sets that apply. Returns whether it has reported its state or exited. */
+  /**
+   * Adds the node to {@code refusing} if it is low on disk space, and to {@code failed} if it has
+   * exited or is not live. Returns whether the node reported its status or has exited.
+   */
   private boolean observe(LocalNode node, Set<LocalNode> refusing, Set<LocalNode> failed) {
     if (!node.isAlive()) {
       failed.add(node);

@@ -24,7 +24,7 @@ final class DropFaults {
 
   private final List<Drop> drops = new ArrayList<>();
 
-  /** Prepares one fault, which one of the methods then applies. */
+  /** Prepares a single fault, which is injected by calling one of this object's methods. */
   DropFaults(Injection fault, Network network) {
     this.fault = fault;
     this.network = network;
@@ -32,7 +32,7 @@ final class DropFaults {
     leader = fault.awaitLeader().orElse(fault.anyNode());
   }
 
-  /** Partition into a majority and a minority, with the leader in either. */
+  /** Partitions the cluster into a majority and a minority. The leader may be on either side. */
   Effect halves() {
     List<LocalNode> minority = new ArrayList<>();
     List<LocalNode> majority = fault.shuffledNodes();
@@ -47,7 +47,10 @@ final class DropFaults {
     return apply(names(minority) + " from " + names(majority));
   }
 
-  /** One-way partition: a node receives from the others but can't send to them, or the reverse. */
+  /**
+   * Creates a one-way partition: one node can receive from the other nodes but cannot send to them,
+   * or vice versa.
+   */
   Effect oneWay() {
     LocalNode any = fault.anyNode();
     LocalNode victim = fault.random().nextBoolean() ? leader : any;
@@ -69,7 +72,7 @@ final class DropFaults {
     return apply(names(ring));
   }
 
-  /** Isolates the leader from all clients, but not from the nodes. */
+  /** Isolates the leader from all clients, but not from the other nodes. */
   Effect clients() {
     drops.add(new Drop(leader.name(), network.clients(), 1));
     return apply(name(leader) + " from all clients");
@@ -93,7 +96,10 @@ final class DropFaults {
     drops.add(new Drop(to.name(), network.address(from.name()), share));
   }
 
-  /** The fault has an effect only if packets were sent on every blocked link. */
+  /**
+   * Applies the drop rules. The fault counts as effective only if packets were sent on every
+   * blocked link.
+   */
   private Effect apply(String what) {
     network.drop(drops);
     fault.hold(what, millis);

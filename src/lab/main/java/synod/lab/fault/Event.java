@@ -5,8 +5,8 @@ import synod.lab.fault.Fault.Effect;
 /**
  * A completed fault.
  *
- * @param startNanos its start
- * @param healNanos its end
+ * @param startNanos the time when the fault started
+ * @param healNanos the time when the fault ended
  * @param backNanos the time when all nodes were available again
  */
 public record Event(Fault fault, Effect effect, long startNanos, long healNanos, long backNanos) {

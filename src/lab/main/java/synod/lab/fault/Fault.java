@@ -4,12 +4,13 @@ import java.util.function.Function;
 import synod.lab.machine.FaultKind;
 
 /**
- * A type of fault that can be applied to the lab for a while, with new random parameters each time.
+ * A type of fault that can be injected temporarily into the test cluster, with new random
+ * parameters each time.
  *
- * @param variant the variant, in a word or two; empty if there is only one of this kind
+ * @param variant a short name for the variant; empty if this kind of fault has only one variant
  * @param action starts the fault on a healthy cluster, calls {@link Injection#hold} once, and ends
- *     the fault. Any lasting change must be one that the nodes can tolerate permanently. They may
- *     still need time to recover when the action returns.
+ *     the fault. Any lasting change must be one that the nodes can tolerate permanently. The nodes
+ *     may still need time to recover when the action returns.
  */
 public record Fault(FaultKind kind, String variant, Function<Injection, Effect> action) {
   /**

@@ -11,8 +11,8 @@ import java.util.Random;
 import synod.lab.machine.FaultKind;
 
 /**
- * Order of the faults, determined by the seed. Every round has each fault once and starts with one
- * of each kind, so that even a short run covers all kinds.
+ * The order in which faults are injected, determined by the seed. Every round contains each fault
+ * once and begins with one fault of each kind, so that even a short run covers all kinds.
  */
 final class FaultSchedule {
   private final List<Fault> faults;
@@ -20,7 +20,7 @@ final class FaultSchedule {
   private final Deque<Fault> round = new ArrayDeque<>();
 
   /**
-   * @param faults at least one
+   * @param faults the faults to schedule; must not be empty
    */
   FaultSchedule(List<Fault> faults, Random random) {
     this.faults = List.copyOf(faults);

@@ -28,16 +28,16 @@ import synod.lab.machine.Machines;
 import synod.lab.machine.Network;
 import synod.lab.machine.Shell;
 
-/** All faults that this lab supports. */
+/** The catalog of faults that the test cluster supports. */
 public final class Faults {
   private final List<Fault> all = new ArrayList<>();
 
   private Faults() {}
 
   /**
-   * Returns the faults of the wanted kinds, always in the same order.
+   * Returns the faults of the requested kinds, always in the same order.
    *
-   * @param missing receives unsupported kinds, with reasons
+   * @param missing receives each unsupported kind with the reason
    */
   public static List<Fault> of(Lab lab, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
     Faults faults = new Faults();
@@ -74,7 +74,7 @@ public final class Faults {
       Lab lab, Network network, Set<FaultKind> wanted, Map<FaultKind, String> missing) {
     add(PARTITION, "halves", fault -> new DropFaults(fault, network).halves());
     add(PARTITION, "one way", fault -> new DropFaults(fault, network).oneWay());
-    // In a ring of three, every node reaches both other nodes.
+    // A ring of three nodes is not a partition, because every node can reach both other nodes.
     if (lab.size() > 3) {
       add(PARTITION, "ring", fault -> new DropFaults(fault, network).ring());
     }

@@ -11,8 +11,9 @@ import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.RawHttp2;
 
 /**
- * A client sends requests of legal size to etcd's port that are costly to hold in memory. The node
- * may refuse them in any way, but it must keep running.
+ * Faults in which a client sends requests to the etcd port that are within the size limits but
+ * expensive to hold in memory. The node may reject the requests in any way, but it must keep
+ * running.
  */
 final class HostileFaults {
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -26,7 +27,7 @@ final class HostileFaults {
 
   private HostileFaults() {}
 
-  /** One gRPC message of 2 MB that consists of unknown groups within groups. */
+  /** Sends a 2 MB gRPC message that consists of nested unknown protobuf groups. */
   static Effect nestedFields(Injection fault) {
     // As protobuf tags, these two characters open and close a group with field number 15.
     byte[] message =
@@ -34,7 +35,10 @@ final class HostileFaults {
     return attack(fault, 1, connection -> connection.call("/etcdserverpb.KV/Range", message));
   }
 
-  /** Many HTTP/2 streams to /version that are neither finished nor read. */
+  /**
+   * Opens many HTTP/2 streams to /version, and neither completes the requests nor reads the
+   * responses.
+   */
   static Effect unfinishedStreams(Injection fault) {
     return attack(fault, CONNECTIONS, connection -> connection.openStreams("/version", STREAMS));
   }
@@ -52,12 +56,14 @@ final class HostileFaults {
               connection.connect(fault.lab(), victim, TIMEOUT_MILLIS);
               attack.send(connection);
             } catch (IOException refused) {
-              // The node may close the connection. The nemesis notices if the node has exited.
+              // The node is allowed to close the connection. Nemesis detects whether the node has
+              // exited.
             }
           }
           sending.complete(null);
         };
-    // A write to a socket has no timeout, and blocks if the node stops reading.
+    // Send from a separate thread, because a socket write has no timeout and blocks if the node
+    // stops reading.
     new Thread(sender).start();
     fault.hold(victim.name(), HOLD_MILLIS);
     sending.completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();

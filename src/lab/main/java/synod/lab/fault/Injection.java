@@ -38,16 +38,16 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
     T ask(LocalNode node) throws IOException;
   }
 
-  /** Announces the fault, and leaves it in place for the given time. */
+  /** Announces the fault, and keeps it active for the given time. */
   void hold(String what, long millis) {
     hold(what, millis, () -> {});
   }
 
   /**
-   * Announces the fault, and leaves it in place for the given time.
+   * Announces the fault, and keeps it active for the given time.
    *
-   * @param what the affected nodes, and the fault's strength
-   * @param watch observes the fault's effect; called a few times a second
+   * @param what a description of the affected nodes and the fault's severity
+   * @param watch observes the fault's effect; called a few times per second
    */
   void hold(String what, long millis, Runnable watch) {
     narration.accept(what);
@@ -78,7 +78,8 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
   }
 
   /**
-   * Tries the nodes in turn until one returns a result, because a required role may be stopped.
+   * Tries the nodes in turn until one returns a result, because a required role may be stopped on
+   * some nodes.
    *
    * @param what the expected outcome, for the error message
    * @throws CommandFailedException if there is no result within {@link Lab#RECOVERY_TIMEOUT}
@@ -103,13 +104,15 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
         "not within %d s: %s%s".formatted(Lab.RECOVERY_TIMEOUT.toSeconds(), what, last));
   }
 
-  /** Sends a request without a body, which the node may work on until the timeout. */
+  /**
+   * Sends a request without a body. The timeout limits how long the node may process the request.
+   */
   HttpAnswer send(LocalNode node, String method, String path, Duration timeout) throws IOException {
     String url = Http.withTimeout(node.url() + path, timeout);
     return lab.http().ask(Http.request(method, url, null).timeout(timeout.plus(Lab.HTTP_TIMEOUT)));
   }
 
-  /** Moves leadership to a node. */
+  /** Transfers leadership to the given node. */
   void makeLead(LocalNode node) {
     String path = "/v1/leader?node=" + node.name();
     ask(
@@ -121,7 +124,10 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
                 : null);
   }
 
-  /** The node that reports itself as leader, at the highest ballot; empty if none does. */
+  /**
+   * Returns the node that reports itself as leader with the highest ballot, or empty if no node
+   * claims leadership.
+   */
   Optional<LocalNode> leader() {
     return NodeStatuses.read(lab.nodes(), lab.http()).leader().map(lab.cluster()::node);
   }

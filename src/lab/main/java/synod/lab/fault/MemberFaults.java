@@ -32,9 +32,9 @@ final class MemberFaults {
   private int changes;
 
   /**
-   * Prepares one fault, which one of the methods then applies.
+   * Prepares a single fault, which is injected by calling one of this object's methods.
    *
-   * @param kills whether a random process is killed in the middle of each change
+   * @param kills whether a random process is killed during each membership change
    */
   MemberFaults(Injection fault, boolean kills) {
     this.fault = fault;
@@ -42,7 +42,10 @@ final class MemberFaults {
     this.kills = kills;
   }
 
-  /** A machine fails permanently and is replaced. It may come back afterwards. */
+  /**
+   * Simulates a machine that fails and is permanently replaced. The old machine may be restarted
+   * afterwards.
+   */
   Effect replaceOne() {
     LocalNode old = fault.shuffledNodes().get(0);
     boolean comesBack = fault.random().nextBoolean();
@@ -61,7 +64,7 @@ final class MemberFaults {
     return effect(List.of(old), "; " + old.name() + " came back and rejected all requests");
   }
 
-  /** The cluster grows and shrinks again, or the reverse. */
+  /** Adds members and then removes members, or vice versa. */
   Effect growAndShrink() {
     List<LocalNode> leaving = fault.shuffledNodes().subList(0, FEW);
     boolean growsFirst = fault.random().nextBoolean() || !mayShrink();
@@ -73,7 +76,8 @@ final class MemberFaults {
   }
 
   /**
-   * Replaces every original machine, switches each one off as early as allowed, and then resizes.
+   * Replaces every original machine, shutting each one down as early as is allowed, and then
+   * resizes the cluster.
    */
   Effect turnOver() {
     List<LocalNode> first = fault.shuffledNodes();
@@ -90,7 +94,10 @@ final class MemberFaults {
     return effect(first, "");
   }
 
-  /** A cluster of three grows first, because one node cannot tolerate a failure. */
+  /**
+   * Returns whether the cluster may shrink first. A three-node cluster must grow first, because a
+   * single node cannot tolerate a failure.
+   */
   private boolean mayShrink() {
     return lab.size() > FEW + 1;
   }
@@ -127,7 +134,8 @@ final class MemberFaults {
     List<LocalNode> joined = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       LocalNode node = lab.admitNew();
-      // Start it now: cluster.conf gives it all roles only until the next node is admitted.
+      // Start the node now, because cluster.conf assigns it all roles only until the next node is
+      // admitted.
       lab.start(node);
       joined.add(node);
     }
@@ -144,7 +152,8 @@ final class MemberFaults {
     }
     List<LocalNode> staying =
         lab.nodes().stream().filter(node -> !spared.contains(node.name())).toList();
-    // Otherwise the kill could leave too few of the new members up for the change.
+    // Wait for the remaining nodes first. Otherwise, killing a node could leave too few of the new
+    // members running to complete the change.
     lab.awaitServing(staying);
     LocalNode victim = staying.get(fault.random().nextInt(staying.size()));
     int delay = fault.random().nextInt(LATEST_KILL_MILLIS);

@@ -21,7 +21,7 @@ import synod.lab.workload.Poll;
 
 /**
  * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed
- * determines the faults and their order, but not which node leads.
+ * determines the faults and their order, but not which node is the leader.
  */
 public final class Nemesis {
 
@@ -106,7 +106,8 @@ public final class Nemesis {
         throw new CommandFailedException(
             "after %s: %s needs an operator: %s".formatted(after, node.name(), answer.text()));
       } catch (IOException e) {
-        // Five JVMs that have just started on a small machine may answer slowly.
+        // Tolerate timeouts until the deadline, because five newly started JVMs on a small machine
+        // may respond slowly.
         if (!(e instanceof HttpTimeoutException) || System.nanoTime() - end >= 0) {
           throw new CommandFailedException(
               "after %s: %s doesn't answer: %s".formatted(after, node.name(), e), e);
@@ -117,7 +118,7 @@ public final class Nemesis {
 
   private void rest(int millis) {
     Poll.pause(millis);
-    // The next fault might restart a node, which would hide that it had exited.
+    // Check for exited nodes now, because the next fault might restart a node and hide the exit.
     for (LocalNode node : lab.nodes()) {
       if (!node.isAlive()) {
         throw new CommandFailedException(node.name() + " exited between two faults");
@@ -126,7 +127,7 @@ public final class Nemesis {
     countRoleStops();
   }
 
-  /** Switches role chaos off; roles that are down restart by themselves. */
+  /** Disables random role stops. Roles that are down restart automatically. */
   public void stopRoleChaos() {
     countRoleStops();
     for (LocalNode node : lab.nodes()) {
@@ -142,14 +143,14 @@ public final class Nemesis {
     return List.copyOf(events);
   }
 
-  /** How often chaos has stopped a role. */
+  /** Returns how many times fault injection has stopped a role. */
   public long roleStops() {
     return roleStops;
   }
 
   /**
-   * Adds up the nodes' counters, which a restart resets. Stops between the last reading and the end
-   * of a process are missed.
+   * Accumulates the nodes' role-stop counters, which are reset when a node restarts. Stops that
+   * occur between the last poll and the exit of a process are not counted.
    */
   private void countRoleStops() {
     for (Map.Entry<String, Long> role :

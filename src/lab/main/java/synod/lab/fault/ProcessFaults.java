@@ -21,17 +21,20 @@ import synod.lab.workload.NodeStatuses;
 
 /** Faults that kill, pause, restart or limit the nodes' processes. */
 final class ProcessFaults {
-  /** Changes the limits of a running process; part of util-linux. */
+  /** The util-linux tool that changes the resource limits of a running process. */
   static final String PRLIMIT = "prlimit";
 
-  /** Longer than synod.timing.request-timeout, which is the nodes' longest timeout. */
+  /**
+   * Minimum duration of a pause. It exceeds synod.timing.request-timeout, which is the nodes'
+   * longest timeout.
+   */
   private static final int SHORTEST_PAUSE_MILLIS = 5_200;
 
   private static final int ANSWER_MILLIS = 400;
 
   private ProcessFaults() {}
 
-  /** {@code kill -9} of several nodes at the same time; they are restarted after a while. */
+  /** Kills several nodes simultaneously with {@code kill -9}, and restarts them after a delay. */
   static Effect kill(Injection fault, int count) {
     List<LocalNode> victims = fault.shuffledNodes().subList(0, count);
     long alive = victims.stream().filter(LocalNode::isAlive).count();
@@ -44,7 +47,9 @@ final class ProcessFaults {
         "%d of %d processes were gone at once".formatted(dead, alive));
   }
 
-  /** SIGSTOP of the leader for longer than every timeout of the nodes, then SIGCONT. */
+  /**
+   * Pauses the leader with SIGSTOP for longer than any node timeout, then resumes it with SIGCONT.
+   */
   static Effect pause(Injection fault) {
     int millis = fault.random().nextInt(SHORTEST_PAUSE_MILLIS, 7_500);
     Optional<LocalNode> leader = fault.awaitLeader();
@@ -102,9 +107,10 @@ final class ProcessFaults {
   }
 
   /**
-   * A node can't open files or accept connections, as if it had run out of file descriptors; files
-   * and connections already open remain. The node's learner may stop permanently, so the node is
-   * killed and started again at the end, as its supervisor would do after a failed health check.
+   * Prevents a node from opening files or accepting connections, as if it had run out of file
+   * descriptors. Files and connections that are already open are unaffected. The node's learner may
+   * stop permanently, so the node is killed and restarted at the end, as a process supervisor would
+   * do after a failed health check.
    */
   static Effect exhaustFileTable(Injection fault) {
     int millis = fault.random().nextInt(4_000, 8_000);
@@ -115,7 +121,7 @@ final class ProcessFaults {
         victim
             .pid()
             .orElseThrow(() -> new CommandFailedException(victim.name() + " is not running"));
-    // Standard input, output and error use up this limit.
+    // Standard input, output and error already use all three file descriptors.
     Shell.run(PRLIMIT, "--pid", Long.toString(process), "--nofile=3:");
     List<Boolean> probes = new ArrayList<>();
     fault.hold(victim.name(), millis, () -> probes.add(answersNewClient(fault.lab(), victim)));

@@ -14,8 +14,9 @@ import synod.lab.machine.Network;
 /**
  * Limits the nodes' bandwidth, or delays their packets.
  *
- * @param unit what the evidence counts
- * @param evidence matches the number in the kernel's statistics that must be above 0
+ * @param unit the name of the quantity that {@code evidence} matches
+ * @param evidence matches the counter in the kernel's statistics that must be positive if the fault
+ *     had an effect
  * @param plan chooses the arguments of a queueing discipline
  */
 record ShapeFault(FaultKind kind, String unit, Pattern evidence, Function<Random, String> plan) {
@@ -48,7 +49,10 @@ record ShapeFault(FaultKind kind, String unit, Pattern evidence, Function<Random
     return new Effect(affected > 0, "%d %s at %d nodes".formatted(total, unit, affected));
   }
 
-  /** Tries the fault at one node. Returns why the kernel doesn't support it; empty if it does. */
+  /**
+   * Tries the fault on one node. Returns the reason if the kernel does not support the fault, or
+   * empty otherwise.
+   */
   Optional<String> whyUnsupported(Network network, String node) {
     try {
       network.shape(node, plan.apply(new Random(0)));

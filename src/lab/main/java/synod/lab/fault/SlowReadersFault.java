@@ -14,8 +14,8 @@ import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
 
 /**
- * Clients ask a node for all changes, a list and a large value, but never read the responses. The
- * node must keep serving all other clients.
+ * A fault in which clients request all changes, a key listing and a large value from a node, but
+ * never read the responses. The node must keep serving all other clients.
  */
 final class SlowReadersFault {
   private static final int READERS = 48;
@@ -26,7 +26,10 @@ final class SlowReadersFault {
 
   private static final int VALUE_BYTES = 1_000_000;
 
-  /** Large values are slow on a small machine, and retries make them even slower. */
+  /**
+   * A generous timeout, because requests with large values are slow on a small machine and retries
+   * slow them further.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String LARGE = "/v1/kv/large";
@@ -35,7 +38,9 @@ final class SlowReadersFault {
 
   private final List<Socket> readers = new ArrayList<>();
 
-  /** Kept so that the readers' connections stay open: see {@link Lab#request}. */
+  /**
+   * References to the readers' sockets, which keep the connections open. See {@link Lab#request}.
+   */
   private final List<Socket> clients = new ArrayList<>();
 
   private final Set<Socket> answered = new HashSet<>();
@@ -81,7 +86,7 @@ final class SlowReadersFault {
       socket.setReceiveBufferSize(RECEIVE_BYTES);
       clients.add(lab.request(socket, victim, target, CONNECT_MILLIS));
     } catch (IOException e) {
-      // Counts as a reader without a response.
+      // The failed connection is counted as a reader that received no response.
     }
   }
 

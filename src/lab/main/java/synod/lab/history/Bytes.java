@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** A key or a value: immutable bytes with equality by content and a hash computed once. */
+/**
+ * An immutable byte string used as a key or a value. Instances are compared by content, and the
+ * hash code is computed once.
+ */
 public final class Bytes {
   private static final int SHOWN_CHARACTERS = 48;
   private static final int SHOWN_BYTES = 16;
@@ -20,12 +23,12 @@ public final class Bytes {
     this.hash = Arrays.hashCode(content);
   }
 
-  /** A copy of these bytes. */
+  /** Creates an instance from a copy of the given array. */
   public static Bytes of(byte[] content) {
     return new Bytes(content.clone());
   }
 
-  /** The text's bytes in UTF-8. */
+  /** Returns the UTF-8 encoding of the text. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }

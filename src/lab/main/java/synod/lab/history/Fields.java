@@ -13,8 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The fields of a line, removed one by one as they are read; any left at the end are unknown to the
- * reader. All methods throw IllegalArgumentException naming the field that is wrong.
+ * The fields of one line of a history file. Each field is removed when it is read, so any remaining
+ * fields are unknown to the reader. On invalid input, all methods throw an IllegalArgumentException
+ * that names the offending field.
  */
 final class Fields {
   private static final JsonFactory JSON =
@@ -22,7 +23,7 @@ final class Fields {
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
 
-  /** Parses one flat JSON object whose numbers are whole and fit into a long. */
+  /** Parses a flat JSON object whose numbers are integers that fit in a long. */
   Fields(String line) {
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -76,7 +77,7 @@ final class Fields {
     throw new IllegalArgumentException("\"" + name + "\" must be a whole number");
   }
 
-  /** An optional revision. */
+  /** Reads an optional revision field. */
   long reported(String name) {
     return has(name) ? number(name) : Response.UNREPORTED;
   }

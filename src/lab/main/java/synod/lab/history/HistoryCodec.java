@@ -6,11 +6,11 @@ import java.util.Map;
 import synod.lab.history.Invocation.Condition;
 
 /**
- * The lines of Synod's history files, version 1: a header, then one JSON object for each call and
- * each return of an operation. Bytes are stored as text under their field's name if they are text,
- * otherwise as Base64 under that name followed by {@code 64}. Unknown fields are errors, so that no
- * history is checked with data missing. An operation of a transaction names the first one {@code
- * with} which it takes effect.
+ * Encodes and decodes version 1 of Synod's history file format: a header line, followed by one JSON
+ * object for each call and each return of an operation. Bytes that are valid text are stored under
+ * the field's name. Other bytes are stored as Base64, with {@code 64} appended to the name. Unknown
+ * fields are errors, so that no history is checked with data missing. In a transaction, the {@code
+ * with} field of each later operation refers to the first operation.
  *
  * <pre>
  * {"format":"synod-history","version":1}
@@ -44,7 +44,7 @@ final class HistoryCodec {
   }
 
   /**
-   * @param transaction the id of its transaction's first operation, or {@link
+   * @param transaction the id of the first operation in the same transaction, or {@link
    *     OperationHistory#ALONE}
    */
   static Map<String, Object> invocation(
@@ -144,7 +144,7 @@ final class HistoryCodec {
     }
   }
 
-  /** Decodes the operation of a call from the fields not common to all events. */
+  /** Decodes an operation from the type-specific fields of an invoke event. */
   static Invocation operation(Fields fields) {
     String op = fields.text("op");
     Bytes key = fields.bytes("key");
@@ -172,7 +172,7 @@ final class HistoryCodec {
     };
   }
 
-  /** Decodes the outcome of a return from the fields not common to all events. */
+  /** Decodes an outcome from the type-specific fields of a completion event. */
   static Response outcome(Fields fields) {
     String result = fields.text("result");
     return switch (result) {

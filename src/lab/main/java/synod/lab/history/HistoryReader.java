@@ -16,9 +16,10 @@ public final class HistoryReader {
   private HistoryReader() {}
 
   /**
-   * Reads a whole history. A truncated last line is skipped, and the verdict notes that.
+   * Reads a complete history. A truncated last line is skipped and mentioned in the verdict.
    *
-   * @throws HistoryFormatException naming file and line if any other line can't be understood
+   * @throws HistoryFormatException if any other line cannot be parsed; the message gives the file
+   *     and the line
    */
   public static OperationHistory read(Path file) throws IOException {
     HistoryReader reader = new HistoryReader();

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Records a history to a file as it happens, one line per event, unbuffered: a killed process loses
- * at most part of the last line, which {@link HistoryReader} tolerates. A crash of the machine may
- * lose more, since the file isn't synced. The writer assigns the timestamps itself, so that the
- * file is in real-time order. Thread-safe.
+ * Records a history to a file in real time, one line per event. Writes are unbuffered, so a killed
+ * process loses at most part of the last line, which {@link HistoryReader} tolerates. A machine
+ * crash may lose more, because the file is not synced. The writer assigns the timestamps itself, so
+ * that the file is in real-time order. Thread-safe.
  */
 public final class HistoryWriter implements Recorder, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -85,12 +85,12 @@ public final class HistoryWriter implements Recorder, AutoCloseable {
   }
 
   /**
-   * Records the return of an operation; must be called after its answer has arrived. An answer
-   * after {@link #close()} isn't recorded: the outcome stays unknown, which is not an error.
+   * Records the return of an operation. Must be called after the response has arrived. A response
+   * that arrives after {@link #close()} is silently ignored, and the outcome remains unknown.
    *
-   * @throws IllegalArgumentException if no such operation is in flight or it can't have this
-   *     outcome
-   * @throws UncheckedIOException if the file can't be written
+   * @throws IllegalArgumentException if no such operation is in flight, or the outcome is invalid
+   *     for the operation
+   * @throws UncheckedIOException if the file cannot be written
    */
   @Override
   public synchronized void complete(long id, Response outcome) {

@@ -6,7 +6,7 @@ import java.util.Objects;
 public sealed interface Invocation {
   Bytes key();
 
-  /** The condition of a write; none for reads. */
+  /** Returns the condition of a write. Reads have no condition. */
   default Condition condition() {
     return Condition.NONE;
   }
@@ -53,7 +53,7 @@ public sealed interface Invocation {
   /**
    * A read that may see an earlier state.
    *
-   * @param minRevision the minimum revision of the store that was read; 0 for any
+   * @param minRevision the oldest store revision that the read may see; 0 for no limit
    */
   record StaleGet(Bytes key, long minRevision) implements Invocation {
     public StaleGet {
@@ -71,21 +71,21 @@ public sealed interface Invocation {
 
   /** Condition of a write. If it doesn't hold, the write changes nothing. */
   sealed interface Condition {
-    /** No condition. */
+    /** The write is unconditional. */
     Condition NONE = new None();
 
-    /** Only if the key doesn't exist. */
+    /** Requires that the key does not exist. */
     Condition ABSENT = new Absent();
 
-    /** Only if the key exists. */
+    /** Requires that the key exists. */
     Condition PRESENT = new Present();
 
-    /** Only if the key's mod revision is this one. */
+    /** Returns a condition that requires the key to have the given mod revision. */
     static Condition modRevision(long revision) {
       return new ModRevision(revision);
     }
 
-    /** No condition. */
+    /** The write is unconditional. */
     record None() implements Condition {
       @Override
       public String toString() {
@@ -93,7 +93,7 @@ public sealed interface Invocation {
       }
     }
 
-    /** Only if the key doesn't exist. */
+    /** Requires that the key does not exist. */
     record Absent() implements Condition {
       @Override
       public String toString() {
@@ -101,7 +101,7 @@ public sealed interface Invocation {
       }
     }
 
-    /** Only if the key exists. */
+    /** Requires that the key exists. */
     record Present() implements Condition {
       @Override
       public String toString() {
@@ -109,7 +109,7 @@ public sealed interface Invocation {
       }
     }
 
-    /** Only if the key's mod revision is this one, which is at least 1. */
+    /** Requires that the key has the given mod revision, which must be at least 1. */
     record ModRevision(long revision) implements Condition {
       public ModRevision {
         if (revision < 1) {

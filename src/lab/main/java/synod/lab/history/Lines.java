@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Reads a file of lines, possibly left by a killed process: an invalid last line without a line
- * break is skipped, any other invalid line is an error.
+ * Reads a line-oriented file whose writer may have been killed. An invalid last line without a line
+ * break is skipped. Any other invalid line is an error.
  */
 public final class Lines {
   private Lines() {}
@@ -21,16 +21,16 @@ public final class Lines {
   /** Parses a line. */
   public interface Parser {
     /**
-     * @throws IllegalArgumentException naming the error in the line
+     * @throws IllegalArgumentException if the line is invalid; the message describes the error
      */
     void line(String text, long number);
   }
 
   /**
-   * Passes every line that isn't blank to the parser.
+   * Passes every non-blank line to the parser.
    *
-   * @return a note about a skipped last line, if there was one
-   * @throws HistoryFormatException naming the invalid line
+   * @return a note if the last line was skipped
+   * @throws HistoryFormatException if a line is invalid; the message identifies the line
    */
   public static Optional<String> read(Path file, Parser parser) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {

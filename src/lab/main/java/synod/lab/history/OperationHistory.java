@@ -14,7 +14,7 @@ public final class OperationHistory {
   /** The return time of an operation that may still take effect at any later time. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** The transaction of an operation that isn't part of one. */
+  /** The transaction id used for an operation that is not part of a transaction. */
   public static final long ALONE = -1;
 
   private static final Response PENDING = new Response.Unknown("no answer");
@@ -26,11 +26,11 @@ public final class OperationHistory {
   /**
    * One operation.
    *
-   * @param id its index in this history, from 0
-   * @param transaction the id of its transaction's first operation, or {@link #ALONE}
-   * @param invokedAt before the request was sent
-   * @param completedAt after the answer arrived, or {@link #NEVER}
-   * @param invokeOrder the invocation's position among the events as recorded
+   * @param id the operation's zero-based index in this history
+   * @param transaction the id of the first operation in the same transaction, or {@link #ALONE}
+   * @param invokedAt a time before the request was sent
+   * @param completedAt a time after the response arrived, or {@link #NEVER}
+   * @param invokeOrder the invocation's position among the recorded events
    * @param completeOrder the completion's position, or {@link #NEVER}
    */
   public record Entry(
@@ -97,11 +97,11 @@ public final class OperationHistory {
   }
 
   /**
-   * Records the return of an operation, once.
+   * Records the return of an operation. May be called only once per operation.
    *
-   * @param time no earlier than when the response arrived
-   * @throws IllegalArgumentException if there is no such operation, it has ended, ends before it
-   *     began, or can't have this outcome
+   * @param time a time no earlier than the arrival of the response
+   * @throws IllegalArgumentException if the operation does not exist or has already completed, the
+   *     time precedes its call, or the outcome is invalid for the operation
    */
   public synchronized void complete(long id, Response outcome, long time) {
     if (id < 0 || id >= entries.size()) {

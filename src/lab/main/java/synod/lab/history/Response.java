@@ -10,7 +10,7 @@ public sealed interface Response {
   /** Marks a revision that the response didn't include. */
   long UNREPORTED = -1;
 
-  /** Whether an operation of this type can have this outcome. */
+  /** Returns whether this response is a valid outcome for the given operation's type. */
   default boolean fits(Invocation operation) {
     return true;
   }
@@ -84,9 +84,9 @@ public sealed interface Response {
   }
 
   /**
-   * The answer to a read.
+   * The response to a read.
    *
-   * @param storeRevision the revision of the store that was read, or {@link #UNREPORTED}
+   * @param storeRevision the store revision at which the read was served, or {@link #UNREPORTED}
    */
   record Read(Seen seen, long storeRevision) implements Response {
     public Read {

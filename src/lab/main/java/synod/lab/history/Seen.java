@@ -3,8 +3,9 @@ package synod.lab.history;
 /**
  * A key's state as reported to a client.
  *
- * @param value null if the key was absent
- * @param modRevision 0 if the key was absent, {@link Response#UNREPORTED} if missing in the answer
+ * @param value the value, or null if the key was absent
+ * @param modRevision the mod revision; 0 if the key was absent, or {@link Response#UNREPORTED} if
+ *     the response did not include it
  */
 public record Seen(Bytes value, long modRevision) {
   /** The key didn't exist. */

@@ -14,17 +14,20 @@ import synod.cli.io.CommandFailedException;
 import synod.node.security.Tls;
 
 /**
- * The certificate authority of one run, made by {@code scripts/certs}: it signs the nodes'
- * certificates, and clients trust no other CA. Thread-safe.
+ * The certificate authority (CA) of one run, created by {@code scripts/certs}. It signs the nodes'
+ * certificates and is the only CA that clients trust. Thread-safe.
  */
 final class CertificateAuthority {
   private static final String CLOCK = "authority";
 
-  /** Certificates must be valid for nodes whose clocks are a day behind. */
+  /**
+   * Backdates the certificates, so that they are valid even on nodes whose clocks are a day behind.
+   */
   private static final long SECONDS_AHEAD = -2 * 86_400;
 
   /**
-   * Certificates last as long as the CA, because a clock may jump up to 60 days ahead repeatedly.
+   * Certificates are valid for as long as the CA, because a clock may repeatedly jump up to 60 days
+   * ahead.
    */
   private static final int DAYS = 3_650;
 
@@ -71,7 +74,7 @@ final class CertificateAuthority {
           set.set(CLOCK, SECONDS_AHEAD);
           command.addAll(set.commandPrefix(CLOCK));
         });
-    // Set by the scripts; tests run in the repository.
+    // The launch scripts set SYNOD_ROOT. Tests run with the repository as their working directory.
     String root = Objects.requireNonNullElse(System.getenv("SYNOD_ROOT"), "");
     command.add(Path.of(root, "scripts", "certs").toString());
     command.addAll(List.of("--dir", directory.toString(), "--days", Integer.toString(DAYS)));
@@ -98,11 +101,11 @@ final class CertificateAuthority {
   }
 
   /**
-   * Starts TLS on a connection to a node. The next bytes that the underlying connection receives
-   * belong to a response.
+   * Starts TLS on a connection to a node. Any bytes that the underlying connection receives
+   * afterwards are part of a response.
    *
    * @param protocols the application protocols to offer, if any
-   * @return the TLS socket; the JDK closes the connection once this socket becomes unreachable
+   * @return the TLS socket; the JDK closes the connection when this socket is garbage collected
    */
   Socket encrypted(Socket connection, String... protocols) throws IOException {
     SSLSocket socket =
@@ -114,7 +117,7 @@ final class CertificateAuthority {
                     connection.getInetAddress().getHostAddress(),
                     connection.getPort(),
                     true);
-    // With TLS 1.3 a server sends session tickets after the handshake.
+    // Use TLS 1.2, because a TLS 1.3 server sends session tickets after the handshake.
     socket.setEnabledProtocols(new String[] {"TLSv1.2"});
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setApplicationProtocols(protocols);

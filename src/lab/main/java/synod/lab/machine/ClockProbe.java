@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A separate program that checks libfaketime: with a clock set ahead, the time of day must be ahead
- * while waits keep their length.
+ * A separate program that verifies that libfaketime works. When the clock is set ahead, the
+ * wall-clock time must be ahead, but timed waits must still take the requested time.
  */
 final class ClockProbe {
-  /** Seconds by which the clock must have been set ahead. */
+  /** The clock offset, in seconds, with which this program must be started. */
   static final long SECONDS_AHEAD = 100_000;
 
   static final String FINE = "fine";

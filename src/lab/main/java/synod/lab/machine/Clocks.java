@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Gives each node its own wall clock through libfaketime. A clock can be set while its node runs.
- * Only the time of day changes; the monotonic clock doesn't.
+ * Gives each node its own wall clock through libfaketime. A clock can be set while its node is
+ * running. Only the wall clock changes; the monotonic clock is unaffected.
  */
 public final class Clocks {
   private static final String LIBRARY = "libfaketimeMT.so.1";
@@ -73,16 +73,15 @@ public final class Clocks {
         "env",
         "LD_PRELOAD=" + library,
         "FAKETIME_TIMESTAMP_FILE=" + file(node),
-        // Seconds for which the offset is cached; without a cache every reading of the clock would
-        // read the file.
+        // Cache the offset for one second. Otherwise, every clock read would read the offset file.
         "FAKETIME_CACHE_DURATION=1",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
-        // With the library's default for this fix, a JVM's waits return immediately.
+        // With libfaketime's default for this setting, timed waits in a JVM return immediately.
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "NO_FAKE_STAT=1");
   }
 
-  /** Sets a node's clock; the node notices within about a second. */
+  /** Sets a node's clock offset. The change takes effect within about a second. */
   public void set(String node, long secondsAhead) {
     Path file = file(node);
     Path temporary = file.resolveSibling(node + ".tmp");
@@ -106,8 +105,8 @@ public final class Clocks {
   }
 
   /**
-   * Checks that a changed clock doesn't alter a JVM's waits; otherwise the test would prove nothing
-   * about Synod.
+   * Checks that changing the clock does not affect timed waits in a JVM. If it did, the test would
+   * prove nothing about Synod.
    */
   private void requireUnchangedWaits() {
     String probe = "probe";

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import synod.cli.io.CommandFailedException;
 
-/** A small disk for each node's data: a RAM disk, or ext4 if it must lose power. Needs root. */
+/**
+ * Provides a small data disk for each node: a RAM disk, or an ext4 file system if power loss must
+ * be simulated. Requires root.
+ */
 public final class Disks implements AutoCloseable {
   private static final String FILLER = "filler";
   private static final String UNSYNCED = "unsynced";
@@ -30,12 +33,12 @@ public final class Disks implements AutoCloseable {
   }
 
   /**
-   * Mounts all disks, or none.
+   * Mounts all disks, or none if any mount fails.
    *
-   * @param name the name of this run, shown as the device
+   * @param name the name of this run, shown as the device name
    * @param directories the mount point of each node's disk; created if missing
    * @param bytes the size of each disk
-   * @param ext4 whether the disks must be able to lose power
+   * @param ext4 whether the disks must support simulated power loss
    * @throws CommandFailedException with the reason for a failure
    */
   static Disks mount(String name, Map<String, Path> directories, long bytes, boolean ext4) {
@@ -111,16 +114,16 @@ public final class Disks implements AutoCloseable {
   }
 
   /**
-   * Fills a node's disk further.
+   * Fills a node's disk until only the given amount of space is free.
    *
-   * @param left bytes to leave free; 0 to fill the disk completely
+   * @param left the number of bytes to leave free; 0 to fill the disk completely
    */
   public void fill(String node, long left) {
     byte[] block = new byte[BLOCK];
     Path file = mounted.get(node).resolve(FILLER);
     try (OutputStream filler =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      // Reserving the blocks is immediate, and keeps the disk's image sparse.
+      // Preallocating the blocks is fast and keeps the disk image sparse.
       long most = usable(node) - left - 16L * BLOCK;
       if (ext4 && most > 0) {
         Shell.run("fallocate", "-l", Long.toString(Files.size(file) + most), file.toString());
@@ -132,7 +135,7 @@ public final class Disks implements AutoCloseable {
       if (left > 0) {
         throw new CommandFailedException("the disk of " + node + " can't be filled: " + e, e);
       }
-      // Otherwise the disk is full, as intended.
+      // A failure on a full disk is expected, because the goal is to fill it.
     }
   }
 
@@ -144,7 +147,7 @@ public final class Disks implements AutoCloseable {
     }
   }
 
-  /** Copies the disks' contents to a directory that outlives them. */
+  /** Copies the disks' contents to a directory that remains after the disks are removed. */
   void rescue(Path target) throws IOException {
     for (Map.Entry<String, Path> disk : mounted.entrySet()) {
       free(disk.getKey());
@@ -154,8 +157,8 @@ public final class Disks implements AutoCloseable {
   }
 
   /**
-   * Removes the disks with their contents; no node may be running. This program may have loaded a
-   * library from a disk, in which case the memory is freed only when it exits.
+   * Removes the disks and their contents. All nodes must be stopped. If this program has loaded a
+   * library from one of the disks, the memory of that disk is freed only when the program exits.
    */
   @Override
   public synchronized void close() {

@@ -26,7 +26,7 @@ public enum FaultKind {
   TURNOVER_KILL,
   ROLES;
 
-  /** The kind in lower case, as on the command line. */
+  /** Returns the lowercase name used on the command line. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

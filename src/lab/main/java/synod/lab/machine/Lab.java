@@ -27,14 +27,14 @@ import synod.node.config.Hosts;
 import synod.node.config.Ports;
 
 /**
- * A test cluster with the means to inject faults. It has three or five nodes, except during
- * membership changes. Each node is isolated as far as the user's permissions allow (network
- * namespace, disk, clock). Closing the lab stops all its processes and removes everything that it
- * created outside its directory. Any thread may close it at any time, after which it starts nothing
- * new.
+ * A test cluster that supports fault injection. It has three or five nodes, except during
+ * membership changes. Each node has its own network namespace, disk and clock, as far as the user's
+ * permissions allow. Closing the lab stops all its processes and removes everything that it created
+ * outside its directory. Any thread may close the lab at any time, after which no new processes are
+ * started.
  */
 public final class Lab implements AutoCloseable {
-  /** Time limit for nodes to recover by themselves. */
+  /** Maximum time for nodes to recover without intervention. */
   public static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
   /** Free disk space below which nodes refuse new values. */
@@ -79,9 +79,10 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Prepares everything that the faults need, as far as possible; starts nothing.
+   * Prepares the resources that the faults need, as far as this machine supports them. Does not
+   * start any node.
    *
-   * @param tls whether all connections to nodes and between them are encrypted
+   * @param tls whether all client and peer connections are encrypted
    * @param duration how long clients will write
    * @param extraDiskBytes space on each disk in addition to what small values need
    */
@@ -122,9 +123,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Changes the membership, retrying until it succeeds.
+   * Changes the membership, retrying until the change succeeds.
    *
-   * @throws CommandFailedException with the last reason, if it doesn't succeed in time
+   * @throws CommandFailedException with the last error, if the change does not succeed in time
    */
   public void change(Consumer<LocalMembers> change) {
     LocalMembers members =
@@ -242,7 +243,9 @@ public final class Lab implements AutoCloseable {
     return http;
   }
 
-  /** A client with its own connections; the timeout is as in {@link Http}. */
+  /**
+   * Returns a new client with its own connections. See {@link Http} for the meaning of the timeout.
+   */
   public Http http(Duration timeout) {
     return new Http(timeout, Optional.empty(), machines.ca().map(CertificateAuthority::trust));
   }
@@ -265,7 +268,7 @@ public final class Lab implements AutoCloseable {
    * the response; with TLS they are encrypted.
    *
    * @param socket an unconnected socket
-   * @param millis the timeout of the connect and of every later read
+   * @param millis the timeout for connecting and for each subsequent read
    * @return the socket to read the response from; keep a reference for as long as the connection is
    *     needed
    */
@@ -290,7 +293,10 @@ public final class Lab implements AutoCloseable {
     node.start();
   }
 
-  /** Stops all nodes, and copies their disks' contents to a directory that outlives the lab. */
+  /**
+   * Stops all nodes, and copies their disks' contents to a directory that remains after the lab is
+   * closed.
+   */
   public synchronized void rescue(Path target) throws IOException {
     if (machines.disks().isPresent()) {
       started.forEach(LocalNode::kill);

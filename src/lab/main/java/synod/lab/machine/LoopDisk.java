@@ -5,16 +5,18 @@ import java.nio.file.Path;
 import synod.cli.io.CommandFailedException;
 
 /**
- * An ext4 file system in a sparse file on a loop device, which can lose power. The kernel frees the
- * loop device when the file system is unmounted. Needs root, mkfs.ext4 and perl.
+ * An ext4 file system that can simulate power loss, stored in a sparse file on a loop device. The
+ * kernel frees the loop device when the file system is unmounted. Requires root, mkfs.ext4 and
+ * perl.
  */
 final class LoopDisk {
   /** Room for the journal and the inode tables. */
   private static final long OVERHEAD_BYTES = 32L << 20;
 
   /**
-   * EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH; Java 17 cannot call ioctl. The comparison
-   * of devices protects the host's file system in case the disk is not mounted.
+   * A Perl script that issues EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH, because Java 17
+   * cannot call ioctl. The script compares device numbers first, to protect the host's file system
+   * if the disk is not mounted.
    */
   private static final String SHUT_DOWN =
       """
@@ -24,9 +26,9 @@ final class LoopDisk {
       """;
 
   /**
-   * A script that removes the disk when its standard input ends, which also happens if this program
-   * is killed. Processes with files on the disk are killed first, because they would keep the
-   * device in use.
+   * A script that removes the disk when the script's standard input is closed, which also happens
+   * if this program is killed. Processes with open files on the disk are killed first, because they
+   * would keep the device busy.
    */
   private static final String JANITOR =
       """
@@ -76,14 +78,17 @@ final class LoopDisk {
     Shell.run("mount", "-o", "loop,discard", image, directory);
   }
 
-  /** Stops the file system without writing its journal or dirty pages. All access then fails. */
+  /**
+   * Shuts down the file system without flushing its journal or dirty pages. All subsequent accesses
+   * fail.
+   */
   void cutPower() {
     Shell.run("perl", "-e", SHUT_DOWN, directory);
   }
 
   /**
-   * Mounts what had reached the device, which replays the journal. A copy is mounted, because
-   * another mount namespace may keep the stopped file system of the original alive.
+   * Remounts the data that had reached the device, which replays the journal. A copy of the image
+   * is mounted, because another mount namespace may still hold the original, shut-down file system.
    */
   void restorePower() {
     Shell.run("cp", "--sparse=always", image, image + ".new");

@@ -21,14 +21,14 @@ import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 
 /**
- * The surroundings of the nodes: network namespaces, clocks, disks and certificates. Each part
- * exists only if the run needs it and the user's permissions allow it. Methods that change the
- * machines are called only under the lock of the {@link Lab}.
+ * The nodes' simulated machines: network namespaces, clocks, disks and certificates. Each component
+ * exists only if the run needs it and the user's permissions allow it. Methods that modify the
+ * machines are called only while holding the lock of the {@link Lab}.
  */
 public final class Machines {
   private static final Ports PORTS = new Ports(25_520, 8_080, 2_379);
 
-  /** Flags for short-lived nodes, as in the demo. */
+  /** JVM flags for short-lived nodes, like those that the demo uses. */
   private static final List<String> JVM_FLAGS = NodeLauncher.small(192, "-XX:TieredStopAtLevel=1");
 
   private final String runName = "synod-" + ProcessHandle.current().pid();
@@ -47,7 +47,10 @@ public final class Machines {
     this.wanted = wanted;
   }
 
-  /** Creates everything but the disks for the first nodes. */
+  /**
+   * Creates the network, clocks and certificates for the initial nodes. Disks are mounted
+   * separately.
+   */
   void create(Path directory, List<String> nodes, boolean tls) {
     Set<FaultKind> onNetwork =
         EnumSet.of(
@@ -70,7 +73,7 @@ public final class Machines {
     }
   }
 
-  /** Mounts a disk of this size on the data directory of each node. */
+  /** Mounts a disk of the given size on the data directory of each node. */
   void mountDisks(List<LocalNode> nodes, long bytes) {
     Map<String, Path> data =
         nodes.stream().collect(Collectors.toMap(LocalNode::name, LocalNode::dataDirectory));
@@ -89,7 +92,8 @@ public final class Machines {
   }
 
   /**
-   * Creates a part that these kinds of faults use; null if none is wanted or the creation fails.
+   * Creates a component that the given kinds of faults need. Returns null if none of these kinds is
+   * selected or if creation fails.
    */
   private <T> T tryFor(String what, Set<FaultKind> uses, Supplier<T> creation) {
     List<FaultKind> needed = uses.stream().filter(wanted::contains).toList();
@@ -123,7 +127,7 @@ public final class Machines {
     wrappers.put(node, words);
   }
 
-  /** Starts each node on its machine. */
+  /** Returns a launcher that starts each node on its simulated machine. */
   NodeLauncher launcher() {
     return new NodeLauncher(NodeLauncher.REAL.mainClass(), JVM_FLAGS, wrappers);
   }
@@ -132,13 +136,14 @@ public final class Machines {
     return network == null ? "127.0.0.1" : network.address(node);
   }
 
-  /** Ports for this many new nodes. */
+  /** Returns the ports for the given number of new nodes. */
   List<Ports> ports(int count) {
     return network == null ? Ports.free(count) : Collections.nCopies(count, PORTS);
   }
 
   /**
-   * Connects a socket, and returns the socket to use, which with TLS is a wrapper around it.
+   * Connects a socket and returns the socket to use. With TLS, the result is a wrapper around the
+   * given socket.
    *
    * @param protocols the application protocols to offer with TLS, if any
    */
@@ -149,7 +154,9 @@ public final class Machines {
     return ca == null ? socket : ca.encrypted(socket, protocols);
   }
 
-  /** Selected kinds of faults that this machine doesn't support, with reasons. */
+  /**
+   * Returns the selected kinds of faults that this machine does not support, each with the reason.
+   */
   public Map<FaultKind, String> missing() {
     return Map.copyOf(missing);
   }

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 
 /**
- * A virtual network on this machine: each node has a network namespace with its own address,
- * connected by a pair of virtual interfaces to a bridge in another namespace; one more pair leads
- * to the host, where the clients are. The host's own network only gets that one interface. Needs
- * root.
+ * A virtual network on this machine. Each node has a network namespace with its own address,
+ * connected by a veth pair to a bridge in a separate namespace. Another veth pair connects the
+ * bridge to the host, where the clients run. That interface is the only change to the host's
+ * network. Requires root.
  */
 public final class Network implements AutoCloseable {
   private static final String INSIDE = "eth0";
@@ -49,7 +49,10 @@ public final class Network implements AutoCloseable {
   /** The last octet of each node's address, in the order in which the nodes were added. */
   private final Map<String, Integer> numbers = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  /** Unused last octets. Octets of removed nodes are reused last. */
+  /**
+   * The available values for the last octet of an address. Values freed by removed nodes are reused
+   * last.
+   */
   private final Deque<Integer> unused =
       new ArrayDeque<>(IntStream.range(1, CLIENTS).boxed().toList());
 
@@ -68,7 +71,8 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Creates the whole network, or nothing. On return the host can reach all nodes.
+   * Creates the network, leaving nothing behind on failure. When this method returns, the host can
+   * reach all nodes.
    *
    * @param name a name unique to this run, used as the prefix of the namespaces' names
    * @param nodes the nodes' names
@@ -93,7 +97,7 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Adds a node. On return the host can reach it.
+   * Adds a node. When this method returns, the host can reach the node.
    *
    * @throws CommandFailedException with the reason for a failure
    */
@@ -152,7 +156,7 @@ public final class Network implements AutoCloseable {
       socket.connect(new InetSocketAddress(address(node), CLOSED_PORT), CONNECT_MILLIS);
       return true;
     } catch (ConnectException e) {
-      // A refusal proves that the node's address is reachable.
+      // A refused connection proves that the node's address is reachable.
       return true;
     } catch (SocketTimeoutException | NoRouteToHostException e) {
       return false;
@@ -161,7 +165,7 @@ public final class Network implements AutoCloseable {
     }
   }
 
-  /** Creates a pair of interfaces with one end in the bridge. */
+  /** Creates a veth pair and attaches one end to the bridge. */
   private void plug(String end, String... other) {
     ip(
         Stream.concat(
@@ -198,12 +202,12 @@ public final class Network implements AutoCloseable {
     return name.replace("-", "");
   }
 
-  /** The address of a node, for other nodes and clients. */
+  /** Returns the address at which clients and other nodes reach the given node. */
   public String address(String node) {
     return subnet + "." + numbers.get(node);
   }
 
-  /** The address of all clients, including this program. */
+  /** Returns the source address that all clients use, including this program. */
   public String clients() {
     return subnet + "." + CLIENTS;
   }
@@ -217,18 +221,18 @@ public final class Network implements AutoCloseable {
     return Shell.run(Stream.concat(enter(node).stream(), Arrays.stream(command)).toList(), input);
   }
 
-  /** Drops these packets from now on, and no others. */
+  /** Replaces the current packet-drop rules with the given rules. */
   public void drop(List<Drop> drops) {
     Map<String, List<Drop>> byNode = drops.stream().collect(Collectors.groupingBy(Drop::at));
     byNode.forEach(this::firewall);
   }
 
-  /** The number of packets dropped by each rule; 0 for rules not in force. */
+  /** Returns the number of packets dropped by each rule, or 0 for a rule that is not active. */
   public List<Long> dropped(List<Drop> drops) {
     return counters(drops, rule -> rule.endsWith("-j DROP"));
   }
 
-  /** The number of packets that matched each rule, dropped or not. */
+  /** Returns the number of packets that matched each rule, whether or not they were dropped. */
   public List<Long> tried(List<Drop> drops) {
     return counters(drops, rule -> !rule.contains(SOME));
   }
@@ -259,7 +263,8 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Returns the iptables rules. Dropping only a fraction needs a second rule to count all packets.
+   * Returns the iptables rules for a drop. If only a fraction of the packets is dropped, a second
+   * rule counts all matching packets.
    */
   private static String rules(Drop drop) {
     String from = "-A INPUT -s " + drop.from() + "/32";
@@ -283,7 +288,7 @@ public final class Network implements AutoCloseable {
     in(node, "", "tc", "qdisc", "del", "dev", INSIDE, "root");
   }
 
-  /** A number from the statistics of the discipline set by {@link #shape}. */
+  /** Returns a counter from the statistics of the queueing discipline set by {@link #shape}. */
   public long statistic(String node, Pattern number) {
     Matcher matcher =
         number.matcher(in(node, "", "tc", "-s", "qdisc", "show", "dev", INSIDE, "root"));
@@ -305,7 +310,9 @@ public final class Network implements AutoCloseable {
     nodes().forEach(node -> firewall(node, List.of()));
   }
 
-  /** Removes all parts that exist; the nodes' processes must have exited. */
+  /**
+   * Removes all components of the network that were created. The nodes' processes must have exited.
+   */
   @Override
   public void close() {
     String interfaces = ip("-br", "link");

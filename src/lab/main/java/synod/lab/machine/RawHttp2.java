@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import synod.cli.local.LocalNode;
 
 /**
- * The part of HTTP/2 that {@code HostileFaults} needs, since libraries do not send such requests.
- * One thread sends, and any thread may close the connection.
+ * A minimal HTTP/2 client for {@code HostileFaults}, whose abusive requests cannot be sent with
+ * standard libraries. Only one thread may send, but any thread may close the connection.
  */
 public final class RawHttp2 {
   private static final int DATA = 0;
@@ -34,13 +34,16 @@ public final class RawHttp2 {
   private final Socket socket = new Socket();
   private final AtomicLong sent = new AtomicLong();
 
-  /** The bytes that may be sent on the connection and on stream 1. */
+  /** The flow-control windows of the connection and of stream 1, in bytes. */
   private final int[] windows = {DEFAULT_WINDOW, DEFAULT_WINDOW};
 
   private DataInputStream in;
   private DataOutputStream out;
 
-  /** Connects to etcd's port, and gives the node no window in which to send a response's body. */
+  /**
+   * Connects to the node's etcd port and advertises a zero flow-control window, so that the node
+   * cannot send a response body.
+   */
   public void connect(Lab lab, LocalNode node, int millis) throws IOException {
     Socket client = lab.machines().connect(socket, Lab.etcdAddress(node), millis, "h2");
     in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
@@ -100,7 +103,10 @@ public final class RawHttp2 {
     return block.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Encodes a header as an HPACK literal, which works for texts below 127 bytes. */
+  /**
+   * Encodes a header as an HPACK literal. The name and the value must each be shorter than 127
+   * bytes.
+   */
   private static String header(String name, String value) {
     return "\0" + (char) name.length() + name + (char) value.length() + value;
   }
@@ -120,7 +126,7 @@ public final class RawHttp2 {
     } while (last != type);
   }
 
-  /** Reads a frame, applies it to the windows, and returns its type. */
+  /** Reads a frame, updates the flow-control windows, and returns the frame's type. */
   private int read() throws IOException {
     out.flush();
     int head = in.readInt();

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 
-/** Runs system tools and waits for them. Thread-safe. */
+/** Runs system commands and waits for them to finish. Thread-safe. */
 public final class Shell {
   private static final List<String> PLACES = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
@@ -66,7 +66,10 @@ public final class Shell {
     }
   }
 
-  /** Finds tools outside the PATH, which may lack the directories with root's tools. */
+  /**
+   * Resolves the command's executable, searching beyond the PATH, which may not include the
+   * directories of administrative tools.
+   */
   private static List<String> located(List<String> command) {
     String tool = command.get(0);
     return Stream.concat(Stream.of(find(tool).orElse(tool)), command.stream().skip(1)).toList();

@@ -8,7 +8,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.acceptor.AcceptorLog;
 
-/** An acceptor's disk, kept in memory. */
+/** An in-memory replacement for an acceptor's disk. */
 final class MemoryLog implements AcceptorLog {
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
   private Ballot promised = Ballot.NONE;

@@ -30,7 +30,7 @@ public final class PageServer implements AutoCloseable {
   /** The source of {@code /data}. */
   public interface Data {
     /**
-     * Returns the text for a request's query parameters; the server closes it.
+     * Returns the response text for the given query parameters. The server closes the stream.
      *
      * @throws IllegalArgumentException if a parameter is invalid; the page shows the message
      */

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
 
-/** {@code synod playback}: the live page, fed from a recording instead of a cluster. */
+/** {@code synod playback}: serves the live page with data from a recording instead of a cluster. */
 @Command(
     name = "playback",
     mixinStandardHelpOptions = true,
@@ -37,7 +37,7 @@ public final class PlaybackCommand implements AddedCommand {
   }
 
   /**
-   * Starts a server whose page plays the file.
+   * Starts a server for a page that replays the given recording.
    *
    * @throws CommandFailedException if the file is not a recording
    */

@@ -31,8 +31,8 @@ enum Rule {
   private final String why;
 
   /**
-   * @param broken what happens when the rule is broken
-   * @param why how breaking the rule loses a write
+   * @param broken a description of what happens when the rule is broken
+   * @param why an explanation of how breaking the rule causes a write to be lost
    */
   Rule(String text, String broken, String why) {
     this.text = text;

@@ -19,8 +19,9 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 
 /**
- * Plays a schedule with three acceptors and two proposers in memory. At the end a third proposer,
- * which obeys every rule, reads the log from all acceptors. A write that it doesn't find is lost.
+ * Executes a schedule in memory with three acceptors and two proposers. At the end, a third
+ * proposer that obeys every rule reads the log from all acceptors. A write that is missing from
+ * this log is considered lost.
  */
 final class Sandbox {
   static final PaxosSettings SETTINGS =
@@ -67,7 +68,10 @@ final class Sandbox {
   /** An accepted value. */
   record Vote(long slot, String ballot, String value) {}
 
-  /** Quorums of a single acceptor, which the production class rejects. */
+  /**
+   * A quorum system in which a single acceptor forms a quorum. The production class rejects such a
+   * configuration.
+   */
   private static final class OneIsEnough extends Quorums {
     OneIsEnough() {
       super(Step.ACCEPTORS, 2, 2);
@@ -203,7 +207,9 @@ final class Sandbox {
     }
   }
 
-  /** Removes the accepted values from a promise if the proposer is to ignore them. */
+  /**
+   * Removes the accepted values from a promise if the broken rule makes the proposer ignore them.
+   */
   private Message asHeard(SandboxProposer proposer, Message answer) {
     return broken == Rule.VALUE
             && !proposer.name().equals(READER)

@@ -9,7 +9,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.acceptor.Acceptor;
 
-/** The production acceptor, with an in-memory disk and optionally a broken rule. */
+/** Wraps the production acceptor with an in-memory disk, and optionally makes it break a rule. */
 final class SandboxAcceptor {
   private final String name;
   private final Configuration configuration;
@@ -18,7 +18,7 @@ final class SandboxAcceptor {
   private Acceptor core;
 
   /**
-   * @param broken null for none
+   * @param broken the rule to break, or null to obey all rules
    */
   SandboxAcceptor(String name, Configuration configuration, Rule broken) {
     this.name = name;

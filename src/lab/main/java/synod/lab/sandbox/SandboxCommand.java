@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 
 /**
- * {@code synod sandbox}: plays the same schedule twice, first with a rule of Paxos broken and then
- * with the rule intact.
+ * {@code synod sandbox}: runs the same schedule twice, first with a Paxos rule broken and then with
+ * the rule obeyed.
  */
 @Command(
     name = "sandbox",

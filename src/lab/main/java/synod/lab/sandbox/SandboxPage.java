@@ -8,16 +8,19 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The sandbox in a browser. The page has no Paxos logic: it only draws the outcomes of {@link
- * Sandbox}. Cluster nodes serve neither its files nor its data.
+ * The browser interface of the sandbox. The page contains no Paxos logic and only displays the
+ * results from {@link Sandbox}. Cluster nodes do not serve the page or its data.
  */
 public final class SandboxPage {
-  /** Maximum number of steps in a schedule. It is limited because every prefix is played. */
+  /**
+   * Maximum number of steps in a schedule. The limit is needed because every prefix of the schedule
+   * is executed.
+   */
   private static final int STEPS_MAX = 30;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A schedule, with its outcomes after 0, 1, 2 and more steps. */
+  /** A schedule, with the outcome of each of its prefixes, starting with the empty prefix. */
   record Play(
       String rule,
       String instead,

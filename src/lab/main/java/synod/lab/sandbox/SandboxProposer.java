@@ -13,7 +13,10 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 
-/** The production proposer. It campaigns only on request, never on a timeout. */
+/**
+ * Wraps the production proposer, which here starts an election only on request, never after a
+ * timeout.
+ */
 final class SandboxProposer {
   private static final String SOMEBODY = "somebody";
 

@@ -9,10 +9,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * A step of a schedule. It names the actor and the acceptors reached, but not the outcome, so the
- * same schedule can be played with and without a rule.
+ * A step of a schedule. It specifies the participant and the acceptors reached, but not the
+ * outcome, so the same schedule can be run with a rule obeyed or broken.
  *
- * @param who a proposer, or for {@link Kind#RESTARTS} an acceptor
+ * @param who a proposer, or an acceptor for {@link Kind#RESTARTS}
  * @param reached the acceptors that the proposer can communicate with; messages to all other
  *     acceptors are lost
  */
@@ -64,8 +64,8 @@ record Step(String who, Kind kind, List<String> reached) {
   }
 
   /**
-   * Generates a schedule deterministically from a seed. The proposers lead in turn, and a deposed
-   * leader may keep writing without knowing that it was replaced.
+   * Generates a schedule deterministically from a seed. The proposers take turns as leader, and a
+   * former leader may keep writing without knowing that it was replaced.
    */
   static List<Step> draw(long seed) {
     Random random = new Random(seed);

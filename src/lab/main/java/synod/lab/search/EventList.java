@@ -5,8 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Calls and returns of the operations not yet linearized, as a doubly linked list in real-time
- * order. Linearizing an operation lifts it out; backtracking puts operations back in reverse order.
+ * The calls and returns of the operations that are not yet linearized, as a doubly linked list in
+ * real-time order. Linearizing an operation removes it from the list, and backtracking reinserts
+ * operations in reverse order.
  */
 final class EventList {
   private static final int HEAD = 0;
@@ -52,11 +53,11 @@ final class EventList {
   }
 
   /**
-   * Candidates for the next place in the linearization: the operations called before the first
-   * return.
+   * The candidates for the next position in the linearization: the operations called before the
+   * earliest return in the list.
    *
-   * @param candidates their indices, in the order of their calls
-   * @param limit the position of that first return; {@link Interval#OPEN} if none is left
+   * @param candidates the candidates' indices, in call order
+   * @param limit the position of the earliest return, or {@link Interval#OPEN} if no return remains
    */
   record Window(int[] candidates, int limit) {}
 

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reduces a key's history to a small part that still can't be linearized. Dropping a write would be
- * wrong, since a read may have seen it; so every reduction is a relaxation, which only allows more
- * histories:
+ * Reduces a key's history to a small part that is still not linearizable. Simply dropping a write
+ * would be unsound, because a read may have seen it. Every reduction is therefore a relaxation,
+ * which can only permit more linearizations:
  *
  * <ul>
- *   <li>operations that follow a write in every possible linearization are checked alone;
+ *   <li>operations that follow a write in every possible linearization are checked separately;
  *   <li>the history is truncated at a point in time, and operations in flight at that point get an
  *       unknown outcome;
  *   <li>an observation is dropped;
@@ -19,7 +19,7 @@ import java.util.Optional;
  *       or never.
  * </ul>
  *
- * If the rest can't be linearized, neither can the whole.
+ * <p>If the reduced history is not linearizable, neither is the original.
  */
 public final class Minimizer<S, O> {
   private static final int CONFIGURATIONS = 200_000;
@@ -47,7 +47,7 @@ public final class Minimizer<S, O> {
    */
   public record Core<O>(List<Interval<O>> needed, int free) {}
 
-  /** Reduces operations that can't be linearized to their core. */
+  /** Reduces a non-linearizable list of operations to a minimal counterexample. */
   public static <S, O> Core<O> minimize(
       Model<S, O> model, List<Interval<O>> operations, Search<S, O> search) {
     Minimizer<S, O> whole = new Minimizer<>(model, model.initial(), search.steps());
@@ -108,7 +108,10 @@ public final class Minimizer<S, O> {
     return shortest;
   }
 
-  /** The shortest prefix in which every operation called before this position has returned. */
+  /**
+   * Returns the shortest prefix of the history in which every operation called before the given
+   * position has returned.
+   */
   private List<Interval<O>> upTo(int place, List<Interval<O>> operations) {
     int until =
         known(operations).stream()

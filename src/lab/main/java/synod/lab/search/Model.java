@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sequential specification of a register, map or key. A state may represent a set of concrete
- * states, for example if a revision is unknown; a step then keeps the states in which the operation
- * could have this outcome.
+ * The sequential specification of a register, map or key. A state may represent a set of concrete
+ * states, for example when a revision is unknown. A step then keeps only the concrete states that
+ * are consistent with the operation's outcome.
  *
  * @param <S> the state, immutable and compared by content
- * @param <O> the operation with its outcome, immutable and compared by content: equal operations
+ * @param <O> the operation with its outcome, immutable and compared by content; equal operations
  *     are interchangeable
  */
 public interface Model<S, O> {
@@ -19,26 +19,29 @@ public interface Model<S, O> {
   boolean open(O operation);
 
   /**
-   * The state after the operation; null if this outcome is impossible in this state or, for an open
-   * operation, if it would change nothing.
+   * Returns the state after the operation. Returns null if the operation's outcome is impossible in
+   * the given state, or if the outcome is unknown and the operation would change nothing.
    */
   S step(S state, O operation);
 
-  /** Whether the operation, with this outcome, never changes the key. */
+  /** Returns whether the operation, given its outcome, is guaranteed to leave the key unchanged. */
   boolean observes(O operation);
 
   /**
-   * The operation with an unknown outcome instead, which only allows more histories; null if it
-   * then constrains nothing.
+   * Returns a copy of the operation with an unknown outcome, which can only permit more
+   * linearizations. Returns null if the copy would impose no constraint.
    */
   O forgotten(O operation);
 
-  /** Whether every continuation possible from b is also possible from a. */
+  /**
+   * Returns whether every sequence of operations that is possible from state {@code b} is also
+   * possible from state {@code a}.
+   */
   default boolean covers(S a, S b) {
     return a.equals(b);
   }
 
-  /** Whether the operation is impossible in this state and in every later one. */
+  /** Returns whether the operation is impossible in the given state and in all later states. */
   default boolean lost(S state, O operation) {
     return false;
   }
@@ -52,26 +55,34 @@ public interface Model<S, O> {
   }
 
   /**
-   * Adds knowledge that follows from all operations together. From this initial state, the returned
-   * operations must be linearizable exactly if the given ones are.
+   * Refines the operations with facts that can be inferred from the history as a whole. Starting
+   * from the initial state, the returned operations must be linearizable if and only if the given
+   * operations are.
    */
   default List<Interval<O>> prepare(S initial, List<Interval<O>> operations) {
     return operations;
   }
 
-  /** The operations that follow this one in every linearization; empty if unknown. */
+  /**
+   * Returns the operations that follow {@code first} in every linearization, or empty if they are
+   * unknown.
+   */
   default Optional<Continuation<S, O>> after(Interval<O> first, List<Interval<O>> operations) {
     return Optional.empty();
   }
 
   /**
-   * A part of a history that can be checked by itself, and is linearizable if the whole is.
+   * A part of a history that can be checked independently. The part is linearizable if the whole
+   * history is.
    *
    * @param state the state at the start of the part
    */
   record Continuation<S, O>(S state, List<Interval<O>> operations) {}
 
-  /** Whether the effect of this open operation is the same in every state. */
+  /**
+   * Returns whether the given open operation is a blind write, whose effect is the same in every
+   * state.
+   */
   default boolean blind(O operation) {
     return false;
   }

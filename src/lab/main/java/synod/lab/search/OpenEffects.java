@@ -7,21 +7,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Places operations of unknown outcome in the linearization. They never return, so each remains a
- * candidate forever, and trying each at every position would take too long. That isn't necessary:
- * if the remaining history is linearizable, then it has a linearization with as few open operations
- * as possible, each as late as possible and equal ones in the order of their calls. In that one an
- * open operation takes effect only in a <em>chain</em> directly before a completed operation that
- * needs it. So only such chains are tried, and a chain is skipped if
+ * Places open operations, whose outcome is unknown, in the linearization. An open operation never
+ * returns, so it remains a candidate indefinitely, and trying it at every position would take too
+ * long.
+ *
+ * <p>An exhaustive search is unnecessary. If the remaining history is linearizable, it has a
+ * linearization that uses as few open operations as possible, places each as late as possible, and
+ * keeps equal operations in call order. In that linearization, open operations take effect only in
+ * a <em>chain</em> directly before a completed operation that depends on them. Only such chains are
+ * tried. A chain is skipped if the same state, or a more permissive one, can be reached
  *
  * <ul>
- *   <li>the same state, or one that allows more, is reached without one of its links, or
- *   <li>with its last link moved after the completed operation (an open one may always take effect
- *       later).
+ *   <li>without one of the chain's operations, or
+ *   <li>by moving the chain's last operation after the completed operation (an open operation may
+ *       always take effect later).
  * </ul>
  *
- * Thus an unseen open write is never tried where the next write would hide it, but it is where a
- * failed condition or a deletion needs it.
+ * <p>As a result, an open write that no client saw is never tried where the next write would
+ * overwrite it. It is tried where a failed condition or a deletion depends on it.
  */
 final class OpenEffects<S, O> {
   private static final int[] NO_CHAIN = {};
@@ -81,8 +84,8 @@ final class OpenEffects<S, O> {
   }
 
   /**
-   * The step that linearizes this operation with no open operation before it; null if its outcome
-   * is impossible.
+   * Returns the step that linearizes the given operation with no open operation before it, or null
+   * if the operation's outcome is impossible in the given state.
    */
   Step<S> direct(S state, int operation, O what) {
     S after = stepper.step(state, what);
@@ -90,9 +93,10 @@ final class OpenEffects<S, O> {
   }
 
   /**
-   * The steps that put a chain of open operations before this one.
+   * Returns the steps that place a chain of open operations before the given operation.
    *
-   * @param limit open operations called later can't have taken effect yet
+   * @param limit a position in the history; open operations called after it cannot have taken
+   *     effect yet
    */
   List<Step<S>> throughChains(S state, int operation, O what, int limit) {
     if (open.isEmpty()) {
@@ -103,12 +107,14 @@ final class OpenEffects<S, O> {
     return found;
   }
 
-  /** The search for chains that lead from a state to one completed operation. */
+  /**
+   * A search for chains of open operations that lead from a state to a given completed operation.
+   */
   private record Chain<S, O>(S from, int operation, O what, int limit, List<Step<S>> found) {}
 
   /**
-   * Extends this chain by every possible link. The states are those along the chain, including the
-   * first.
+   * Extends the chain with each possible open operation in turn. {@code states} lists the states
+   * along the chain, including the starting state.
    */
   private void extend(Chain<S, O> search, int[] chain, List<S> states) {
     S here = states.get(states.size() - 1);
@@ -116,7 +122,8 @@ final class OpenEffects<S, O> {
       if (stepper.exhausted()) {
         return;
       }
-      // A blind write overwrites all earlier links, so it can only start a chain.
+      // A blind write overwrites the effects of all earlier operations in a chain, so it is useful
+      // only at the start.
       boolean hides = chain.length > 0 && model.blind(open.get(link).operation());
       if (hides || !available(link, chain)) {
         continue;
@@ -152,7 +159,10 @@ final class OpenEffects<S, O> {
     return false;
   }
 
-  /** Whether the state can be reached without one of the links. */
+  /**
+   * Returns whether the state {@code reached} is still reachable if one operation is omitted from
+   * the chain.
+   */
   private boolean hasSpareLink(S from, int[] chain, S reached) {
     for (int spare = 0; spare < chain.length - 1; spare++) {
       if (model.covers(replay(from, chain, spare), reached)) {

@@ -9,13 +9,15 @@ import java.util.List;
 import synod.lab.search.OpenEffects.Step;
 
 /**
- * Searches for a linearization of a key's operations: Wing and Gong's depth-first search with
- * Lowe's cache of configurations (set of linearized operations, state) already reached ("Testing
- * for linearizability", 2017), here {@link Visited}. Three optimizations keep it near-linear on
- * typical histories of a store: open operations are placed only where needed ({@link OpenEffects});
- * an observation that matches the state and adds no information is placed at once, without
- * alternatives, since that excludes no continuation; and a configuration is abandoned as soon as a
- * pending operation can never match any more.
+ * Searches for a linearization of a key's operations. The algorithm is Wing and Gong's depth-first
+ * search with Lowe's cache of visited configurations ("Testing for linearizability", 2017; see
+ * {@link Visited}). A configuration is a set of linearized operations and the resulting state.
+ *
+ * <p>Three optimizations keep the running time nearly linear on typical histories. First, open
+ * operations are placed only where needed ({@link OpenEffects}). Second, an observation that
+ * matches the state and adds no information is placed immediately, because doing so excludes no
+ * linearization. Third, a configuration is abandoned as soon as a pending operation has become
+ * permanently impossible.
  */
 public final class Search<S, O> {
   /** Result of the search. */
@@ -63,8 +65,8 @@ public final class Search<S, O> {
   }
 
   /**
-   * The furthest position in the history that any order reached: the operation returning there
-   * couldn't be linearized.
+   * Returns the furthest position in the history that the search reached. The operation that
+   * returns at that position could not be linearized.
    */
   int furthest() {
     return furthest;
@@ -126,9 +128,10 @@ public final class Search<S, O> {
   }
 
   /**
-   * Returns whether this configuration is new. Every operation before the first pending one is
-   * linearized, and no operation called after the first return is. The bit-set words in between
-   * therefore identify the set, however long the history is.
+   * Returns whether the current configuration has not been visited yet. All operations before the
+   * first pending operation are linearized, and no operation called after the earliest pending
+   * return is. The bit-set words between these two points therefore identify the set of linearized
+   * operations, regardless of the history's length.
    */
   private boolean worthTrying(S state, EventList.Window window) {
     int first = window.candidates()[0];
@@ -137,7 +140,7 @@ public final class Search<S, O> {
     return visited.add(first, words, state, openEffects.used());
   }
 
-  /** The number of completed operations called before this position. */
+  /** Returns the number of completed operations that were called before the given position. */
   private int calledBefore(int limit) {
     int low = 0;
     int high = completed.size();
@@ -169,7 +172,10 @@ public final class Search<S, O> {
       this.window = window;
     }
 
-    /** The next step to try, or null: first steps without open operations, then those with them. */
+    /**
+     * Returns the next step to try, or null if none remains. Steps without open operations are
+     * tried first.
+     */
     Step<S> next() {
       if (forced) {
         return null;

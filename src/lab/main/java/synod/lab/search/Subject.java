@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Input of the checker: a history split into independent parts.
+ * The input of the checker: a history split into independent parts.
  *
- * @param parts in the order in which to check them
- * @param lines describes the operation with this {@link Interval#source()}
- * @param timeUnit the unit of the times in these lines
+ * @param parts the parts, in the order in which to check them
+ * @param lines maps an {@link Interval#source()} to a description of the operation
+ * @param timeUnit the unit of the times in the descriptions
  */
 public record Subject<S, O>(
     Model<S, O> model, List<Part<O>> parts, IntFunction<Line> lines, String timeUnit) {

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Cache of configurations that the search has visited. A configuration is redundant if an earlier
- * one had linearized the same completed operations, in a state that covers this one's, and had used
- * no open operation that this one still has: every continuation of this one was possible there, and
- * none succeeded.
+ * Cache of the configurations that the search has visited. A new configuration is redundant if a
+ * visited configuration meets three conditions: it linearized the same completed operations, its
+ * state covers the new state, and it used no open operation that the new configuration has left
+ * unused. In that case, every continuation of the new configuration has already been tried without
+ * success.
  */
 final class Visited<S> {
   private final Model<S, ?> model;
@@ -29,11 +30,12 @@ final class Visited<S> {
   }
 
   /**
-   * Adds a configuration; the arrays must not be modified afterwards.
+   * Adds a configuration. The arrays must not be modified afterwards.
    *
-   * @param first the first completed operation not yet linearized
-   * @param words bit set of linearized operations, from that one's word on
-   * @param used bit set of open operations that have taken effect
+   * @param first the first completed operation that is not yet linearized
+   * @param words the bit set of linearized operations, starting at the word that contains {@code
+   *     first}
+   * @param used the bit set of open operations that have taken effect
    * @return false if the configuration is redundant
    */
   boolean add(int first, long[] words, S state, long[] used) {
@@ -61,7 +63,9 @@ final class Visited<S> {
 
   private record Reached<S>(S state, long[] used) {}
 
-  /** A set of linearized operations with the shape of the resulting state. */
+  /**
+   * A cache key: a set of linearized operations and the {@link Model#shape} of the resulting state.
+   */
   private static final class Placed {
     private final int first;
     private final long[] words;

@@ -11,7 +11,7 @@ import synod.lab.machine.Lab;
 import synod.lab.workload.Acknowledged;
 import synod.lab.workload.RunReport;
 
-/** Clients of etcd's gRPC API. */
+/** The workload that uses etcd's gRPC API. */
 record EtcdLoad(Shared shared, EtcdWorkload workload) implements TortureLoad {
   /** Additional space on each disk, for the large values and their copies in logs and snapshots. */
   static final long DISK_BYTES = 384L << 20;
@@ -48,7 +48,8 @@ record EtcdLoad(Shared shared, EtcdWorkload workload) implements TortureLoad {
     findings.checked().forEach((what, count) -> report.line("checked %8d %s", count, what));
     report.field("checked", findings.checked());
     findings.problems().forEach(report::problem);
-    // The history on disk is compacted, so the final range reads replace a search for each write.
+    // The on-disk history is compacted, so writes are verified by the final range reads instead of
+    // being looked up individually.
     report.auditDisks(shared.lab().nodes(), new Acknowledged());
   }
 }

@@ -12,12 +12,12 @@ import synod.lab.fault.Event;
 import synod.lab.workload.Availability;
 
 /**
- * Summary of all faults of one type.
+ * Summary of all faults of one type. The durations cover only faults that had an effect.
  *
  * @param effective the number of faults that had an effect
- * @param unavailable the longest time without an acknowledged write between the fault's start and
- *     the next fault, over the effective faults
- * @param back the time until all nodes were available again, over the effective faults
+ * @param unavailable the longest time without an acknowledged write between the start of a fault
+ *     and the next fault
+ * @param back the time until all nodes were available again
  */
 record FaultSummary(String fault, int count, int effective, Millis unavailable, Millis back) {
   /** The median and maximum of some durations, in milliseconds; 0 if there were none. */
@@ -31,7 +31,7 @@ record FaultSummary(String fault, int count, int effective, Millis unavailable, 
   }
 
   /**
-   * Summarizes the events, in the order of the faults' labels.
+   * Summarizes the events by fault type, sorted by label.
    *
    * @param end the time when the clients were asked to stop
    */

@@ -15,11 +15,14 @@ import synod.lab.workload.Pace;
 import synod.lab.workload.RunReport;
 import synod.lab.workload.StoreClient;
 
-/** Clients of Synod's own HTTP interface, lease holders, and Java clients that share a lock. */
+/**
+ * The workload that uses Synod's own HTTP API: key-value clients, lease holders, and Java clients
+ * that compete for a lock.
+ */
 final class HttpLoad implements TortureLoad {
   /**
-   * Extra time that clients wait beyond a node's own timeout. Short, so that an unresponsive node
-   * doesn't block most of the clients.
+   * Extra time that clients wait beyond a node's own timeout. It is kept short so that an
+   * unresponsive node does not block most of the clients.
    */
   private static final Duration MARGIN = Duration.ofMillis(300);
 
@@ -28,7 +31,8 @@ final class HttpLoad implements TortureLoad {
           Duration.ofMillis(700), MARGIN, Duration.ofSeconds(15), Duration.ofSeconds(3));
 
   /**
-   * Longer than the pause of a leader, so that some clients get answers from it after it resumes.
+   * These timeouts exceed the time for which a fault pauses the leader, so that some clients
+   * receive responses after the leader resumes.
    */
   private static final Failover.Timeouts LONG_TIMEOUTS =
       new Failover.Timeouts(Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);
@@ -87,7 +91,7 @@ final class HttpLoad implements TortureLoad {
     return new TortureClient(name, client, shared, registers, random);
   }
 
-  /** Each client has its own connections. */
+  /** Creates a separate HTTP client, so that each test client has its own connections. */
   private Http newHttp() {
     return shared.lab().http(CONNECT_TIMEOUT);
   }

@@ -148,7 +148,8 @@ final class LeaseHolder implements Runnable {
     }
 
     /**
-     * Whether this reply shows that the lease is alive. If it expired, checks that it wasn't early.
+     * Returns whether the reply shows that the lease is alive. If the lease has expired, checks
+     * that it did not expire early.
      */
     private boolean isOpenBy(Answer reply, String what) {
       if (reply.status() == 404) {
@@ -166,7 +167,8 @@ final class LeaseHolder implements Runnable {
 
     private void revoke() {
       Answer revoked = ask("DELETE", "/v1/leases/" + id, "", 200, 404);
-      // If a response was lost, that earlier attempt may already have revoked the lease.
+      // If the response to an earlier attempt was lost, that attempt may already have revoked the
+      // lease.
       if (revoked.lost() && revoked.isDefinite() || isOpenBy(revoked, "its revocation")) {
         tally.revoked();
         requireGone("was revoked");

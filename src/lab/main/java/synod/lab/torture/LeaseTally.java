@@ -15,9 +15,9 @@ final class LeaseTally {
   private long latestNanos;
 
   /**
-   * @param ended the number of leases that were left to expire
-   * @param latestEndMillis the longest delay of such an expiry beyond the TTL
-   * @param lapsed the number of leases that expired while the cluster couldn't process renewals
+   * @param ended the number of leases that were deliberately allowed to expire
+   * @param latestEndMillis the longest time by which such a lease outlived its TTL
+   * @param lapsed the number of leases that expired while the cluster could not process renewals
    */
   record Counts(
       long granted, long renewals, long revoked, long ended, long latestEndMillis, long lapsed) {}

@@ -3,13 +3,16 @@ package synod.lab.torture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The earliest and latest time at which a lease may expire. Leases expire by log time, which never
- * runs faster than the holder's clock. It pauses only while nothing is chosen: when there is no
- * leader, or when too many disks are full (reads still work then). All times come from {@link
- * System#nanoTime()}. Not thread-safe.
+ * The earliest and latest times at which a lease may expire. Leases expire according to log time,
+ * which never runs faster than the holder's clock. Log time pauses only while no log entries are
+ * chosen, that is, when there is no leader or too many disks are full. Reads still work in the
+ * latter case. All times come from {@link System#nanoTime()}. Not thread-safe.
  */
 final class LeaseTerm {
-  /** A longer gap between two responses, or since the last write, counts as a possible outage. */
+  /**
+   * If the time between two responses, or since the last write, exceeds this limit, the gap counts
+   * as a possible outage.
+   */
   private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long ttlNanos;
@@ -36,7 +39,7 @@ final class LeaseTerm {
     servedNanos = 0;
   }
 
-  /** Records a renewal whose response was lost. It may take effect at any later time. */
+  /** Records a renewal whose response was lost. The renewal may take effect at any later time. */
   void renewalLost() {
     prolongable = true;
   }
@@ -47,7 +50,8 @@ final class LeaseTerm {
   }
 
   /**
-   * Returns how much too early a reported expiry is; 0 or less if it is not early.
+   * Returns the number of nanoseconds by which a reported expiry was premature, or a non-positive
+   * value if it was not premature.
    *
    * @param answered the time when the response arrived
    */
@@ -56,11 +60,13 @@ final class LeaseTerm {
   }
 
   /**
-   * Returns how overdue the lease is if it hasn't expired yet, excluding possible outages; negative
-   * if it is not overdue. Must be called for every response since the last renewal.
+   * Returns how long the expiry of a still-active lease is overdue, excluding possible outages. The
+   * result is negative if the expiry is not overdue. Must be called for every response since the
+   * last renewal.
    *
    * @param sent the time when the request was sent
-   * @param written the time of the latest write, by any client, that had been acknowledged by then
+   * @param written the time of the latest write, by any client, that had been acknowledged when the
+   *     request was sent
    */
   long lateNanos(long sent, long written) {
     long passed = sent - lastAnswer;

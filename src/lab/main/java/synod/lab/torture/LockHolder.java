@@ -22,7 +22,7 @@ import synod.client.recipe.Ownership;
 record LockHolder(
     String name, ClientSettings settings, LockTally tally, Random random, BooleanSupplier working)
     implements Runnable {
-  /** Short, so that faults make holders lose the lock. */
+  /** The TTL is short so that faults cause holders to lose the lock. */
   private static final Duration TTL = Duration.ofSeconds(2);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

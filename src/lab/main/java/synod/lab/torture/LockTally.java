@@ -12,7 +12,7 @@ final class LockTally {
   private long failed;
 
   /**
-   * An interval during which a client certainly held the lock.
+   * An interval during which a client is known to have held the lock.
    *
    * @param token the holder's fencing token
    * @param from a time after the lock was acquired, from {@link System#nanoTime}

@@ -8,9 +8,10 @@ import java.util.stream.IntStream;
 import synod.lab.history.Bytes;
 
 /**
- * The few keys shared by all clients. Each is replaced after a while, or when a write to it has an
- * unknown outcome: the checker's search grows with the number of operations on a key, and much
- * faster with the number of unknown outcomes. Thread-safe.
+ * The small set of keys shared by all clients. A key is replaced after a fixed number of
+ * operations, or when a write to it has an unknown outcome. Replacing keys bounds the checker's
+ * search, which grows with the number of operations on a key and much faster with the number of
+ * unknown outcomes. Thread-safe.
  */
 final class Registers {
   static final int KEYS = 8;

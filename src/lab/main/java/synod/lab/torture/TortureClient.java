@@ -12,8 +12,8 @@ import synod.lab.workload.Pace;
 import synod.lab.workload.StoreClient;
 
 /**
- * One client that sends linearizable and stale reads, puts, compare-and-sets, deletes and multi-key
- * transactions on the shared keys to all nodes.
+ * A client that accesses the shared keys through all nodes. It performs linearizable and stale
+ * reads, puts, compare-and-set operations, deletes and multi-key transactions.
  */
 final class TortureClient {
   private static final int MOST_TOGETHER = 3;
@@ -50,7 +50,8 @@ final class TortureClient {
   private void act() {
     int dice = random.nextInt(100);
     if (dice < 15 && knownRevision > 0) {
-      // The previously read revision is usually stale, but current often enough for the test.
+      // The previously read revision is usually stale, but it is still current often enough to test
+      // successful writes.
       write(known, put(known.key(), Condition.modRevision(knownRevision)));
       return;
     }
@@ -140,7 +141,7 @@ final class TortureClient {
     }
   }
 
-  /** Reads all keys in use at every node. */
+  /** Reads every key that is in use from every node. */
   void readEverywhere() {
     for (Registers.Register register : keys.current()) {
       for (LocalNode node : shared.lab().nodes()) {

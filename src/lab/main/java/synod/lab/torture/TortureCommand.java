@@ -16,7 +16,10 @@ import synod.lab.machine.Lab;
 import synod.lab.workload.RunReport;
 import synod.storage.file.DurableFiles;
 
-/** {@code synod torture}: runs real processes under real faults, and checks the results. */
+/**
+ * {@code synod torture}: injects real faults into a cluster of real processes, and checks the
+ * results.
+ */
 @Command(
     name = "torture",
     mixinStandardHelpOptions = true,
@@ -86,7 +89,7 @@ public final class TortureCommand implements AddedCommand {
           out::println, "OK: nothing was lost, and every node recovered by itself");
     } finally {
       out.flush();
-      // An interrupted run is cleaned up by its shutdown hook, which can no longer be removed.
+      // If the run was interrupted, the shutdown hook is already running and performs the cleanup.
       if (unhook(interrupted)) {
         end(lab, directory, fine);
       }

@@ -11,7 +11,7 @@ import synod.lab.workload.Tally;
 
 /**
  * The clients of one API, and the checks of their results. A single thread calls the methods in the
- * order of their declaration.
+ * order in which they are declared.
  */
 interface TortureLoad {
   /**
@@ -29,14 +29,14 @@ interface TortureLoad {
   /**
    * Returns the clients, each of which needs its own thread.
    *
-   * @param intervalNanos the time between the starts of two operations of one client
+   * @param intervalNanos the interval at which each client starts operations
    */
   List<Runnable> clients(int count, long intervalNanos);
 
   /** Reads the final state at every node. Skipped if the cluster is not healthy at the end. */
   void readEverywhere();
 
-  /** Completes the history, while the nodes still run. */
+  /** Completes the history while the nodes are still running. */
   void finish() throws IOException, InterruptedException;
 
   /** Checks the history and the disks, after the nodes have stopped. */

@@ -30,7 +30,7 @@ import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.RunReport;
 import synod.lab.workload.Tally;
 
-/** One run, from the first start of the nodes to the verdict. */
+/** A single torture run, from starting the nodes to reporting the verdict. */
 final class TortureRun {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration CLIENTS_TIMEOUT = Duration.ofSeconds(30);
@@ -120,7 +120,8 @@ final class TortureRun {
       working.set(false);
       threads.shutdown();
     }
-    // Leases take seconds to expire after this point, and no client writes during that time.
+    // Record when the clients were asked to stop. Leases take several more seconds to expire, and
+    // no client writes during that time.
     long lastAsked = System.nanoTime();
     if (!threads.awaitTermination(CLIENTS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       report.problem("clients did not end");
@@ -145,7 +146,9 @@ final class TortureRun {
     }
   }
 
-  /** Adds the faults to the report. Every type that was injected must have had an effect. */
+  /**
+   * Adds the faults to the report. Every type of fault that was injected must have had an effect.
+   */
   private void reportFaults(Nemesis nemesis, long end) {
     List<FaultSummary> faults = FaultSummary.of(nemesis.events(), availability, end);
     report.line("");
@@ -183,8 +186,8 @@ final class TortureRun {
   }
 
   /**
-   * Waits until all replicas have applied the same slots, reads all keys at every node, and waits
-   * again.
+   * Waits until all replicas have applied the same slots, reads all keys from every node, and waits
+   * for the replicas to converge again.
    */
   private void settle(TortureLoad load) {
     Runnable awaitRest =

@@ -25,7 +25,10 @@ public final class Acknowledged {
     return writes.size();
   }
 
-  /** A new list of all writes acknowledged so far, to be looked for in a replica's history. */
+  /**
+   * Returns a new collection of all writes acknowledged so far, for an audit to look up in a
+   * replica's history.
+   */
   public synchronized Missing missing() {
     return new Missing(new HashMap<>(writes));
   }
@@ -41,14 +44,16 @@ public final class Acknowledged {
       this.writes = writes;
     }
 
-    /** Marks the write that caused this change as found. */
+    /** Marks the write that caused the given change as found. */
     public void found(KeyChange change) {
       writes.computeIfPresent(
           new Place(change.revision(), Bytes.of(change.key())),
           (any, write) -> isMadeBy(change, write) ? null : write);
     }
 
-    /** Stops looking for writes up to this revision, because their history has been compacted. */
+    /**
+     * Stops looking for writes up to the given revision, because their history has been compacted.
+     */
     public void forget(long upTo) {
       writes.keySet().removeIf(place -> place.revision() <= upTo);
     }

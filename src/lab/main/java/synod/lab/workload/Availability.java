@@ -29,7 +29,10 @@ public final class Availability {
     return latest;
   }
 
-  /** The longest time between these two moments in which no write was acknowledged. */
+  /**
+   * Returns the longest period between {@code from} and {@code to} during which no write was
+   * acknowledged.
+   */
   public synchronized long longestGapNanos(long from, long to) {
     long[] within =
         Arrays.stream(times, 0, count)

@@ -19,16 +19,16 @@ import synod.storage.rocksdb.StateStorage;
 import synod.store.KvStateMachine;
 
 /**
- * Audit of a stopped node's disk: the state's digest, recomputed from every key, its metadata, the
- * sessions and the revision, and the number of acknowledged writes missing in its history of
- * changes.
+ * The result of auditing a stopped node's disk. It contains a digest of the state, recomputed from
+ * all keys, their metadata, the sessions and the revision. It also counts the acknowledged writes
+ * that are missing from the node's change history.
  */
 public record DiskAudit(String node, long slot, long revision, String sha256, int missing) {
   private static final int CHANGES_AT_ONCE = 1_000;
 
   /**
    * Number of slots by which replicas may differ. Nodes stop one after another, and the remaining
-   * nodes may still write internal entries, such as for their sessions.
+   * nodes may still write internal log entries, for example for their sessions.
    */
   private static final int SLOTS_WHILE_STOPPING = 10;
 
@@ -84,7 +84,8 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
 
   /** Copies a stopped node's state and log, and returns the directory of the copies. */
   private static Path copy(Path data, Path copy) {
-    // Opening the original fails if its node is running, and keeps the node from starting.
+    // Opening the original storage fails if the node is running, and prevents the node from
+    // starting during the copy.
     StateStorage original = DataDirectory.openStateReadOnly(data);
     try (original) {
       for (String name : List.of(StateStorage.DIRECTORY, DataDirectory.ACCEPTOR)) {

@@ -15,11 +15,11 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 
 /**
- * Sends a request to random nodes, one after the other, until one gives a definite answer. Not
+ * Sends a request to random nodes, one after another, until a node returns a definite result. Not
  * thread-safe.
  */
 public final class Failover {
-  /** Pause before the first retry; doubles each time, to let nodes recover. */
+  /** Backoff before the first retry. It doubles with each retry, to let nodes recover. */
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -46,7 +46,7 @@ public final class Failover {
    * @param silence how long an unresponsive node is avoided
    */
   public record Timeouts(Duration attempt, Duration margin, Duration whole, Duration silence) {
-    /** Starts a GET request for one attempt. The path may have a query. */
+    /** Returns a GET request builder for a single attempt. The path may include a query string. */
     public HttpRequest.Builder request(HttpNode node, String path) {
       return Http.request(Http.withTimeout(node.url() + path, attempt))
           .timeout(attempt.plus(margin));
@@ -94,7 +94,7 @@ public final class Failover {
     return choice.get(random.nextInt(choice.size()));
   }
 
-  /** Sends a request with a text body, which may be empty, to one of these nodes. */
+  /** Sends a request with a text body, which may be empty, to one of the given nodes. */
   public Answer send(List<? extends HttpNode> at, String method, String path, String body) {
     return ask(
         choose(at),
@@ -123,7 +123,7 @@ public final class Failover {
         }
         lost |= response.status() == OUTCOME_UNKNOWN;
       } catch (IOException e) {
-        // The node is down, or its answer was lost: try the next one.
+        // The node is down or its response was lost, so try another node.
         lost = true;
         silentUntil.put(node, System.nanoTime() + timeouts.silence().toNanos());
       }

@@ -17,22 +17,21 @@ import synod.cli.io.JsonOutput;
 import synod.model.KeyChange;
 
 /**
- * Audit of a running replica over HTTP: the number of acknowledged writes missing in its history of
- * changes.
+ * The result of auditing a running replica over HTTP: the number of acknowledged writes that are
+ * missing from its change history.
  *
- * @param checked the number of writes looked for, which excludes writes whose history has been
- *     compacted
+ * @param checked the number of writes looked up, excluding writes whose history has been compacted
  */
 public record HistoryAudit(String node, int checked, int missing) {
 
   private static final String DATA = "data: ";
 
   /**
-   * Reads the node's history of changes until every acknowledged write is found.
+   * Reads the node's change history until every acknowledged write is found.
    *
    * @param prefix the prefix of the keys written
-   * @param timeout time that the replica has to apply the last write
-   * @throws IOException if the node doesn't answer, or its response is truncated
+   * @param timeout the maximum time to wait for the replica to apply the last write
+   * @throws IOException if the node does not respond, or its response is truncated
    */
   public static HistoryAudit of(
       HttpNode node, Http http, String prefix, Acknowledged acknowledged, Duration timeout)

@@ -19,7 +19,7 @@ import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
 import synod.paxos.Quorums;
 
-/** Status of all nodes at one moment; a node that doesn't answer is omitted. */
+/** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
 public record NodeStatuses(Map<String, JsonNode> nodes) {
   /** Time limit for a cluster to become healthy after the last fault. */
   public static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(30);
@@ -55,13 +55,13 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
       try {
         seen.put(node.name(), status(node, http));
       } catch (IOException e) {
-        // The node counts as not answering.
+        // Treat the node as unresponsive.
       }
     }
     return new NodeStatuses(seen);
   }
 
-  /** The node that leads at the highest ballot. */
+  /** Returns the node that is leader with the highest ballot. */
   public Optional<String> leader() {
     String leader = null;
     long highest = -1;
@@ -88,7 +88,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return ofRoles("backInMillis", role -> !role.path("state").asText().equals("up"));
   }
 
-  /** A numeric field of the selected roles, by names such as {@code n3 acceptor}. */
+  /** Returns a numeric field of each selected role, keyed by names such as {@code n3 acceptor}. */
   private Map<String, Long> ofRoles(String field, Predicate<JsonNode> selected) {
     Map<String, Long> values = new TreeMap<>();
     nodes.forEach(
@@ -102,7 +102,10 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return values;
   }
 
-  /** Whether this node answers and has a role of this name, up or not. */
+  /**
+   * Returns whether the node responded and has the given role, regardless of whether the role is
+   * up.
+   */
   public boolean runs(String node, String role) {
     return nodes.containsKey(node) && nodes.get(node).path("roles").has(role);
   }
@@ -132,7 +135,10 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return new Quorums(acceptors, sizes.path("phase1").asInt(), sizes.path("phase2").asInt());
   }
 
-  /** Whether chaos has stopped so many acceptors that a quorum is missing for either phase. */
+  /**
+   * Returns whether fault injection has stopped so many acceptors that at least one Paxos phase
+   * lacks a quorum.
+   */
   public boolean lacksQuorum(Quorums quorums) {
     long stopped =
         down().entrySet().stream()
@@ -141,7 +147,10 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return quorums.size() - stopped < Math.max(quorums.phase1(), quorums.phase2());
   }
 
-  /** How often chaos stopped each role, by names such as {@code n3 acceptor}. */
+  /**
+   * Returns how often fault injection has stopped each role, keyed by names such as {@code n3
+   * acceptor}.
+   */
   public Map<String, Long> stops() {
     return ofRoles("stops", role -> true);
   }
@@ -154,12 +163,12 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
         .map(slots -> slots.get(slots.size() - 1));
   }
 
-  /** Whether this many nodes answer, and all their roles are up. */
+  /** Returns whether the expected number of nodes responded and all their roles are up. */
   public boolean isWhole(int expected) {
     return nodes.size() == expected && down().isEmpty();
   }
 
-  /** Whether the cluster {@link #isWhole}, and all replicas have applied the same slots. */
+  /** Returns whether {@link #isWhole} is true and all replicas have applied the same slots. */
   public boolean atRest(int expected) {
     return isWhole(expected)
         && nodes.values().stream()

@@ -3,8 +3,8 @@ package synod.lab.workload;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Spreads operations evenly over time: one per interval. After a slow operation at most one missed
- * interval is made up for. Not thread-safe.
+ * Spreads operations evenly over time, one per interval. After a slow operation, the schedule
+ * catches up by at most one interval. Not thread-safe.
  */
 public final class Pace {
   private final long intervalNanos;

@@ -5,7 +5,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
 
-/** Waits by polling. An interrupt ends a pause early and leaves the interrupt status set. */
+/**
+ * Utilities that wait for a condition by polling. An interrupt ends the current sleep early and
+ * leaves the thread's interrupt status set.
+ */
 public final class Poll {
   public static final int INTERVAL_MILLIS = 100;
 

@@ -68,7 +68,7 @@ public final class RunReport {
     field("operationsPerSecond", perSecond);
   }
 
-  /** Adds the verdict on the history, which must be linearizable. */
+  /** Adds the checker's verdict to the report. The run fails unless the history is linearizable. */
   public void verdict(Verdict history) {
     line("history: " + (history.ok() ? history.summary() : history));
     field("unknownOutcomes", history.open());

@@ -23,9 +23,9 @@ import synod.lab.history.Seen;
 import synod.lab.workload.Failover.Timeouts;
 
 /**
- * One client: sends operations to random nodes, records and counts their outcomes, and retries at
+ * A client that sends operations to random nodes, records and counts their outcomes, and retries on
  * another node after a timeout. A retried write carries the same session and sequence number, so it
- * takes effect at most once. Runs one operation at a time and is not thread-safe.
+ * takes effect at most once. The client runs one operation at a time and is not thread-safe.
  */
 public final class StoreClient {
   private static final Duration SESSION_TTL = Duration.ofMinutes(10);
@@ -43,16 +43,17 @@ public final class StoreClient {
   private long sequence;
 
   /**
-   * Number of the client's current process in the history. An operation of unknown outcome may
-   * still be running, so the client continues as a new process.
+   * The number of the logical process that represents this client in the history. An operation with
+   * an unknown outcome may still be running, so after such an operation the client continues as a
+   * new process.
    */
   private int incarnation = 1;
 
   /**
-   * Result of an operation.
+   * The result of an operation.
    *
-   * @param outcome for a transaction, that of its first operation
-   * @param succeeded whether it got a definite answer
+   * @param outcome the outcome; for a transaction, the outcome of its first operation
+   * @param succeeded whether the operation received a definite response
    * @param node the last node used
    * @param slot the write's slot in the log; empty if unknown
    */
@@ -113,7 +114,7 @@ public final class StoreClient {
         answer -> ofTransaction(operations, answer));
   }
 
-  /** Sends every attempt with the same session and sequence number. */
+  /** Performs a write, using the same session and sequence number for every attempt. */
   private Done inSession(
       Tally.Kind kind,
       List<Invocation> operations,
@@ -142,7 +143,7 @@ public final class StoreClient {
     Done done = perform(kind, operations, at, attempt, reading, otherwise);
     if (done.outcome() instanceof Response.Unknown) {
       incarnation++;
-      session = null; // the outcome of its last sequence number is unknown
+      session = null; // the outcome of the session's last write is unknown
     }
     return done;
   }

@@ -14,7 +14,7 @@ import synod.lab.history.Invocation.Condition;
 
 /** Translates the operations of a history into requests to Synod's HTTP API. */
 record StoreRequests(Failover.Timeouts timeouts) {
-  /** A put or a delete, with its condition. */
+  /** Builds the request for a put or a delete, including its condition. */
   HttpRequest.Builder write(HttpNode node, Invocation write) {
     HttpRequest.Builder request = timeouts.request(node, path(write));
     Condition condition = write.condition();
@@ -30,7 +30,7 @@ record StoreRequests(Failover.Timeouts timeouts) {
         : request.DELETE();
   }
 
-  /** A linearizable or stale read. */
+  /** Builds the request for a linearizable or stale read. */
   HttpRequest.Builder read(HttpNode node, Invocation read) {
     String query =
         read instanceof Invocation.StaleGet stale
@@ -45,8 +45,8 @@ record StoreRequests(Failover.Timeouts timeouts) {
   }
 
   /**
-   * A transaction of puts and deletes, or of reads. If the first operation's condition doesn't
-   * hold, the transaction reads that key instead.
+   * Builds the request for a transaction that contains either puts and deletes, or reads. If the
+   * first operation's condition does not hold, the transaction reads that operation's key instead.
    */
   HttpRequest.Builder transaction(HttpNode node, List<Invocation> operations) {
     Invocation first = operations.get(0);
@@ -84,7 +84,7 @@ record StoreRequests(Failover.Timeouts timeouts) {
     return Map.of("op", operation instanceof Invocation.Delete ? "delete" : "get", "key64", key);
   }
 
-  /** Opens a session that expires after this idle time. */
+  /** Builds the request to open a session that expires after the given idle time. */
   HttpRequest.Builder openSession(HttpNode node, Duration ttl) {
     return timeouts
         .request(node, "/v1/sessions?ttl=" + ttl.toMillis() + "ms")

@@ -30,7 +30,7 @@ public final class Tally {
   private long lastSuccessAt;
   private long longestGapNanos;
 
-  /** Time without a quorum since the last success, and the longest gap excluding such time. */
+  /** The time spent without a quorum since the last successful operation. */
   private long withoutQuorumNanos;
 
   private long longestGapWithQuorumNanos;
@@ -63,8 +63,8 @@ public final class Tally {
   }
 
   /**
-   * Records that there was no quorum of acceptors between these times. The part before the last
-   * success doesn't count.
+   * Records that there was no quorum of acceptors between the given times. Time before the last
+   * successful operation is ignored.
    */
   public synchronized void withoutQuorum(long fromNanos, long toNanos) {
     withoutQuorumNanos += Math.max(0, toNanos - Math.max(fromNanos, lastSuccessAt));
@@ -74,7 +74,10 @@ public final class Tally {
     counts.get(kind).failed++;
   }
 
-  /** Counts the time since the last success as a gap, if it is the longest. */
+  /**
+   * Ends the measurement. The time since the last successful operation becomes the longest gap if
+   * it exceeds all earlier gaps.
+   */
   public synchronized void stop(long nanos) {
     endGap(nanos);
   }
@@ -91,7 +94,7 @@ public final class Tally {
     return longestGapNanos / 1_000_000;
   }
 
-  /** The longest gap, excluding time without a quorum. */
+  /** Returns the longest gap between successful operations, excluding time without a quorum. */
   public synchronized long longestGapWithQuorumMillis() {
     return longestGapWithQuorumNanos / 1_000_000;
   }

@@ -34,7 +34,7 @@ public abstract class WorkloadOptions {
       description = "Also write the result to this JSON file.")
   private Path jsonFile;
 
-  /** Creates the options with the defaults of one command. */
+  /** Creates the options with command-specific defaults. */
   protected WorkloadOptions(int clients, int rate) {
     this.clients = clients;
     this.rate = rate;
@@ -64,7 +64,7 @@ public abstract class WorkloadOptions {
     return clients;
   }
 
-  /** The time between the starts of two operations of one client. */
+  /** Returns the interval at which each client starts operations. */
   public final long intervalNanos() {
     return Duration.ofSeconds(clients).toNanos() / rate;
   }

@@ -1,6 +1,6 @@
 /**
- * Shared parts of programs that run clients against a cluster and check the result: clients with
- * retries and a recorded history, the nodes' status, an audit of their disks, and the report.
+ * Code shared by the programs that run clients against a cluster and check the results. It includes
+ * clients that retry and record a history, node status queries, disk audits and the run report.
  *
  * <p>Internal API: may change in any release.
  */
