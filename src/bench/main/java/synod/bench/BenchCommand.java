@@ -63,7 +63,7 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
       try {
         new BenchRun(made, all, loads.workload(size), report, progress).play(loads.rounds());
       } finally {
-        // Some servers know their version only once they have been started.
+        // The version of some servers is available only after they have been started.
         made.forEach(target -> report.addVersion(target.servers().version()));
       }
       made.forEach(Target::close);

@@ -60,7 +60,10 @@ abstract class BenchmarkCommand<R extends Report> implements Callable<Integer> {
   ProgressBar progress;
   volatile R report;
 
-  /** Checks that a file can be written, before a long run rather than after it. */
+  /**
+   * Checks that an output file is writable, so that the error is reported before a long run rather
+   * than after it.
+   */
   static final class Writable implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
@@ -119,7 +122,9 @@ abstract class BenchmarkCommand<R extends Report> implements Callable<Integer> {
     }
   }
 
-  /** Returns the message of a failure for the report, or rethrows it if the run is interrupted. */
+  /**
+   * Returns a failure's message for the report. Rethrows the failure if the run was interrupted.
+   */
   static String reason(CommandFailedException failure) {
     if (Thread.currentThread().isInterrupted()) {
       throw failure;

@@ -6,7 +6,7 @@ import synod.bench.target.EtcdServers;
 import synod.bench.target.TargetName;
 import synod.cli.io.CommandFailedException;
 
-/** The option of all benchmarks that can measure etcd. */
+/** The command-line option shared by all benchmarks that can measure etcd. */
 final class EtcdOption {
   @Option(
       names = "--etcd",

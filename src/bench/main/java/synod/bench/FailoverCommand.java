@@ -119,7 +119,10 @@ final class FailoverCommand extends BenchmarkCommand<FailoverReport> {
 
   @Mixin private EtcdOption etcd;
 
-  /** One measurement. Its cluster is created when its turn comes, so that its ports are free. */
+  /**
+   * One planned measurement. Its cluster is created just before the measurement, so that the chosen
+   * ports are still free.
+   */
   private record Plan(String target, String how, Supplier<Setup> setup) {}
 
   private record Setup(Servers servers, ServerFault fault) {}

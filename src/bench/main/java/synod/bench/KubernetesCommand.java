@@ -58,7 +58,7 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
 
   @Mixin private RoundOptions rounds;
 
-  /** The options in the JSON results. */
+  /** The command's options, as recorded in the JSON results. */
   private record Options(
       List<String> targets, int nodes, int objects, @JsonUnwrapped RoundOptions schedule) {}
 

@@ -26,7 +26,7 @@ import synod.bench.load.Zipf;
 import synod.bench.scenario.Rounds;
 import synod.model.RequestLimits;
 
-/** Options that define the load. The fields appear in the JSON results. */
+/** Options that define the workload. The fields are recorded in the JSON results. */
 @JsonAutoDetect(fieldVisibility = Visibility.ANY)
 final class LoadOptions {
   private static final String MIX = "mix";
@@ -168,7 +168,10 @@ final class LoadOptions {
     return Size.of(nodes, keys, valueBytes);
   }
 
-  /** One load for each operation, intensity and number of clients. */
+  /**
+   * Returns one {@link Load} for each combination of operation mix, concurrency or rate, and client
+   * count.
+   */
   List<Load> loads() {
     List<Load> loads = new ArrayList<>();
     for (String operation : operations) {
@@ -195,7 +198,7 @@ final class LoadOptions {
   }
 
   /**
-   * @throws IllegalArgumentException if the keys are too short for their number
+   * @throws IllegalArgumentException if the key length is too short for that many distinct keys
    */
   Workload workload(Size size) {
     int count = size.keys();

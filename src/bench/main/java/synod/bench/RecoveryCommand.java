@@ -25,7 +25,9 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
 import synod.model.RequestLimits;
 
-/** {@code synod bench recovery}: measures the cost of a large state. */
+/**
+ * {@code synod bench recovery}: measures snapshots, restarts and recovery with a large data set.
+ */
 @Command(
     name = "recovery",
     description = {
@@ -43,14 +45,17 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
 
   private static final int SMALL_KEYS = 10_000;
 
-  /** Differs from the length of the state's keys, so that the two key sets are disjoint. */
+  /**
+   * Key length of the small background writes. It differs from the key length of the large data
+   * set, so that the two key sets are disjoint.
+   */
   private static final int SMALL_KEY_BYTES = 20;
 
   private static final int SMALL_VALUE_BYTES = 100;
 
   /**
-   * Upper bound of a node's disk space per byte of state while it is filled, including logs and
-   * snapshots.
+   * Upper bound on the disk space that a node needs per byte of data while the store is being
+   * filled, including logs and snapshots.
    */
   private static final int SPACE_PER_BYTE = 6;
 

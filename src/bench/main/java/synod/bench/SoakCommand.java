@@ -138,7 +138,7 @@ final class SoakCommand extends BenchmarkCommand<SoakReport> {
     }
   }
 
-  /** The options in the JSON results. */
+  /** Returns the command's options, as recorded in the JSON results. */
   private Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("nodes", clusterFile == null ? nodes : null);

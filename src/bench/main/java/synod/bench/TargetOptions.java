@@ -79,7 +79,7 @@ final class TargetOptions {
 
   @Mixin private EtcdOption etcd;
 
-  /** The targets' names, in the order in which they take turns. */
+  /** Returns the names of the targets, in the order in which they are measured. */
   private Set<String> names() {
     Set<String> names = new LinkedHashSet<>(targets);
     if (base != null) {
@@ -111,13 +111,13 @@ final class TargetOptions {
   }
 
   /**
-   * Prepares all targets with new clusters of this size; starts nothing.
+   * Prepares all targets, with new clusters of the given size, without starting them.
    *
-   * @param directory stops all started servers at the end
+   * @param directory the run directory, which stops all started servers at the end
    * @param outstanding the maximum number of operations in flight
    */
   List<Target> targets(RunDirectory directory, int size, int outstanding, boolean stale) {
-    // All targets of a build share its cluster.
+    // All targets that use the same Synod build share one cluster.
     Map<Path, SynodServers> clusters = new HashMap<>();
     List<Target> made = new ArrayList<>();
     for (String name : names()) {
@@ -152,7 +152,10 @@ final class TargetOptions {
     return node.equals(ANY) ? servers.members() : List.of(one(servers));
   }
 
-  /** The node that receives the load if there can be only one: a follower or the leader. */
+  /**
+   * Returns the node, either a follower or the leader, that receives all requests if only one node
+   * can be used.
+   */
   private Member one(SynodServers servers) {
     if (!node.equals(FOLLOWER)) {
       return servers.leader();
@@ -163,8 +166,8 @@ final class TargetOptions {
   }
 
   /**
-   * The nodes' addresses, in a different order for each client, so that together they use all
-   * nodes.
+   * Returns the nodes' addresses in a different order for each client, so that the clients are
+   * spread over all nodes.
    */
   private static List<InetSocketAddress> addresses(List<NodeConfig.Node> nodes, int client) {
     List<InetSocketAddress> addresses = new ArrayList<>();
@@ -180,7 +183,7 @@ final class TargetOptions {
         + (node.equals(ANY) ? "" : ", asking a " + node);
   }
 
-  /** The options in the JSON results. */
+  /** Returns these options as recorded in the JSON results. */
   @JsonAnyGetter
   Map<String, Object> toMap() {
     Map<String, Object> json = new LinkedHashMap<>();

@@ -59,7 +59,7 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
 
   @Mixin private RoundOptions rounds;
 
-  /** The options in the JSON results. */
+  /** The command's options, as recorded in the JSON results. */
   private record Options(
       List<String> targets,
       int nodes,

@@ -34,12 +34,15 @@ class ArchitectureTest {
 
   private static final String[] MODEL = {"synod.bytes..", "synod.model.."};
 
-  /** The actors, the simulator and the explorer all run these classes. */
+  /**
+   * The Paxos classes must use only the JDK, because the actors, the simulator and the explorer all
+   * run them.
+   */
   @ArchTest static final ArchRule paxosUsesOnlyTheJdk = usesOnly("synod.paxos..");
 
   @ArchTest static final ArchRule theModelUsesOnlyTheJdk = usesOnly("synod.model..", MODEL);
 
-  /** The state machine does not depend on how its log is chosen. */
+  /** The state machine must not depend on the consensus algorithm that orders its log. */
   @ArchTest static final ArchRule theStoreDoesNotUsePaxos = usesOnly("synod.store..", MODEL);
 
   @ArchTest
@@ -47,7 +50,7 @@ class ArchitectureTest {
       usesOnly(
           "synod.gateway..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
 
-  /** The checker judges the histories of any store, so it must not share code with this one. */
+  /** The checker verifies histories of any store, so it must not share code with Synod. */
   @ArchTest
   static final ArchRule theCheckerUsesOnlyTheJdkAndJackson =
       classes()
@@ -64,7 +67,10 @@ class ArchitectureTest {
               "synod.lab.history..",
               "synod.lab.search..");
 
-  /** Time, randomness and stored data are inputs, so that a run can be repeated. */
+  /**
+   * The core classes receive time, randomness and stored data as inputs, so that runs are
+   * reproducible.
+   */
   @ArchTest
   static final ArchRule coresReadNoClockAndNoRandomNumber =
       noClasses()
@@ -90,8 +96,9 @@ class ArchitectureTest {
               "java.util.random..", "java.util.concurrent..", "java.nio.file..", "java.net..");
 
   /**
-   * An embedded node runs in its application's locale, which may format numbers with other digits
-   * than addresses, files and protocols need. Only the command line sets the locale.
+   * An embedded node runs in the application's locale, which may format numbers with non-ASCII
+   * digits. Such digits would corrupt addresses, files and protocol messages. Only the command line
+   * sets the locale.
    */
   @ArchTest
   static final ArchRule textIsMadeWithoutTheDefaultLocale =

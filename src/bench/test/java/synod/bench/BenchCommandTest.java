@@ -21,7 +21,10 @@ import synod.bench.target.EtcdServers;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Short runs on real processes. Checks that everything is measured and reported, not the speed. */
+/**
+ * Runs short benchmarks on real processes. Checks that all metrics are measured and reported, but
+ * does not check performance.
+ */
 @Timeout(300)
 class BenchCommandTest {
   @TempDir private Path directory;
@@ -70,8 +73,9 @@ class BenchCommandTest {
       assertThat(round.path("failed").asInt()).isZero();
       assertThat(round.path("serverCpuMillisPer1000").asDouble()).isPositive();
       assertThat(round.path("residentMiB").asDouble()).isPositive();
-      // Every put is flushed on two of the three nodes, and a get on none. Periodic writes may fall
-      // into a round: three state reports and a tick, each on three disks, and three disk marks.
+      // A put is flushed on two of the three nodes, and a get causes no flush. A round may also
+      // include up to 15 periodic flushes: three state reports and one tick, each on three disks,
+      // plus three disk marks.
       double flushes = round.path("flushesPerOperation").asDouble();
       if (round.path("operation").asText().equals("get")) {
         assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(15.5);

@@ -21,7 +21,10 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Checks that leaders are failed, replaced and restored, not how fast that happens. */
+/**
+ * Checks that the benchmark injects leader faults, sees a failover and restores the cluster. Does
+ * not check how fast the failover is.
+ */
 @Timeout(300)
 class FailoverCommandTest {
   private static final BiFunction<Path, Integer, IsolatedSynodServers> NOT_HERE =
@@ -60,7 +63,7 @@ class FailoverCommandTest {
     for (JsonNode fault : faults) {
       assertThat(fault.path("trials")).hasSize(1);
       for (JsonNode trial : fault.path("trials")) {
-        // A new leader can't take over before the old one is detected as missing.
+        // A failover takes some time, because the old leader's failure must be detected first.
         double least = fault.path("how").asText().equals("replace-follower") ? 0 : 20;
         assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
         assertThat(trial.path("clientGapMillis").asDouble())

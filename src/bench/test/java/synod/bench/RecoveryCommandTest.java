@@ -19,7 +19,10 @@ import synod.bench.report.RecoveryFigure;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Checks that everything is measured on a real cluster with a small state, not the speed. */
+/**
+ * Checks that all metrics are measured on a real cluster with a small data set. Does not check
+ * performance.
+ */
 @Timeout(300)
 class RecoveryCommandTest {
   @TempDir private Path directory;
@@ -57,7 +60,7 @@ class RecoveryCommandTest {
     for (JsonNode figure : json.path("figures")) {
       assertThat(figure.path("values")).hasSize(1);
       String label = figure.path("figure").asText();
-      // Such a small state may be transferred before another put completes.
+      // The data set is so small that its transfer may finish before any put completes.
       boolean positive = !label.startsWith("throughput meanwhile");
       assertThat(figure.path("median").asDouble())
           .describedAs(label)

@@ -18,7 +18,9 @@ import picocli.CommandLine;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Checks that a real node reports every figure, not how the figures develop. */
+/**
+ * Checks that every metric is reported for a real node, but not how the metrics change over time.
+ */
 @Timeout(300)
 class SoakCommandTest {
   @TempDir private Path directory;

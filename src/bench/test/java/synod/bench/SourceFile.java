@@ -26,9 +26,9 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The measurements of one Java source file.
+ * The size and dependencies of one Java source file.
  *
- * @param usedPackages the packages that its imports and qualified names refer to
+ * @param usedPackages the packages that the file's imports and qualified names refer to
  * @param methodLines the length of each method, constructor and initializer, without its comment
  *     and annotations; for overloaded methods, the greatest length
  */

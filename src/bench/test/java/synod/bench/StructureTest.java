@@ -42,7 +42,7 @@ class StructureTest {
                 assertThat(files).as("files in %s", name).isLessThanOrEqualTo(MAX_PACKAGE_FILES));
   }
 
-  /** The one class in a package of Akka is exempt, because that package is not ours to describe. */
+  /** Akka's packages are exempt: Synod has one class there, but does not own the package. */
   @Test
   void everyPackageIsDescribed() {
     assertThat(types().filter(type -> !type.packageName().startsWith("akka.")))
@@ -104,7 +104,10 @@ class StructureTest {
     return reached.contains(start);
   }
 
-  /** Returns the lengths of the long files and methods, by {@code File} or {@code File.method}. */
+  /**
+   * Returns the lengths of the files and methods that exceed the limits, keyed by {@code File} or
+   * {@code File.method}.
+   */
   private static Map<String, Integer> aboveTheLimits() {
     Map<String, Integer> lengths = new TreeMap<>();
     for (SourceFile source : sources) {

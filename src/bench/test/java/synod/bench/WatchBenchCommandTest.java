@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
-/** Checks that everything is measured on a real node, not the speed. */
+/** Checks that all metrics are measured on a real node. Does not check performance. */
 @Timeout(120)
 class WatchBenchCommandTest {
   @TempDir private Path directory;

@@ -15,8 +15,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * Forwards the console's operations to a {@link ClientActor}. The actor system starts in the
- * background, since that takes a second.
+ * Forwards the console's operations to a {@link ClientActor}. The actor system is started in the
+ * background, because its startup takes about a second.
  */
 final class ActorWorker implements Worker {
   private static final Config QUIET =
@@ -34,7 +34,10 @@ final class ActorWorker implements Worker {
           }
           """);
 
-  /** The ask timeout. It is only a backstop: the actor answers each operation by its deadline. */
+  /**
+   * The ask timeout. This is only a safety net, because the actor replies to each operation by the
+   * operation's deadline.
+   */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   private final CompletableFuture<ActorSystem<ClientActor.Command>> started;
@@ -60,7 +63,7 @@ final class ActorWorker implements Worker {
                     replyTo -> new ClientActor.Execute(operation, timeout, replyTo),
                     LONGEST,
                     system.scheduler())
-                // Scala's future would otherwise start a thread for each answer on a small machine.
+                // Run inline, or Scala's future would start a thread per reply on small machines.
                 .thenAcceptAsync(whenDone, Runnable::run));
   }
 

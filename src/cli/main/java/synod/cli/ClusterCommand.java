@@ -25,8 +25,9 @@ import synod.cli.local.RollingRestart;
 import synod.storage.snapshot.SnapshotFile;
 
 /**
- * {@code synod cluster}: runs a cluster of real processes on this machine. Progress goes to the
- * error output, results to the standard output. Signals only processes that it started itself.
+ * {@code synod cluster}: runs a cluster of real processes on this machine. Prints progress to
+ * standard error and results to standard output. The command sends signals only to processes that
+ * it started.
  */
 @Command(
     name = "cluster",

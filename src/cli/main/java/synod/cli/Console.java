@@ -46,7 +46,7 @@ final class Console {
     this.historyFile = historyFile;
   }
 
-  /** Input and output of the console's commands. */
+  /** Returns the input and output streams for the console's commands. */
   Streams streams() {
     return new Streams(null, terminal.output(), Streams.Format.TERMINAL);
   }

@@ -61,7 +61,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
-  @SuppressWarnings("UnusedVariable") // Read by picocli.
+  @SuppressWarnings("UnusedVariable") // This field is read by picocli.
   private boolean help;
 
   private final Streams streams;
@@ -125,7 +125,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       } else {
         words.map(runner::run).ifPresent(exitCodes::add);
       }
-      // The writer of the pipe may wait for the result before it sends the next line.
+      // The process that feeds the pipe may wait for a result before sending the next line.
       if (isPut && !lines.ready()) {
         exitCodes.add(puts.run());
       }

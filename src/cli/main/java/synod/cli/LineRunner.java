@@ -29,8 +29,8 @@ final class LineRunner {
   private boolean over;
 
   /**
-   * @param complain receives error messages: one or more lines, without a line break at the end
-   * @param history the earlier lines
+   * @param complain receives error messages of one or more lines, without a trailing line break
+   * @param history supplies the previously entered lines
    */
   LineRunner(
       ClusterAccess access,
@@ -43,7 +43,7 @@ final class LineRunner {
     this.history = history;
   }
 
-  /** The commands that use the cluster, each with its factory. */
+  /** Returns the factories of the commands that use the cluster, by command name. */
   Map<String, Supplier<CommandLine>> commands() {
     return commands;
   }

@@ -125,7 +125,10 @@ public final class LocalMembers {
     remember(staying);
   }
 
-  /** Starts a new node and makes it a voter. A retry after a failure resumes with the same node. */
+  /**
+   * Starts a new node and makes it a voter. If this method fails, the next call continues with the
+   * same node.
+   */
   private String startVoter(Consumer<String> giveVote) {
     Path note = files.joining();
     try {
@@ -152,7 +155,10 @@ public final class LocalMembers {
         .orElseThrow();
   }
 
-  /** Rewrites cluster.conf with the current members. Adding an existing member prints that file. */
+  /**
+   * Rewrites cluster.conf with the current members. The content comes from {@code synod member
+   * add}, which prints the file when it is given an existing member.
+   */
   private void remember(String member) {
     write(member(List.of("add", member)));
   }

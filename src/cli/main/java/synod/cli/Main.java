@@ -56,8 +56,9 @@ public final class Main {
   }
 
   /**
-   * Returns a command line for these arguments. If they start with a built-in command, only that
-   * command is registered, because registering all commands takes longer than most commands run.
+   * Returns a command line for the given arguments. If the first argument is a built-in command,
+   * only that command is registered, because registering all commands takes longer than running a
+   * typical command.
    */
   public static CommandLine commandLineFor(String... arguments) {
     CommandLine one =
@@ -93,7 +94,9 @@ public final class Main {
     return synod;
   }
 
-  /** Applies the settings common to all commands. Call it after the commands have been added. */
+  /**
+   * Applies the settings common to all commands. Must be called after the commands have been added.
+   */
   private static CommandLine withHandlers(CommandLine synod) {
     return synod
         .setExpandAtFiles(false)
@@ -135,7 +138,8 @@ public final class Main {
   }
 
   public static void main(String[] args) {
-    // The file has a non-default name so that it does not affect an application that embeds Synod.
+    // The logging configuration file has a non-default name, so that it does not affect
+    // applications that embed Synod.
     if (System.getProperty(LOG) == null) {
       System.setProperty(LOG, "synod/logback.xml");
     }
@@ -143,7 +147,8 @@ public final class Main {
     Locale.setDefault(Locale.ROOT);
     CommandLine synod = commandLineFor(args);
     int exitCode = synod.execute(args);
-    // Other commands may still need HTTP in their shutdown hooks.
+    // Stop the HTTP clients only after client commands. Other commands may still need HTTP in their
+    // shutdown hooks.
     if (synod.getSubcommands().values().stream().allMatch(Main::isClient)) {
       Http.stopAll();
     }

@@ -26,7 +26,10 @@ import synod.model.RequestLimits;
  * per line, and no reader sees the effect of a line without the effects of earlier lines.
  */
 final class PipedPuts {
-  /** Minimum batch size. Shorter runs execute one by one, each in its own revision. */
+  /**
+   * Minimum batch size. In a shorter sequence, each put is executed separately and gets its own
+   * revision.
+   */
   static final int MIN = 16;
 
   /** Maximum batch size. Each put needs two steps: writing the key and reading its version. */

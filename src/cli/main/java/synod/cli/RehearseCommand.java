@@ -40,19 +40,19 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
 /**
- * {@code synod rehearse}: runs a cluster of two nodes in this process for one write, so that the
- * JVM can record the loaded classes in an archive (see {@code scripts/lib.sh}). Deletes all its
- * files.
+ * {@code synod rehearse}: runs a two-node cluster in this process and performs one write, so that
+ * the JVM can record the loaded classes in a class data archive (see {@code scripts/lib.sh}). The
+ * command deletes its files afterwards.
  */
 @Command(
     name = "rehearse",
     hidden = true,
     description = "Run a cluster of two nodes briefly, to create the class data archive.")
 final class RehearseCommand implements Runnable {
-  /** Two nodes, so that the classes for messages between nodes are loaded too. */
+  /** Two nodes are started, so that the classes for inter-node messages are also loaded. */
   private static final int NODES = 2;
 
-  /** Short commands, whose classes go into the archive too. */
+  /** Short commands that are run so that their classes are included in the class data archive. */
   private static final List<String> COMMANDS =
       List.of("put rehearsal 1", "get rehearsal", "list rehearsal", "status", "console");
 
@@ -95,7 +95,8 @@ final class RehearseCommand implements Runnable {
   /**
    * Waits until all nodes serve reads and writes.
    *
-   * @throws CommandFailedException with the node's reason, if the timeout elapses first
+   * @throws CommandFailedException if the timeout elapses; the message says why a node is not
+   *     serving
    */
   static void awaitServing(List<LocalNode> nodes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -36,7 +36,7 @@ import synod.cli.remote.StoreCommand;
 
 /** Registers the commands that use a running cluster. */
 final class StoreCommands {
-  /** Each class is a {@link StoreCommand}, or a group whose subcommands are. */
+  /** The command classes. Each is either a {@link StoreCommand} or a group of such commands. */
   private static final List<Class<?>> COMMANDS =
       List.of(
           PutCommand.class,
@@ -101,7 +101,7 @@ final class StoreCommands {
     return byName;
   }
 
-  /** The subcommands of a group, or else the command itself. */
+  /** Returns the subcommands of a command group, or the command itself if it is not a group. */
   private static Collection<CommandLine> leaves(CommandLine top) {
     return top.getSubcommands().isEmpty() ? List.of(top) : top.getSubcommands().values();
   }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Splits a line into words as a shell does: at blanks, but not within quotes. Between single quotes
- * every character is literal; between double quotes {@code \"}, {@code \\}, {@code \n} and {@code
- * \t} are escapes; elsewhere a backslash makes the next character literal. A quote may span lines,
- * and a backslash at the end of a line joins the next. A line that begins with {@code #} has no
- * words.
+ * Splits a line into words as a shell does: at whitespace, except within quotes. Within single
+ * quotes, every character is literal. Within double quotes, {@code \"}, {@code \\}, {@code \n} and
+ * {@code \t} are escape sequences. Outside quotes, a backslash makes the next character literal. A
+ * quoted string may span lines, and a trailing backslash continues the line. A line that begins
+ * with {@code #} is a comment.
  */
 final class Words {
   private final String line;
@@ -21,7 +21,10 @@ final class Words {
     this.line = line;
   }
 
-  /** The words; empty if a quote is still open or the line continues. */
+  /**
+   * Splits a line into words. Returns empty if the line has an unclosed quote or ends with a line
+   * continuation.
+   */
   static Optional<List<String>> of(String line) {
     Words words = new Words(line);
     return line.startsWith("#") || words.split() ? Optional.of(words.words) : Optional.empty();

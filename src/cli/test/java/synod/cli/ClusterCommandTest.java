@@ -21,7 +21,7 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 
-/** The output and exit codes of {@code synod cluster}. */
+/** Tests the output and exit codes of {@code synod cluster}. */
 class ClusterCommandTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
 

@@ -44,7 +44,7 @@ import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** The console, from a pipe and at a terminal, against fake nodes. */
+/** Tests the console against fake nodes, with both piped and terminal input. */
 @Timeout(60)
 class ConsoleTest {
   private static final Outcome APPLIED = written(new Result.Applied(7, 2, null));
@@ -105,7 +105,7 @@ class ConsoleTest {
             + "] }");
   }
 
-  // From a pipe
+  // Tests with piped input
 
   @Test
   void aPipedLineIsACommandThatGoesThroughTheClient() throws IOException {
@@ -218,7 +218,7 @@ class ConsoleTest {
                 .formatted(usesFirst ? "n1" : "n2", usesFirst ? "n2" : "n1"));
   }
 
-  // At a terminal
+  // Tests with terminal input
 
   private ClusterAccess http(FakeNode node) {
     ClusterAccess http = new ClusterAccess();

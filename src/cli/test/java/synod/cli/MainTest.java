@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The root command's help, version and usage errors, independent of its subcommands. */
+/** Tests the root command's help, version and usage errors, independently of its subcommands. */
 class MainTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -34,7 +34,7 @@ class MainTest {
     assertThat(err.toString()).contains("--no-such-option").doesNotContain("\tat ");
   }
 
-  /** Registering all commands takes longer than most commands run. */
+  /** Registering all commands would take longer than running a typical command. */
   @Test
   void onlyTheRequestedCommandIsRegistered() {
     for (String name : List.of("node", "cluster", "get", "lease", "console")) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines are split into words as a shell would split them. */
+/** Checks that lines are split into words as a shell would split them. */
 class WordsTest {
   private static List<String> words(String line) {
     return Words.of(line).orElseThrow();

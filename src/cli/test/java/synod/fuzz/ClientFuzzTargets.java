@@ -8,7 +8,7 @@ import synod.model.request.ClientCodec;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz targets of what a client reads from a node. */
+/** Fuzz targets for the data that a client reads from a node. */
 public final class ClientFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
@@ -18,7 +18,7 @@ public final class ClientFuzzTargets {
 
   private ClientFuzzTargets() {}
 
-  /** The input arrives in chunks of seven bytes. */
+  /** Parses the input as frames, feeding it in chunks of seven bytes. */
   private static void frames(byte[] input) throws IOException {
     RepliesReader reader = new RepliesReader();
     for (int at = 0; at < input.length; at += 7) {

@@ -23,7 +23,7 @@ import synod.wire.ChannelFuzzTargets;
  * input on each line; lines that begin with {@code #} are comments.
  */
 final class Corpus {
-  /** Relative to the repository's root. */
+  /** The corpus directory, relative to the repository root. */
   static final Path DIRECTORY = Path.of("src", "cli", "test", "fuzz");
 
   private Corpus() {}
@@ -53,7 +53,7 @@ final class Corpus {
         .toList();
   }
 
-  /** An input as a line of a corpus file. */
+  /** Encodes an input as a line of a corpus file. */
   static String line(byte[] input) {
     StringBuilder line = new StringBuilder();
     for (byte each : input) {

@@ -38,7 +38,7 @@ class CorpusTest {
     assertThat(inputs).as("valid inputs of the current format").anyMatch(target::accepts);
   }
 
-  /** The script takes the names of the targets from these files. */
+  /** scripts/fuzz derives the target names from the corpus files. */
   @Test
   void everyCorpusFileHasATarget() throws IOException {
     try (Stream<Path> files = Files.list(Corpus.DIRECTORY)) {

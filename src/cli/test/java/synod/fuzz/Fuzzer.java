@@ -8,7 +8,7 @@ import java.util.List;
 import synod.node.cluster.AkkaFuzzTargets;
 import synod.testkit.FuzzTarget;
 
-/** The entry points of {@code scripts/fuzz}; Jazzer calls the methods whose names it prescribes. */
+/** The entry points of {@code scripts/fuzz}. Jazzer finds and calls these methods by name. */
 public final class Fuzzer {
   private static final int STEPS = 1_000;
 
@@ -16,7 +16,7 @@ public final class Fuzzer {
 
   private static FuzzTarget target;
 
-  /** The largest share of the allowed allocation that an input has used. */
+  /** The largest fraction of the memory allocation limit that any input has used so far. */
   private static double largest;
 
   private Fuzzer() {}
@@ -36,7 +36,10 @@ public final class Fuzzer {
     }
   }
 
-  /** An input that comes closer to the limit on allocation counts as new coverage. */
+  /**
+   * Runs one input. An input that gets closer to the memory allocation limit than earlier inputs
+   * counts as new coverage.
+   */
   public static void fuzzerTestOneInput(byte[] input) {
     try {
       double share = target.check(input, largest);
@@ -49,8 +52,9 @@ public final class Fuzzer {
   }
 
   /**
-   * Groups inputs by the reason of their refusal. Each group approaches the limit separately, so
-   * that one expensive but valid input does not hide the progress of the others.
+   * Classifies an input by the reason why it is rejected. Progress toward the allocation limit is
+   * tracked per class, so that one expensive but valid input does not mask progress in other
+   * classes.
    */
   private static int outcome(byte[] input) {
     try {

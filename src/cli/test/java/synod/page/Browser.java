@@ -19,9 +19,9 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /**
- * A headless Chromium with a new profile, as packaged by Debian. Started by root, Chromium raises
- * its priority (nice -8) and takes six times the processor share of the nodes beside it, so that
- * they lose contact with each other; this class prevents that.
+ * A headless Chromium, as packaged by Debian, with a new profile. When run as root, Chromium raises
+ * its priority (nice -8) and gets six times the CPU share of the nodes on the same machine, which
+ * then lose contact with each other. This class prevents the priority change.
  */
 public final class Browser implements AutoCloseable {
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
@@ -71,7 +71,9 @@ public final class Browser implements AutoCloseable {
     size(width, height);
   }
 
-  /** The script that starts the browser, because the driver can only start a single file. */
+  /**
+   * Creates a script that starts the browser, because the driver accepts only a single executable.
+   */
   private static Path launcher(Path profile, List<String> wrapper) {
     String command = String.join(" ", wrapper);
     String script =
@@ -97,7 +99,7 @@ public final class Browser implements AutoCloseable {
     return driver;
   }
 
-  /** Sets the size of the page, which may be narrower than any window. */
+  /** Sets the viewport size. The viewport may be narrower than the minimum window width. */
   public void size(int width, int height) {
     driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
@@ -105,7 +107,9 @@ public final class Browser implements AutoCloseable {
   }
 
   /**
-   * @param scheme light or dark
+   * Sets the preferred colour scheme.
+   *
+   * @param scheme "light" or "dark"
    */
   public void colours(String scheme) {
     driver.executeCdpCommand(
@@ -131,12 +135,12 @@ public final class Browser implements AutoCloseable {
     return id(id).getText();
   }
 
-  /** Waits until the element's text matches. */
+  /** Waits until the text of the element with the given ID matches a regular expression. */
   public void await(String id, String regex, Duration timeout) {
     await("document.getElementById('" + id + "').textContent.match(/" + regex + "/)", timeout);
   }
 
-  /** Waits until an expression is true. */
+  /** Waits until a JavaScript expression evaluates to true. */
   public void await(String expression, Duration timeout) {
     await(
         expression,
@@ -175,7 +179,10 @@ public final class Browser implements AutoCloseable {
     capture(file, 0, edge("return document.documentElement.getBoundingClientRect().height"));
   }
 
-  /** Distance from the top of the page in pixels; all of the page must be shown. */
+  /**
+   * Evaluates a script that returns a distance from the top of the page, in pixels. The whole page
+   * must be visible.
+   */
   private long edge(String script) {
     return ((Number) driver.executeScript(script)).longValue();
   }

@@ -31,7 +31,7 @@ import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** The live page in a real browser, served by a cluster of real processes. */
+/** Tests the live page in a real browser, served by a cluster of real processes. */
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.Random.class)
 @Tag("slow")
@@ -166,7 +166,8 @@ class LivePageTest {
     show("Keys");
     browser.await("keys", "shop.", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='shop/']")).click();
-    // More than a page of keys lies between the other two keys.
+    // The keys "open" and "owner" are both listed, although more than a page of keys lies between
+    // them.
     browser.await("keys", "open.*orders.owner *ann", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='shop/open']")).click();
     browser.await(
@@ -307,7 +308,10 @@ class LivePageTest {
     assertThat(bars).isEqualTo("n3 until 9");
   }
 
-  /** Runs a script with an empty {@code model} and a function {@code take} that feeds it events. */
+  /**
+   * Runs a script that can use an empty {@code model} and a function {@code take}, which feeds
+   * events to the model.
+   */
   private static String withModel(String script) {
     open("n1");
     String whole =
@@ -371,7 +375,7 @@ class LivePageTest {
     browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
   }
 
-  /** Simulates that the browser's tab is shown or hidden. */
+  /** Simulates showing or hiding the browser tab. */
   private static void see(boolean seen) {
     browser
         .driver()
@@ -418,7 +422,7 @@ class LivePageTest {
     }
   }
 
-  /** Whether the browser logged this for a refused connection, as it does on any page. */
+  /** Whether a log entry reports a refused connection, which the browser logs for any page. */
   private static boolean isOfAnOutage(LogEntry entry) {
     return Stream.of("ERR_CONNECTION", "ERR_INCOMPLETE", "ERR_EMPTY")
         .anyMatch(entry.getMessage()::contains);

@@ -25,7 +25,7 @@ import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** The live page of a node that requires tokens, with each kind of permission. */
+/** Tests the live page of a node that requires tokens, with each kind of permission. */
 @Tag("long")
 @Timeout(120)
 class LivePageTokensTest {
@@ -111,7 +111,7 @@ class LivePageTokensTest {
     assertThat(browser.id("prefix").isDisplayed()).isTrue();
     assertThat(browser.id("put-open").isDisplayed()).isFalse();
     assertNothingIsOfferedToBeStopped();
-    // A missing permission is no reason to ask for another token.
+    // The page must not ask for another token just because a permission is missing.
     assertThat(browser.id("token-form").isDisplayed()).isFalse();
   }
 

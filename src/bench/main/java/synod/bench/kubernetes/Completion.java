@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import synod.bench.load.Driver;
 import synod.bench.load.LostException;
 
-/** The outcome of a call that accompanies a load but isn't measured. */
+/** The outcome of a background call that runs during a workload but isn't measured. */
 final class Completion extends CompletableFuture<Void> implements Driver.Reply {
   private static final long TIMEOUT_SECONDS = 60;
 

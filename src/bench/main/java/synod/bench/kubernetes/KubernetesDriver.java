@@ -28,8 +28,9 @@ import synod.bench.load.Workload;
 import synod.bench.target.EtcdDriver;
 
 /**
- * Runs a {@link KubernetesLoad} through etcd's gRPC API, using all nodes in turn. It must be the
- * store's only writer. A list or count fails unless it covers every object.
+ * Runs a {@link KubernetesLoad} through etcd's gRPC API, using all nodes in round-robin order. The
+ * driver must be the store's only writer. A list or count operation fails unless it covers every
+ * object.
  */
 public final class KubernetesDriver implements Driver {
   private static final String PREFIX = "/registry/pods/";
@@ -70,7 +71,10 @@ public final class KubernetesDriver implements Driver {
     }
   }
 
-  /** Starts the next paged list after each success, so that a failure remains in the field. */
+  /**
+   * Repeats the paginated list in the background. Stops after a failure, so that the failure
+   * remains visible in {@code reader}.
+   */
   private synchronized void readPages() {
     if (load == KubernetesLoad.UPDATE_PAGING) {
       reader = new Completion();
@@ -179,7 +183,10 @@ public final class KubernetesDriver implements Driver {
     return done;
   }
 
-  /** Also compacts the history, so that no load pays for the changes of an earlier load. */
+  /**
+   * Ends the background activity and compacts the history, so that the changes of one workload
+   * don't slow down the next.
+   */
   @Override
   public void end() throws LostException, InterruptedException {
     KubernetesLoad ended = load;

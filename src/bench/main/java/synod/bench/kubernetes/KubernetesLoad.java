@@ -5,15 +5,15 @@ import synod.bench.load.Load;
 import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 
-/** A load that resembles the requests of Kubernetes' API servers for one kind of object. */
+/** A workload that resembles the requests of Kubernetes API servers for one kind of object. */
 public enum KubernetesLoad {
   /** Updates that are guarded by the object's modification revision. */
   UPDATE,
   /** Updates with a watch on every node, and a compaction every second. */
   UPDATE_WATCHED,
-  /** Updates beside a reader that repeats paged lists. */
+  /** Updates while a concurrent reader repeatedly lists all objects with pagination. */
   UPDATE_PAGING,
-  /** Lists of all objects, in pages at one revision. */
+  /** Paginated lists of all objects, with all pages read at the same revision. */
   PAGES,
   /** Lists of all objects in one response. */
   LIST,
@@ -30,7 +30,10 @@ public enum KubernetesLoad {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the load with this many updates in flight, or with one read in flight. */
+  /**
+   * Returns this workload with the given number of updates in flight. Read workloads always have
+   * one request in flight.
+   */
   public Load load(int updates) {
     return switch (this) {
       case UPDATE, UPDATE_WATCHED, UPDATE_PAGING ->

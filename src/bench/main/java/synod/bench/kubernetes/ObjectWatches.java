@@ -17,9 +17,10 @@ import synod.bench.load.Driver.Reply;
 import synod.bench.load.LostException;
 
 /**
- * One watch of all objects on each node, with previous values, and periodic compaction. An update
- * completes only when every watch has its event, so slow watches reduce the measured throughput.
- * After a watch has ended or skipped an event, all updates fail. Thread-safe.
+ * Watches all objects on each node, including their previous values, and compacts the history
+ * periodically. An update completes only when every watch has received its event, so slow watches
+ * reduce the measured throughput. If a watch ends or skips an event, all later updates fail.
+ * Thread-safe.
  */
 final class ObjectWatches {
   private static final long COMPACTION_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -90,7 +91,10 @@ final class ObjectWatches {
     release();
   }
 
-  /** Reports the outcome of the update with this revision once all watches have its event. */
+  /**
+   * Reports the outcome of the update at the given revision once all watches have received its
+   * event.
+   */
   synchronized void whenDelivered(long revision, Reply reply) {
     waiting.put(revision, reply);
     release();

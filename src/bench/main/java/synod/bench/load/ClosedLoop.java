@@ -6,8 +6,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A closed loop: keeps a fixed number of operations in flight. Ends by itself when it has no more
- * operations.
+ * A closed-loop load generator, which keeps a fixed number of operations in flight. It stops when
+ * it runs out of operations.
  */
 public final class ClosedLoop implements Generator {
   private final List<Driver> clients;
@@ -17,8 +17,8 @@ public final class ClosedLoop implements Generator {
   private volatile boolean stopped;
 
   /**
-   * @param clients the clients, which share the operations in flight evenly
-   * @param sources one sequence for each operation in flight
+   * @param clients the clients, among which the in-flight operations are divided evenly
+   * @param sources one sequence of operations for each concurrent worker
    */
   public ClosedLoop(List<Driver> clients, List<Workload.Source> sources, OutcomeCounts outcomes) {
     this.clients = clients;

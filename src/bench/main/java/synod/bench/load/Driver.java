@@ -1,6 +1,6 @@
 package synod.bench.load;
 
-/** The load generator's asynchronous client of a store. Thread-safe. */
+/** An asynchronous client through which the load generator accesses a store. Thread-safe. */
 public interface Driver extends AutoCloseable {
   /**
    * Callback for the end of an operation; called once, by any thread. Must not block. A success is
@@ -12,16 +12,16 @@ public interface Driver extends AutoCloseable {
     void failed(String why);
   }
 
-  /** Prepares for the next load. Called while nothing is in flight. */
+  /** Prepares for the next workload. Called while no operations are in flight. */
   default void prepare(int outstanding) {}
 
-  /** Starts any background activity that belongs to a load. */
+  /** Starts the background activity of a workload, if it has any. */
   default void begin(Load load) {}
 
   /**
-   * Ends the background activity of a load. Called while nothing is in flight.
+   * Ends the background activity of a workload. Called while no operations are in flight.
    *
-   * @throws LostException if that activity has failed
+   * @throws LostException if the background activity has failed
    */
   default void end() throws LostException, InterruptedException {}
 

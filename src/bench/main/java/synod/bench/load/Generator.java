@@ -14,7 +14,7 @@ public interface Generator {
 
   void start();
 
-  /** Starts no more operations; those in flight continue. */
+  /** Stops starting new operations. Operations that are already in flight continue. */
   void stop();
 
   /**
@@ -25,8 +25,8 @@ public interface Generator {
   boolean awaitIdle(Duration timeout) throws InterruptedException;
 
   /**
-   * Adds an open loop's overdue operations at the end of a window: those due by now but not
-   * finished, each with its delay so far.
+   * Records the delay so far of each operation that is due but has not finished. Called at the end
+   * of a measurement window; only open-loop generators have such operations.
    */
   default void addOverdue(Histogram times, long now) {}
 }

@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The keys of a run: distinct, of equal length, in lower-case hexadecimal digits, and scrambled, so
- * that consecutive numbers aren't neighbours in the store.
+ * Generates the keys of a benchmark run. The keys are distinct, of equal length, and consist of
+ * lower-case hexadecimal digits. They are scrambled, so that keys with consecutive indexes aren't
+ * adjacent in the store.
  */
 public final class KeyGenerator {
   private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -25,7 +26,7 @@ public final class KeyGenerator {
     this("", count, bytes);
   }
 
-  /** Creates keys that consist of a prefix and this many further bytes. */
+  /** Creates keys that consist of a prefix followed by {@code bytes} more bytes. */
   KeyGenerator(String prefix, int count, int bytes) {
     this.prefix = prefix.getBytes(StandardCharsets.US_ASCII);
     this.count = count;
@@ -52,7 +53,10 @@ public final class KeyGenerator {
     return key;
   }
 
-  /** Each step is a bijection of the numbers below 2^bits, so different numbers stay different. */
+  /**
+   * Scrambles a number. Each step is a bijection on the numbers below 2^bits, so distinct inputs
+   * give distinct outputs.
+   */
   private long mix(long number) {
     long mask = -1L >>> (Long.SIZE - bits);
     long mixed = number * FACTOR & mask;

@@ -3,21 +3,22 @@ package synod.bench.load;
 import java.util.Locale;
 
 /**
- * One load on a target.
+ * The parameters of a workload that is run against a target.
  *
- * @param operation the name of the mix
+ * @param operation the name of the operation mix
  * @param outstanding operations in flight: the exact number in a closed loop, the maximum in an
- *     open one
- * @param rate operations per second of an open loop; 0 for a closed one
- * @param clients independent clients, among which the operations in flight are divided
- * @param varied the quantity that varies between the run's sizes; null if there is only one size
+ *     open loop
+ * @param rate operations per second in an open loop; 0 for a closed loop
+ * @param clients the number of independent clients, among which the in-flight operations are
+ *     divided
+ * @param varied the size parameter that the run varies; null if the run measures only one size
  */
 public record Load(
     String operation, Mix mix, int outstanding, int rate, int clients, Size.Varied varied) {
   /**
-   * Returns a load of puts from one client.
+   * Returns a put-only workload with one client.
    *
-   * @param rate 0 for a closed loop
+   * @param rate puts per second, or 0 for a closed loop
    */
   public static Load puts(int outstanding, int rate) {
     return of("put", Mix.of(OperationKind.PUT), outstanding, rate);
@@ -27,12 +28,12 @@ public record Load(
     return new Load(operation, mix, outstanding, rate, 1, null);
   }
 
-  /** The same load, divided among this many clients. */
+  /** Returns a copy of this workload that is divided among the given number of clients. */
   public Load by(int number) {
     return new Load(operation, mix, outstanding, rate, number, varied);
   }
 
-  /** The same load for one of several cluster or data sizes. */
+  /** Returns a copy of this workload for the given cluster size or data size. */
   public Load at(Size.Varied size) {
     return new Load(operation, mix, outstanding, rate, clients, size);
   }
@@ -41,7 +42,7 @@ public record Load(
     return rate > 0;
   }
 
-  /** The load's name in tables, as in {@code put 64, 4 clients, 5 nodes}. */
+  /** Returns the workload's name for result tables, such as {@code put 64, 4 clients, 5 nodes}. */
   public String label() {
     return operation
         + (isOpen() ? String.format(Locale.ROOT, " %,d/s", rate) : " " + outstanding)

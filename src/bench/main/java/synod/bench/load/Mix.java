@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * A load's mix of operations, with weights.
+ * The weighted mix of operations in a workload.
  *
  * @param weights non-negative weights, at least one of them positive
  */

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * An open loop: starts operations at a fixed rate, whether or not earlier operations have finished,
- * up to a limit on operations in flight. At the limit operations wait; latency counts from the time
- * when an operation was due.
+ * An open-loop load generator, which starts operations at a fixed rate whether or not earlier
+ * operations have finished. When the limit on in-flight operations is reached, further operations
+ * wait. Latency is measured from the time when an operation was due.
  */
 public final class OpenLoop implements Generator {
   private static final long POLL_MILLIS = 50;
@@ -25,7 +25,7 @@ public final class OpenLoop implements Generator {
   private volatile boolean stopped;
 
   /**
-   * @param clients the clients, which share the operations in flight evenly
+   * @param clients the clients, among which the in-flight operations are divided evenly
    */
   public OpenLoop(
       List<Driver> clients,
@@ -67,7 +67,7 @@ public final class OpenLoop implements Generator {
         }
       }
     } catch (InterruptedException e) {
-      // Nothing interrupts this thread; if something does, it exits as if stopped.
+      // This thread is not expected to be interrupted. Treat an interrupt as a request to stop.
       Thread.currentThread().interrupt();
     }
   }
@@ -104,7 +104,7 @@ public final class OpenLoop implements Generator {
     }
   }
 
-  /** A slot for one operation in flight. */
+  /** Runs one operation at a time. */
   private final class Worker implements Driver.Reply {
     private static final long IDLE = Long.MIN_VALUE;
 

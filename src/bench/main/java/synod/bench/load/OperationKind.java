@@ -7,7 +7,10 @@ public enum OperationKind {
   PUT,
   GET,
   DELETE,
-  /** A transaction: if its key exists, puts it and another key, and gets it. */
+  /**
+   * A transaction that, if its key exists, puts that key and a second key, and then reads the first
+   * key.
+   */
   TXN;
 
   /** The kind in lower case, as in options and output. */

@@ -6,7 +6,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Counts the outcomes of one load's operations, and records the latency of successes. Thread-safe.
+ * Counts the outcomes of a workload's operations, and records the latency of successful operations.
+ * Thread-safe.
  */
 public final class OutcomeCounts {
   private static final long LONGEST_NANOS = 3_600_000_000_000L;
@@ -40,7 +41,7 @@ public final class OutcomeCounts {
     failures.increment();
   }
 
-  /** The latencies since the last call. */
+  /** Returns the latencies recorded since the previous call. */
   public Histogram take() {
     return nanos.getIntervalHistogram();
   }

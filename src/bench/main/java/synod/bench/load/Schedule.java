@@ -43,7 +43,7 @@ public final class Schedule {
       return 0;
     }
     long guess = (long) ((nanos - startNanos) / intervalNanos);
-    // Rounding may make the guess off by one.
+    // Correct the estimate, which may be off by one because of rounding.
     while (at(guess) - nanos > 0) {
       guess--;
     }

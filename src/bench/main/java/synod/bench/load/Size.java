@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Size of a cluster and its data. A run may measure several sizes, each on new clusters.
+ * The size of a cluster and its data. A run may measure several sizes, each on new clusters.
  *
- * @param varied the quantity that varies between the run's sizes; null if there is only one size
+ * @param varied the size parameter that the run varies; null if the run measures only one size
  */
 public record Size(int nodes, int keys, int valueBytes, Varied varied) {
-  /** The varied quantity and its value for one size. */
+  /**
+   * The name and current value of the size parameter that a run varies, such as the number of
+   * nodes.
+   */
   public record Varied(String name, int value) {}
 
   /**

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Generates a run's operations from its keys, values and distribution: cheaply, and reproducibly
- * from a seed.
+ * Generates the operations of a benchmark run from its keys, values and key distribution.
+ * Generation is cheap, and reproducible for a given seed.
  */
 public final class Workload {
   private static final int VALUES_MAX = 256;

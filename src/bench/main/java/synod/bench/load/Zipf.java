@@ -5,8 +5,8 @@ import java.util.SplittableRandom;
 /**
  * A Zipf distribution: the element of rank k (starting at 1) has a probability proportional to 1 /
  * k^s. Uses rejection-inversion (Hörmann and Derflinger, "Rejection-inversion to generate variates
- * from monotone discrete distributions", 1996): exact, without a table, in constant time for any
- * number of elements.
+ * from monotone discrete distributions", 1996). The method is exact, needs no table, and takes
+ * constant time for any number of elements.
  */
 public final class Zipf implements Distribution {
   private final int elements;
@@ -16,8 +16,8 @@ public final class Zipf implements Distribution {
   private final double sureDistance;
 
   /**
-   * @param elements at least 1
-   * @param exponent s, above 0
+   * @param elements the number of elements, at least 1
+   * @param exponent the exponent s, greater than 0
    */
   public Zipf(int elements, double exponent) {
     if (elements < 1 || !(exponent > 0)) {

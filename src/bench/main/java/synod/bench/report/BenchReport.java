@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import synod.bench.load.Load;
 
-/** Results of {@code bench}: each load on each target, and the ratios to a baseline target. */
+/**
+ * Results of {@code bench}: the metrics of each workload on each target, and their ratios to a
+ * baseline target.
+ */
 public final class BenchReport extends Report {
   private static final List<Figure> COMPARED =
       List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.CPU, Figure.FLUSHES, Figure.WRITTEN);
@@ -15,13 +18,13 @@ public final class BenchReport extends Report {
   private final String base;
   private final List<Measurement> measurements = new ArrayList<>();
 
-  /** All rounds of one load on one target. */
+  /** The measurements from all rounds of one workload on one target. */
   public record Series(String target, Load load, List<Measurement> rounds) {
     public Spread spread(Figure figure) {
       return Spread.of(rounds, round -> round.get(figure));
     }
 
-    /** The figure in one round; NaN if the target didn't complete that round. */
+    /** Returns a metric's value in one round, or NaN if the target didn't complete that round. */
     private double get(int round, Figure figure) {
       return rounds.stream()
           .filter(each -> each.round() == round)
@@ -60,7 +63,10 @@ public final class BenchReport extends Report {
     return measurements.stream().map(Measurement::target).distinct().toList();
   }
 
-  /** Returns a series for each combination of load and target, even if it has no rounds. */
+  /**
+   * Returns a series for each combination of workload and target, including series without any
+   * completed rounds.
+   */
   private List<Series> all() {
     return measurements.stream()
         .map(Measurement::load)
@@ -78,8 +84,9 @@ public final class BenchReport extends Report {
   }
 
   /**
-   * Compares a target with the baseline round by round, over the rounds that both completed, so
-   * that a temporary slowdown of the machine affects both sides of a ratio.
+   * Computes the per-round ratios of a target to the baseline, for the rounds that both completed.
+   * Pairing by round ensures that a temporary slowdown of the machine affects both sides of a
+   * ratio.
    */
   Spread ratio(Series series, Figure figure) {
     Series baseline = series(base, series.load());

@@ -19,7 +19,7 @@ public final class FailoverReport extends Report {
    */
   public record Trial(double gapMillis, double clientGapMillis) {}
 
-  /** All trials of one fault on one store. */
+  /** All trials of one kind of fault against one store. */
   private record Row(String target, String how, List<Trial> trials) {
     Spread gap() {
       return Spread.of(trials, Trial::gapMillis);
@@ -51,7 +51,7 @@ public final class FailoverReport extends Report {
     rows.get(List.of(target, how)).trials().add(trial);
   }
 
-  /** Records a measurement that this machine doesn't support, with the reason. */
+  /** Records that a measurement was skipped because this machine doesn't support it, and why. */
   public synchronized void without(String whatAndWhy) {
     without.add(whatAndWhy);
   }

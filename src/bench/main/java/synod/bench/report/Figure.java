@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** A measured quantity. An unavailable value is {@link Double#NaN}. */
+/** A metric that the benchmarks report. An unavailable value is {@link Double#NaN}. */
 public enum Figure {
   RATE("perSecond", "OPS/S", 0),
   P50("p50Micros", "P50 us", 0),
@@ -17,11 +17,14 @@ public enum Figure {
   SERVER_CPU("serverCpuMillisPer1000", "SERVER CPU ms/1000", 1),
   CLIENT_CPU("clientCpuMillisPer1000", "CLIENT CPU ms/1000", 1),
   CPU("cpuMillisPer1000", "CPU ms/1000", 1),
-  /** Disk flushes per operation, of all servers together. */
+  /** Disk flushes per operation, summed over all servers. */
   FLUSHES("flushesPerOperation", "FLUSHES/OP", 3),
-  /** Bytes that the average server writes to disk per byte of keys and values put. */
+  /**
+   * Write amplification: bytes written to disk per byte of keys and values put, averaged over the
+   * servers.
+   */
   WRITTEN("diskBytesPerBytePut", "DISK B/B", 2),
-  /** Resident memory of the server that uses the most. */
+  /** The highest resident memory of any server. */
   RESIDENT("residentMiB", "RSS MiB", 0),
   PEAK_RESIDENT("peakResidentMiB", "PEAK RSS MiB", 0),
   /** Leader elections during the measurement; there should be none. */
@@ -33,20 +36,22 @@ public enum Figure {
   STATE_DISK("stateMiB", "STATE MiB", 1),
   /** Size of the snapshots, without files shared with the current state. */
   SNAPSHOT_DISK("snapshotsMiB", "SNAPSHOTS MiB", 1),
-  /** Size of the history of changes, a part of the state. */
+  /** Size of the change history, which is part of the stored state. */
   HISTORY("historyMiB", "HISTORY MiB", 1),
   LOG_SLOTS("logSlots", "LOG SLOTS", 0),
   /** Heap in use, including uncollected garbage. */
   HEAP("heapMiB", "HEAP MiB", 1),
-  /** Heap in use after the last collection of the old generation; unknown before the first. */
+  /**
+   * Heap in use after the last old-generation collection; unknown until the first such collection.
+   */
   LIVE("liveMiB", "LIVE MiB", 1),
   /** Snapshots taken by a node since its start. */
   SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0);
 
-  /** Number of bytes in the unit of sizes. */
+  /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;
 
-  /** The quantities measured in each round. */
+  /** The metrics that are measured in each round. */
   static final Set<Figure> OF_ROUNDS = Collections.unmodifiableSet(EnumSet.range(RATE, FAILED));
 
   private final String field;
@@ -59,7 +64,7 @@ public enum Figure {
     this.decimals = decimals;
   }
 
-  /** The name in JSON. */
+  /** Returns the field name in the JSON results. */
   @JsonValue
   String field() {
     return field;

@@ -4,10 +4,10 @@ import java.util.Map;
 import synod.bench.load.Load;
 
 /**
- * The result of one load in one round on one target.
+ * The result of one round of one workload on one target.
  *
  * @param round the round, starting at 1
- * @param figures the known figures
+ * @param figures the metrics whose values are available
  */
 public record Measurement(String target, Load load, int round, Map<Figure, Double> figures) {
   double get(Figure figure) {

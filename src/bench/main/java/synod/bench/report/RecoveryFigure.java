@@ -2,7 +2,7 @@ package synod.bench.report;
 
 import java.util.Optional;
 
-/** A quantity measured by {@code bench recovery}, with its goal. */
+/** A metric measured by {@code bench recovery}, with its goal. */
 public enum RecoveryFigure {
   CHECKPOINT_PAUSE("longest pause, ms: with snapshots", "at most", 50),
   QUIET_PAUSE("longest pause, ms: without"),
@@ -41,7 +41,10 @@ public enum RecoveryFigure {
     return bound.isEmpty() ? "" : bound + " " + Math.round(goal);
   }
 
-  /** Whether a larger value is better; also defined for quantities without a goal. */
+  /**
+   * Whether larger values of this metric are better than smaller ones. Also defined for metrics
+   * without a goal.
+   */
   boolean moreIsBetter() {
     return bound.equals("at least") || this == THROUGHPUT_WHOLE || this == THROUGHPUT_MEANWHILE;
   }

@@ -13,9 +13,9 @@ public final class RecoveryReport extends Report {
   private final List<String> notes = new ArrayList<>();
 
   /**
-   * One figure, as a row of the table and as a JSON object.
+   * The result for one metric, used both as a table row and as a JSON object.
    *
-   * @param medianMeetsIt null if the figure has no goal
+   * @param medianMeetsIt whether the median meets the goal; null if the metric has no goal
    */
   private record Row(
       String figure,
@@ -57,7 +57,7 @@ public final class RecoveryReport extends Report {
     notes.add(what);
   }
 
-  /** Whether all measurements are complete, whatever their values. */
+  /** Whether all measurements were completed, regardless of whether they met their goals. */
   @Override
   public synchronized boolean isComplete() {
     return super.isComplete() && measured.size() == RecoveryFigure.values().length;

@@ -6,9 +6,9 @@ import java.util.Map;
 /**
  * One sample of a soak test.
  *
- * @param seconds the time since the start of the load
- * @param store figures of the whole cluster, over the time since the previous sample
- * @param nodes figures of each node at that moment, by name; empty for a node that didn't answer
+ * @param seconds the time since the workload started
+ * @param store cluster-wide metrics for the interval since the previous sample
+ * @param nodes the current metrics of each node, by node name; empty for a node that didn't respond
  */
 public record SoakSample(
     double seconds,

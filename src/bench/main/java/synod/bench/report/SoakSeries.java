@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A summary of one figure over the time of a soak test. Unknown values are NaN.
+ * A summary of one metric over the course of a soak test. Unknown values are NaN.
  *
- * @param node null for the whole cluster
+ * @param node the node's name, or null for the whole cluster
  * @param beginning the mean over the first {@link #interval}; likewise {@code middle} and {@code
  *     end}
  * @param drift the relative increase of the mean from the second fifth of the run to the last fifth
@@ -36,7 +36,9 @@ record SoakSeries(
     return Math.min(INTERVAL_MAX_SECONDS, seconds / PARTS);
   }
 
-  /** Returns the series of the whole cluster and of each node, if the figure is known for them. */
+  /**
+   * Returns a metric's series for the whole cluster and for each node, where values are available.
+   */
   static List<SoakSeries> of(List<SoakSample> samples, Figure figure) {
     List<SoakSeries> all = new ArrayList<>();
     if (samples.stream().anyMatch(sample -> sample.store().containsKey(figure))) {
@@ -78,7 +80,10 @@ record SoakSeries(
         bySecond.isEmpty() ? Double.NaN : bySecond.lastEntry().getValue());
   }
 
-  /** The mean of the values from one time (exclusive) to another (inclusive). */
+  /**
+   * Returns the mean of the values between the times {@code from} (exclusive) and {@code to}
+   * (inclusive).
+   */
   private static double mean(NavigableMap<Double, Double> bySecond, double from, double to) {
     return bySecond.subMap(from, false, to, true).values().stream()
         .mapToDouble(Double::doubleValue)

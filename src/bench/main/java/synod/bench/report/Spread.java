@@ -6,7 +6,8 @@ import java.util.function.ToDoubleFunction;
 /** The median, minimum and maximum of several measurements; all NaN if there are none. */
 public record Spread(double median, double least, double most) {
   /**
-   * Returns the spread of one quantity of these measurements, ignoring values that aren't finite.
+   * Returns the median, minimum and maximum of one metric over the given measurements, ignoring
+   * values that aren't finite.
    */
   static <T> Spread of(Collection<T> measurements, ToDoubleFunction<T> quantity) {
     double[] sorted =

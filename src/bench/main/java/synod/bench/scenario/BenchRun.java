@@ -21,11 +21,12 @@ import synod.bench.target.Servers;
 import synod.bench.target.Target;
 
 /**
- * One run: starts the servers, fills and warms them up, and runs each load on each target in turn,
- * round after round, so that disturbances of the machine affect all of them. A target that becomes
- * unavailable is skipped from then on.
+ * A benchmark run. Starts the servers, fills them with data and warms them up. Each round then runs
+ * every workload on every target in turn, so that noise on the machine affects all targets. A
+ * target that becomes unavailable is skipped from then on.
  *
- * @param targets the targets in the order in which they take turns; unavailable targets are removed
+ * @param targets the targets in the order in which they are measured; unavailable targets are
+ *     removed
  */
 public record BenchRun(
     List<Target> targets,
@@ -71,7 +72,7 @@ public record BenchRun(
     }
   }
 
-  /** Runs every load on every target once. The warm-up records nothing. */
+  /** Runs every workload once on every target. Results of the warm-up round are not recorded. */
   private void pass(int round, String name, Duration window) throws InterruptedException {
     progress.begin(name);
     for (Load load : loads) {
@@ -89,11 +90,15 @@ public record BenchRun(
     }
   }
 
-  /** Runs a load for its ramp-up and the measured window, then stops it and lets it drain. */
+  /**
+   * Runs a workload for the ramp-up time and the measurement window, and then waits for the
+   * in-flight operations to finish.
+   */
   private Map<Figure, Double> measure(Target target, Load load, Duration window)
       throws LostException, InterruptedException {
     Servers servers = target.servers();
-    // The counters are read while the servers are idle, so they cover exactly this load.
+    // Read the counters while the servers are idle, so that the difference covers exactly this
+    // workload.
     Servers.Counters before = servers.counters();
     double writtenBefore = Processes.writtenBytes(servers.pids());
     long putBefore = workload.bytesPut();
@@ -120,7 +125,10 @@ public record BenchRun(
     }
   }
 
-  /** Waits for background writes, such as compactions of storage files, and counts them too. */
+  /**
+   * Returns the bytes written to disk, after waiting for background writes such as storage file
+   * compactions to finish.
+   */
   private double writtenWhenQuiet(Servers servers) throws InterruptedException {
     double written = Processes.writtenBytes(servers.pids());
     for (int i = 0; i < QUIET_POLLS_MAX; i++) {
@@ -134,7 +142,10 @@ public record BenchRun(
     return written;
   }
 
-  /** The unmeasured time before a window: a quarter of its length, up to a maximum. */
+  /**
+   * Returns the unmeasured ramp-up time before a measurement window: a quarter of the window, up to
+   * a maximum.
+   */
   private static Duration rampUp(Duration window) {
     return Collections.min(List.of(window.dividedBy(4), RAMP_UP_MAX));
   }

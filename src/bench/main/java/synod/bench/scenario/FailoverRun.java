@@ -16,17 +16,17 @@ import synod.bench.target.Servers;
 import synod.bench.target.Servers.Member;
 
 /**
- * Repeatedly fails a cluster's leader while clients write at the other nodes, and measures how long
- * no write succeeded.
+ * Repeatedly injects a fault into a cluster's leader while clients write to the other nodes, and
+ * measures how long no write succeeds.
  *
- * @param attempt time after which a client gives up on a write and tries another
+ * @param attempt the timeout after which a client abandons a write and sends the next one
  */
 public record FailoverRun(
     Workload workload, int clients, Duration attempt, int trials, ProgressBar progress) {
   /** Time limit for the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** Time that clients write undisturbed, before and after each fault. */
+  /** How long clients write without faults, before and after each fault. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
   /** Number of successful writes per client after which the cluster counts as recovered. */
@@ -78,7 +78,9 @@ public record FailoverRun(
     }
   }
 
-  /** Waits until all clients write successfully, and then lets them write undisturbed. */
+  /**
+   * Waits until all clients write successfully, and then lets them write for a fault-free period.
+   */
   private void await(Gaps gaps, String otherwise) throws LostException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (gaps.fewest() < RECOVERED) {

@@ -40,8 +40,8 @@ final class Gaps {
   }
 
   /**
-   * The longest time without a success so far, including the current gap; then resets as {@link
-   * #restart} does.
+   * Returns the longest time without a successful write, including the current gap, and then resets
+   * the measurement as {@link #restart} does.
    */
   synchronized long takeLongestNanos(long now) {
     long taken = Math.max(longest, now - last);
@@ -49,7 +49,7 @@ final class Gaps {
     return taken;
   }
 
-  /** The smallest number of successes of any client. */
+  /** Returns the number of successful writes of the client that has the fewest. */
   synchronized long fewest() {
     return Arrays.stream(counts).min().orElse(0);
   }

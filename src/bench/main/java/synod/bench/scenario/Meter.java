@@ -20,18 +20,19 @@ import synod.bench.target.Processes;
 import synod.bench.target.Target;
 
 /**
- * Runs one load on one target until it is closed, and measures it in intervals. Not thread-safe.
+ * Runs a workload against a target until this meter is closed, and reports metrics per interval.
+ * Not thread-safe.
  */
 final class Meter implements AutoCloseable {
-  /** Time limit for a stopped load to finish, and for a running load to make progress. */
+  /** Time limit for a stopped workload to finish, and for a running workload to make progress. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int FILLERS = 128;
 
   /**
-   * Limit on value bytes in flight while the store is filled: with more, writes on a slow disk
-   * would time out.
+   * Maximum number of value bytes in flight while the store is being filled. With a higher limit,
+   * writes would time out on a slow disk.
    */
   private static final int FILL_BYTES = 4 << 20;
 
@@ -51,7 +52,7 @@ final class Meter implements AutoCloseable {
     generator.start();
   }
 
-  /** Connects the load's clients and starts the load. */
+  /** Connects the clients and starts the workload. */
   static Meter start(Target target, Load load, Workload workload, OutcomeCounts outcomes) {
     List<Driver> clients = target.clients(load.clients(), load.outstanding());
     clients.forEach(client -> client.begin(load));
@@ -95,8 +96,8 @@ final class Meter implements AutoCloseable {
   }
 
   /**
-   * Returns the figures since the previous call or the start, and begins the next interval. The
-   * latencies include overdue operations, and are missing if there were no operations.
+   * Returns the metrics since the previous call (or since the start), and begins the next interval.
+   * The latencies include overdue operations, and are omitted if there were no operations.
    */
   Map<Figure, Double> take() {
     Reading now = read();
@@ -131,7 +132,9 @@ final class Meter implements AutoCloseable {
         System.nanoTime());
   }
 
-  /** Stops the load, and returns whether all operations in flight finished within the timeout. */
+  /**
+   * Stops the workload, and returns whether all in-flight operations finished within the timeout.
+   */
   boolean drain() throws InterruptedException {
     generator.stop();
     return generator.awaitIdle(TIMEOUT);
@@ -158,7 +161,7 @@ final class Meter implements AutoCloseable {
     return new LostException(message.toString());
   }
 
-  /** Stops the load without waiting. */
+  /** Stops the workload without waiting for in-flight operations. */
   @Override
   public void close() {
     generator.stop();

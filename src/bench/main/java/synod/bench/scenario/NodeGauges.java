@@ -20,9 +20,10 @@ public final class NodeGauges {
   private NodeGauges() {}
 
   /**
-   * Returns the figures by node name; a node that doesn't answer has none. Blocks.
+   * Returns each node's metrics by node name. A node that doesn't respond has no metrics. This
+   * method blocks.
    *
-   * @throws CommandFailedException if a node answers without a required metric
+   * @throws CommandFailedException if a node's response lacks a required metric
    */
   public static Map<String, Map<Figure, Double>> read(List<Member> nodes) {
     Map<String, Map<Figure, Double>> all = new TreeMap<>();
@@ -30,7 +31,7 @@ public final class NodeGauges {
       try {
         all.put(node.name(), figures(node, node.metrics()));
       } catch (IOException e) {
-        all.put(node.name(), Map.of()); // the report counts the missing samples
+        all.put(node.name(), Map.of()); // Skip this node. The report counts the missing samples.
       }
     }
     return all;

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows a run's progress: on a terminal as a bar below the last line, elsewhere as one line per
- * step. Not thread-safe.
+ * Shows the progress of a run. On a terminal it draws a bar below the last line; otherwise it
+ * prints one line per step. Not thread-safe.
  */
 public final class ProgressBar {
   private static final int WIDTH = 30;
@@ -34,7 +34,7 @@ public final class ProgressBar {
     this.terminal = terminal;
   }
 
-  /** Whether the error output is a terminal. */
+  /** Whether standard error is a terminal. */
   public static boolean onTerminal() {
     try {
       String file = Files.readSymbolicLink(STDERR).toString();

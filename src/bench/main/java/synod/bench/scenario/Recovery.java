@@ -24,11 +24,12 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 
 /**
- * Measures the cost of a large state: snapshots, the restart of a node, and the recovery of a node
- * that has lost its disk.
+ * Measures a cluster with a large data set: taking snapshots, restarting a node, and recovering a
+ * node that has lost its disk.
  *
  * @param servers running servers without data
- * @param small the writes during the measurements, which don't touch the state's keys
+ * @param small the background writes during the measurements, which don't touch the keys of the
+ *     data set
  */
 public record Recovery(
     LocalSynodServers servers,
@@ -56,7 +57,7 @@ public record Recovery(
   public record Plan(int rounds, Duration window, int rate, int outstanding) {}
 
   /**
-   * Fills the cluster with a state and runs all measurements.
+   * Fills the cluster with the given data set and runs all measurements.
    *
    * @throws LostException if the cluster becomes unavailable
    */
@@ -119,7 +120,7 @@ public record Recovery(
 
   /** Requests a snapshot, and returns its size as soon as the response's headers arrive. */
   private static long takeSnapshot(Member node) {
-    // Stale, so that only the snapshot is measured, without a linearizable read before it.
+    // Request a stale snapshot, so that the measurement doesn't include a linearizable read.
     String url = Http.withTimeout(node.url() + "/v1/snapshot?consistency=stale", SNAPSHOT_TIMEOUT);
     try {
       HttpResponse<InputStream> response =
@@ -151,7 +152,7 @@ public record Recovery(
     }
   }
 
-  /** The time from start to ready, in seconds. */
+  /** Starts a node and returns the time until it is ready, in seconds. */
   private double startedToReady(Member node) {
     long start = System.nanoTime();
     servers.start(node);
@@ -197,8 +198,8 @@ public record Recovery(
   }
 
   /**
-   * Wipes and restarts a node, and waits until it is ready. Returns the load's results for the
-   * snapshot transfer only.
+   * Wipes and restarts a node, and waits until it is ready. Returns the results of the background
+   * writes during the snapshot transfer.
    */
   private Stretch catchUp(Member lost, long bytes, RecoveryLoad load) {
     servers.stop(lost);
@@ -226,7 +227,7 @@ public record Recovery(
         () -> Servers.HTTP.get(node.url() + "/health/ready").requireOk().isOk());
   }
 
-  /** Waits until this counter of a restarted node is above 0. */
+  /** Waits until the given counter metric of a restarted node is greater than 0. */
   private void awaitCounted(Member node, String metric) {
     await(node.name() + " has no " + metric, () -> node.metrics().get(metric) > 0);
   }

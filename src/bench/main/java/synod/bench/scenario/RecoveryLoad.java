@@ -8,8 +8,8 @@ import synod.bench.report.Figure;
 import synod.bench.target.Target;
 
 /**
- * A continuous load of small puts that runs during another measurement. Measures their rate, the
- * slowest put and the longest pause. Not thread-safe.
+ * A continuous workload of small puts that runs in the background of another measurement. Measures
+ * the put rate, the highest latency and the longest pause. Not thread-safe.
  */
 final class RecoveryLoad implements AutoCloseable {
   private final Gaps gaps = new Gaps(1, System.nanoTime());
@@ -19,21 +19,21 @@ final class RecoveryLoad implements AutoCloseable {
   private final Meter meter;
 
   /**
-   * Results of one interval of the load.
+   * Results of one interval of the workload.
    *
-   * @param slowestMillis the slowest put, counted from when it was due; includes puts that are
-   *     overdue at the end
-   * @param pauseMillis the longest time without a success
+   * @param slowestMillis the highest put latency, measured from when the put was due; includes puts
+   *     that are overdue at the end of the interval
+   * @param pauseMillis the longest time without a successful put
    */
   record Stretch(double perSecond, double slowestMillis, double pauseMillis, long failures) {}
 
-  /** Starts the load. Closing the load also closes the target's clients. */
+  /** Starts the workload. Closing this object also closes the target's clients. */
   RecoveryLoad(Target target, Load load, Workload workload) {
     this.target = target;
     this.meter = Meter.start(target, load, workload, outcomes);
   }
 
-  /** The results since the last call; starts the next interval. */
+  /** Returns the results since the previous call, and starts the next interval. */
   Stretch take() {
     Map<Figure, Double> figures = meter.take();
     return new Stretch(

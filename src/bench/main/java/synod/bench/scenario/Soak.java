@@ -13,9 +13,9 @@ import synod.bench.report.SoakSample;
 import synod.bench.target.Target;
 
 /**
- * Runs one load on a store for a long time and samples its resource use.
+ * Runs a workload against a store for a long time, and samples the store's resource usage.
  *
- * @param gauges supplies each node's figures, by node name
+ * @param gauges supplies each node's metrics, by node name
  */
 public record Soak(
     Target target,
@@ -23,7 +23,7 @@ public record Soak(
     SoakReport report,
     ProgressBar progress) {
   /**
-   * Writes every key once, and then runs the load.
+   * Writes every key once, and then runs the workload.
    *
    * @param every the sampling interval
    * @throws LostException if the store becomes unavailable or unhealthy

@@ -21,10 +21,10 @@ public record WatchRun(
     int watches, int idle, int clients, int rate, WatchReport report, ProgressBar progress) {
   private static final int WARM_UP_WATCHES = 4;
 
-  /** Puts per second. */
+  /** Puts per second during the warm-up. */
   private static final int WARM_UP_RATE = 500;
 
-  /** Events per second, for all watches together. */
+  /** Events per second during the warm-up, summed over all watches. */
   private static final int WARM_UP_EVENTS = 50_000;
 
   /** A running store under test. Its leader serves all watches. */
@@ -62,8 +62,9 @@ public record WatchRun(
   }
 
   /**
-   * Warms up the JIT compiler, which would take ten minutes at a round's low put rate. Sends many
-   * puts to a few watches first, and then more puts than usual to all watches.
+   * Warms up the JIT compiler, which would take ten minutes at the low put rate of a measured
+   * round. First sends many puts with only a few watches, and then sends puts at an increased rate
+   * with all watches.
    */
   private void warmUp(Store store, Watchers all, Duration time)
       throws LostException, InterruptedException {

@@ -25,8 +25,8 @@ import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Schedule;
 
 /**
- * Watches of one prefix at one server, through etcd's gRPC interface. Each client multiplexes all
- * its watches over one stream on its own connection, as etcd's own client library does. Not
+ * A set of watches on one prefix at one server, using etcd's gRPC API. As in etcd's client library,
+ * each client has its own connection and multiplexes all its watches over one stream. Not
  * thread-safe.
  */
 final class Watchers implements AutoCloseable {
@@ -75,7 +75,7 @@ final class Watchers implements AutoCloseable {
         .build();
   }
 
-  /** Called on gRPC's network threads. */
+  /** Receives the responses of a watch stream. Called on gRPC's network threads. */
   private final class Answers implements StreamObserver<WatchResponse> {
     @Override
     public void onNext(WatchResponse answer) {
@@ -111,10 +111,11 @@ final class Watchers implements AutoCloseable {
   }
 
   /**
-   * Puts watched keys at a steady rate, and waits until every watch has all events.
+   * Puts watched keys at a steady rate, and waits until every watch has received all events.
    *
    * @param rate puts per second
-   * @return the time from when each put was due to its event at each watch, in nanoseconds
+   * @return the delays in nanoseconds between a put's due time and the arrival of its event at each
+   *     watch
    * @throws LostException if a put fails, or events are missing
    */
   Histogram measure(Driver writer, int rate, Duration window)

@@ -45,7 +45,7 @@ final class Writers {
     }
   }
 
-  /** Starts no more writes. */
+  /** Stops sending new writes. */
   void stop() {
     stopped = true;
   }

@@ -20,7 +20,8 @@ import synod.bench.load.KeyAccess;
 
 /**
  * Driver for etcd's gRPC API, as served by etcd or Synod. It uses the generated stubs on one
- * connection and handles replies on the network thread, which uses the least CPU time in Java.
+ * connection and handles replies on the network thread, which is the most CPU-efficient approach in
+ * Java.
  */
 public final class EtcdDriver implements Driver {
   private final ManagedChannel channel;
@@ -84,14 +85,17 @@ public final class EtcdDriver implements Driver {
     return observer(reply, response -> reply.succeeded());
   }
 
-  /** Fails the reply if a unary call fails, and otherwise passes its response on. */
+  /**
+   * Returns an observer for a unary call. It passes a successful response to {@code then}, and
+   * reports a failure to {@code reply}.
+   */
   public static <T> StreamObserver<T> observer(Reply reply, Consumer<T> then) {
     return new StreamObserver<>() {
       private T response;
 
       @Override
       public void onNext(T answer) {
-        // Only the end of the call says whether it succeeded.
+        // Store the response, because the call's status is not known until the call completes.
         response = answer;
       }
 

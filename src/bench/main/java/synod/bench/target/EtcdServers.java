@@ -22,9 +22,9 @@ import synod.cli.io.CommandFailedException;
 import synod.node.config.Ports;
 
 /**
- * An etcd cluster on free ports, each member a process with its own data directory. Uses etcd's
- * defaults, so every write is synced; only the quota for stored data is raised, since a long run
- * would exceed it.
+ * An etcd cluster on free ports. Each member is a process with its own data directory. The cluster
+ * uses etcd's defaults, so every write is synced. Only the storage quota is raised, since a long
+ * run would exceed it.
  */
 public final class EtcdServers implements Servers {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -56,10 +56,11 @@ public final class EtcdServers implements Servers {
   }
 
   /**
-   * The path of the etcd program.
+   * Returns the path of the etcd executable.
    *
-   * @param chosen null for the program on the PATH
-   * @throws CommandFailedException if it doesn't exist; the message says how to install etcd
+   * @param chosen the path that the user specified; null to search the PATH
+   * @throws CommandFailedException if the executable doesn't exist; the message says how to install
+   *     etcd
    */
   public static String find(Path chosen) {
     if (chosen != null && !Files.isExecutable(chosen)) {
@@ -187,7 +188,10 @@ public final class EtcdServers implements Servers {
     return new EtcdDriver(member.grpc(), false);
   }
 
-  /** Scrapes the metrics, which creates garbage, until Go runs its next collection. */
+  /**
+   * Triggers a garbage collection in etcd by scraping its metrics repeatedly, which creates
+   * garbage, and returns the live heap size.
+   */
   @Override
   public long liveHeapBytes(Member member) {
     try {

@@ -17,8 +17,8 @@ import synod.bench.load.OperationKind;
 import synod.node.config.Hosts;
 
 /**
- * One connection to a node, with one request at a time. Implements only the part of HTTP/1.1 that
- * the nodes' single-key responses need. Used only by its driver's thread.
+ * A connection to a node that carries one request at a time. Implements only the subset of HTTP/1.1
+ * needed for the nodes' single-key responses. Accessed only by the driver's thread.
  */
 final class HttpConnection {
   private static final int HEAD_BYTES = 8 << 10;
@@ -27,7 +27,10 @@ final class HttpConnection {
   private static final byte[] CLOSE = ascii("connection: close");
   private static final byte[] END = ascii("\r\n\r\n");
 
-  /** {@link OperationKind#TXN} with its key, the other key and the value in base64. */
+  /**
+   * Request body template for {@link OperationKind#TXN}. Its arguments are the two keys and the
+   * value, in Base64.
+   */
   private static final String TRANSACTION =
       """
       {"if":[{"key":"%1$s","version":0,"is":">"}],
@@ -77,7 +80,9 @@ final class HttpConnection {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Sends a request; none may be in flight. The key must need no escaping. */
+  /**
+   * Sends a request. No other request may be in flight, and the key must not require URL escaping.
+   */
   void send(KeyAccess operation, String query, Driver.Reply to) throws IOException {
     kind = operation.kind();
     reply = to;
@@ -176,7 +181,10 @@ final class HttpConnection {
     }
   }
 
-  /** Index of a lower-case text, ignoring the case of the bytes; -1 if it isn't there. */
+  /**
+   * Returns the index of a lower-case text in the bytes, ignoring case, or -1 if the text is not
+   * found.
+   */
   private static int indexOf(byte[] text, byte[] bytes, int to) {
     for (int i = 0; i <= to - text.length; i++) {
       int same = 0;

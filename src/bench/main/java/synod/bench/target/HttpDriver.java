@@ -16,8 +16,9 @@ import synod.bench.load.KeyAccess;
 import synod.bench.load.OperationKind;
 
 /**
- * Driver for the nodes' HTTP interface over persistent connections, one request at a time on each,
- * all served by one thread. A general-purpose client would use more CPU time than the servers.
+ * Driver for the nodes' HTTP API. One thread serves all persistent connections, each of which
+ * carries one request at a time. A general-purpose HTTP client would use more CPU time than the
+ * servers.
  */
 public final class HttpDriver implements Driver {
   private static final long CLOSING_MILLIS = 5_000;
@@ -29,7 +30,7 @@ public final class HttpDriver implements Driver {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
-  // Used only by the driver's thread
+  // The following fields are accessed only by the driver's thread.
   private final Deque<HttpConnection> idle = new ArrayDeque<>();
   private final List<HttpConnection> open = new ArrayList<>();
   private int nextNode;
@@ -49,7 +50,7 @@ public final class HttpDriver implements Driver {
     thread.start();
   }
 
-  /** Closes the connections that the next load can't use, so that an earlier load has no effect. */
+  /** Closes surplus connections, so that the previous workload doesn't affect the next one. */
   @Override
   public void prepare(int outstanding) {
     enqueue(

@@ -12,8 +12,8 @@ import synod.lab.machine.Network;
 import synod.node.config.Ports;
 
 /**
- * A Synod cluster with a separate network namespace for each node (see {@link Network}). As a
- * fault, it disconnects a node from all other nodes and from the clients.
+ * A Synod cluster with a separate network namespace for each node (see {@link Network}). The fault
+ * that it injects disconnects a node from all other nodes and from the clients.
  */
 public final class IsolatedSynodServers extends LocalSynodServers implements ServerFault {
   private static final Ports PORTS = new Ports(25_520, 8_080);

@@ -46,7 +46,10 @@ public class LocalSynodServers extends SynodServers {
     return new LocalSynodServers(LocalCluster.create(directory, ports, settings, launcher), build);
   }
 
-  /** Whether a build serves etcd's API. Older builds don't know the setting for its port. */
+  /**
+   * Whether a Synod build serves etcd's API. Builds that predate this API don't recognize the etcd
+   * port setting.
+   */
   static boolean hasEtcdPort(Path build) {
     try (ZipFile jar = new ZipFile(build.toFile())) {
       return jar.getEntry("synod/etcd/EtcdServer.class") != null;
@@ -63,14 +66,14 @@ public class LocalSynodServers extends SynodServers {
 
   /** Starts a node unless it is running; doesn't wait until it is available. */
   public synchronized void start(Member member) {
-    // After close, nothing would stop the new process.
+    // Don't start a process after close(), because it would never be stopped.
     if (closed) {
       throw new CommandFailedException("stopped");
     }
     cluster.node(member.name()).start();
   }
 
-  /** Also waits until every node is ready and all its roles are up. */
+  /** Starts the stopped nodes, and waits until every node is ready and all its roles are up. */
   @Override
   public void recover(Consumer<String> progress) {
     start(progress);

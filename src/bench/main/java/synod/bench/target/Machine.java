@@ -13,9 +13,9 @@ import synod.cli.io.CommandFailedException;
 /**
  * Describes the machine that a measurement ran on. Results are comparable only on the same machine.
  *
- * @param memoryBytes null if unknown
- * @param syncMicros the median time to append 4 KiB to a file where the servers keep their data,
- *     and sync it to disk
+ * @param memoryBytes the size of the memory; null if unknown
+ * @param syncMicros the median time to append 4 KiB to a file in the servers' data location and
+ *     sync it to disk
  */
 public record Machine(
     String processor,

@@ -12,11 +12,15 @@ import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Reads the resource use of processes. Results are NaN if there are no processes, if they have
- * exited, or if the system doesn't report the value; sizes need Linux's {@code /proc}.
+ * Reads the resource usage of processes. A result is NaN if there are no processes, if they have
+ * exited, or if the system doesn't report the value. Memory and I/O sizes require Linux's {@code
+ * /proc}.
  */
 public final class Processes {
-  /** The last line of a histogram of live objects, with their number and bytes. */
+  /**
+   * Matches the last line of a JVM class histogram, which gives the total count and size of live
+   * objects.
+   */
   private static final Pattern TOTAL = Pattern.compile("^Total +\\d+ +(\\d+)", Pattern.MULTILINE);
 
   private Processes() {}
@@ -74,7 +78,10 @@ public final class Processes {
     }
   }
 
-  /** Requests a class histogram from a JVM, which collects garbage before it counts. */
+  /**
+   * Returns the live heap size of a JVM, taken from a class histogram. Creating the histogram
+   * triggers a garbage collection.
+   */
   static long liveJavaHeapBytes(long pid) {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     List<String> command = List.of(jcmd.toString(), Long.toString(pid), "GC.class_histogram");

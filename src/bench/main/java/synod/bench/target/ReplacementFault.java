@@ -12,11 +12,11 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 
 /**
- * Replaces a voting member with the cluster's one non-voting node. All nodes keep running, so only
+ * Replaces a voting member with the cluster's only non-voting node. All nodes keep running, so only
  * the membership change itself is measured.
  *
  * @param servers the voting nodes plus one spare node
- * @param ofLeader whether the leader is replaced, or else a follower
+ * @param ofLeader true to replace the leader, false to replace a follower
  */
 public record ReplacementFault(SynodServers servers, boolean ofLeader) implements ServerFault {
   /** Time limit for a new cluster to accept membership changes. */
@@ -26,7 +26,7 @@ public record ReplacementFault(SynodServers servers, boolean ofLeader) implement
   private static final List<String> VOTER = List.of("acceptor", "proposer", "learner", "gateway");
   private static final List<String> NON_VOTER = List.of("learner", "gateway");
 
-  /** Makes the last node the spare. All nodes of a new cluster vote. */
+  /** Demotes the last node to a non-voting spare, since all nodes of a new cluster are voters. */
   @Override
   public void prepare() {
     List<Member> all = servers.members();

@@ -22,7 +22,7 @@ public final class Retry {
   }
 
   /**
-   * Repeats an attempt until it neither fails nor returns null, and returns its result.
+   * Repeats an attempt until it returns a non-null result without failing, and returns that result.
    *
    * @throws CommandFailedException with the message {@code otherwise} if the timeout elapses
    */

@@ -13,8 +13,8 @@ import synod.cli.io.CommandFailedException;
 import synod.storage.file.DurableFiles;
 
 /**
- * A directory for the servers of one run. Guarantees cleanup: however the run ends (normally, by a
- * failure or by Ctrl-C), all its servers are stopped and the directory is deleted.
+ * A directory for the servers of one benchmark run. All servers are stopped and the directory is
+ * deleted when the run ends, even after a failure or Ctrl-C.
  */
 public final class RunDirectory {
   private static final int INTERRUPTED = 130;
@@ -59,7 +59,7 @@ public final class RunDirectory {
     return directory.resolve("cluster" + ++clusters);
   }
 
-  /** Registers servers to be closed at the end. */
+  /** Registers servers to be closed at the end of the run. */
   public synchronized <T extends Servers> T hold(T servers) {
     held.add(servers);
     return servers;

@@ -8,7 +8,8 @@ public record ServerMetrics(String text) {
   /**
    * Returns the sum of all values of a metric; empty if there are none.
    *
-   * @param selector the metric's name, or its name followed by a brace and its first labels
+   * @param selector the metric's name, optionally followed by an opening brace and its leading
+   *     labels
    */
   public OptionalDouble find(String selector) {
     String prefix = selector.contains("{") ? selector : selector + " ";

@@ -13,11 +13,12 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 
 /**
- * A cluster to be measured. Closing it stops only the processes that it started; any thread may
- * close it at any time. Methods that fail throw a {@link CommandFailedException} with the reason.
+ * A cluster to be benchmarked. Closing it stops only the processes that it started, and is allowed
+ * from any thread at any time. On failure, methods throw a {@link CommandFailedException} with the
+ * reason.
  */
 public interface Servers extends AutoCloseable {
-  /** The client for requests that are not part of the load. */
+  /** The HTTP client for requests that are not part of the measured workload. */
   Http HTTP = new Http(Duration.ofSeconds(3));
 
   /**
@@ -66,10 +67,12 @@ public interface Servers extends AutoCloseable {
 
   Member leader();
 
-  /** Connects the store's own client to only this member. */
+  /** Creates a driver that uses the store's native client and connects only to the given member. */
   Driver connect(Member member);
 
-  /** Collects a member's garbage, and returns the bytes of heap that are then in use. */
+  /**
+   * Runs a garbage collection on a member, and returns the number of heap bytes in use afterwards.
+   */
   long liveHeapBytes(Member member);
 
   /** The name and version of the store; the version may be missing before {@link #start}. */

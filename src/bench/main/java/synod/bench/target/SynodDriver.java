@@ -13,7 +13,7 @@ import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.node.config.NodeConfig;
 
-/** Driver that uses the Java client like any application. */
+/** Driver that uses Synod's Java client in the same way as an application would. */
 public final class SynodDriver implements Driver {
   private final SynodClient client;
   private final ReadOptions reads;

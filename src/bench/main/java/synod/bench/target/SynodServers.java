@@ -76,12 +76,15 @@ public abstract class SynodServers implements Servers {
     return nodes.stream().filter(node -> names.contains(node.name())).toList();
   }
 
-  /** All members except this one. */
+  /** Returns all members except {@code excluded}. */
   public List<Member> without(Member excluded) {
     return members().stream().filter(member -> !member.name().equals(excluded.name())).toList();
   }
 
-  /** Waits until a node reports itself as leader. During a change of leaders, briefly none does. */
+  /**
+   * Waits until a node reports itself as leader. During a leader change, there is briefly no
+   * leader.
+   */
   @Override
   public Member leader() {
     return Retry.until(ELECTION_TIMEOUT, NO_LEADER, this::findLeader);
@@ -99,7 +102,7 @@ public abstract class SynodServers implements Servers {
           highest = round;
         }
       } catch (IOException e) {
-        continue; // an unreachable node doesn't lead
+        continue; // Treat an unreachable node as not being the leader.
       }
     }
     return leader;

@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 import synod.bench.load.Driver;
 import synod.bench.load.LostException;
 
-/** A cluster under test, together with the clients that send it the load. Not thread-safe. */
+/** A cluster under test, together with the clients that send requests to it. Not thread-safe. */
 public final class Target implements AutoCloseable {
   private final String name;
   private final Servers servers;
@@ -14,8 +14,9 @@ public final class Target implements AutoCloseable {
   private final List<Driver> clients = new ArrayList<>();
 
   /**
-   * @param servers possibly shared with other targets
-   * @param connecting creates the client with this zero-based index, once the servers are running
+   * @param servers the cluster, which may be shared with other targets
+   * @param connecting creates the client with a given zero-based index, once the servers are
+   *     running
    */
   public Target(String name, Servers servers, IntFunction<Driver> connecting) {
     this.name = name;
@@ -32,8 +33,8 @@ public final class Target implements AutoCloseable {
   }
 
   /**
-   * Returns the first {@code count} clients, creating missing clients. Each has its own connections
-   * and is prepared for its share of the operations in flight.
+   * Returns the first {@code count} clients, creating them if necessary. Each client has its own
+   * connections and is prepared for its share of the in-flight operations.
    */
   public List<Driver> clients(int count, int outstanding) {
     while (clients.size() < count) {

@@ -44,28 +44,28 @@ public class CodecBenchmark {
     return made;
   }
 
-  /** Runs in the client. */
+  /** Measures request encoding, which the client performs. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public byte[] encodeRequest() {
     return ClientCodec.encodeRequests(requests);
   }
 
-  /** Runs in the gateway. */
+  /** Measures request decoding, which the gateway performs. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public List<Request> decodeRequest() {
     return ClientCodec.decodeRequests(message);
   }
 
-  /** Runs in the gateway. */
+  /** Measures command encoding, which the gateway performs. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public byte[] encodeCommand() {
     return CommandCodec.encode(7, "n1", commands);
   }
 
-  /** Runs in every learner. */
+  /** Measures log entry decoding, which every learner performs. */
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public EntryCodec.Contents decodeEntry() {

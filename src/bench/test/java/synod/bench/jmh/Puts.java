@@ -29,7 +29,10 @@ final class Puts {
     return entry(1, List.of(open));
   }
 
-  /** The next commands of a client that has acknowledged all earlier results. */
+  /**
+   * Returns the next batch of commands, as sent by a client that has acknowledged all earlier
+   * results.
+   */
   List<SessionCommand> commands() {
     List<SessionCommand> commands = new ArrayList<>(BATCH);
     long acknowledged = sequence;

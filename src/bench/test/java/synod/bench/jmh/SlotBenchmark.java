@@ -36,8 +36,8 @@ import synod.paxos.learner.NoSnapshots;
 import synod.paxos.proposer.Proposer;
 
 /**
- * Measures one slot's path through the Paxos cores of a whole cluster, from submission to the last
- * learner, with disks and a network that take no time.
+ * Measures the processing of one slot by the Paxos classes of a whole cluster, from submission to
+ * the last learner. Disks and network are simulated and have no latency.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -75,8 +75,8 @@ class GeneratorTest {
 
   @Test
   void anOpenLoopCountsTheTimeThatAnOperationHadToWaitForItsTurn() throws Exception {
-    // Only one operation may be in flight and the first is delayed, so the following operations are
-    // late although they take no time.
+    // Only one operation may be in flight and the first one is delayed. The following operations
+    // therefore have a high latency, although they complete instantly.
     OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 1, 1_000);
     loop.start();
     await(() -> overdue(loop).getTotalCount() >= 100);

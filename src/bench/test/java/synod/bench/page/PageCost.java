@@ -27,8 +27,8 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 
 /**
- * Measures the live page's overhead for a new three-process cluster, and the page's own resource
- * use. Usage: see scripts/page-cost.
+ * Measures the overhead that the live page causes on a new three-process cluster, and the page's
+ * own resource usage. See scripts/page-cost for usage.
  */
 public final class PageCost {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -75,7 +75,9 @@ public final class PageCost {
     }
   }
 
-  /** Viewers that watch the cluster on request and are idle otherwise. */
+  /**
+   * Simulated viewers of the live page, which are idle until they are told to watch the cluster.
+   */
   private interface Viewers {
     void look() throws IOException;
 
@@ -85,8 +87,8 @@ public final class PageCost {
   }
 
   /**
-   * Results of one window: puts per second, and the CPU time per second of the nodes and of the
-   * browser.
+   * Results of one measurement window: puts per second, and the CPU milliseconds per second used by
+   * the nodes and by the browser.
    */
   private record Window(double perSecond, double cpuMillis, double browserMillis) {
     double cpuMillisPerPut() {
@@ -109,7 +111,7 @@ public final class PageCost {
         median(pairs.with, Window::browserMillis));
   }
 
-  /** Measures CPU time at a low put rate, so that the viewers' share is visible. */
+  /** Measures CPU time at a low put rate, so that the CPU time caused by viewers is noticeable. */
   private void processor(Viewers viewers) throws Exception {
     Pairs pairs = pairs(viewers, "--rate", Integer.toString(RATE));
     say(
@@ -117,9 +119,9 @@ public final class PageCost {
         VIEWERS, median(pairs.with, Window::cpuMillis) - median(pairs.without, Window::cpuMillis));
   }
 
-  /** The windows of all rounds. */
+  /** The measurement windows of all rounds, without and with viewers. */
   private record Pairs(List<Window> without, List<Window> with) {
-    /** Formats the spread of a figure's per-round ratios. */
+    /** Formats the spread of a metric's per-round ratios (with viewers to without viewers). */
     String spread(ToDoubleFunction<Window> figure) {
       List<Double> ratios = new ArrayList<>();
       for (int i = 0; i < with.size(); i++) {
@@ -130,8 +132,9 @@ public final class PageCost {
   }
 
   /**
-   * Runs rounds of one window without and one with viewers, so that a long slowdown of the machine
-   * affects both. The order alternates, because both get faster as the JIT compiles code.
+   * Runs rounds of two measurement windows, one without and one with viewers, so that a long
+   * slowdown of the machine affects both. The order alternates, because the JIT compiler makes
+   * later windows faster than earlier ones.
    */
   private Pairs pairs(Viewers viewers, String... load) throws Exception {
     puts(WARM_UP_SECONDS, "--outstanding", "64");
@@ -177,7 +180,7 @@ public final class PageCost {
     long before = nodesNanos();
     long browserBefore = browserNanos();
     double perSecond = puts(WINDOW_SECONDS, load);
-    // The load starts shortly before it is counted; that overhead is the same in every window.
+    // The elapsed time includes the workload's short startup, which is the same in every window.
     double millis = (System.nanoTime() - began) / 1000.0;
     return new Window(
         perSecond, (nodesNanos() - before) / millis, (browserNanos() - browserBefore) / millis);
@@ -232,7 +235,10 @@ public final class PageCost {
     }
   }
 
-  /** Viewers that fetch what a page fetches but draw nothing, so they load only the nodes. */
+  /**
+   * Returns viewers that send the same requests as the live page but render nothing, so that they
+   * put load only on the nodes.
+   */
   private Viewers readers() {
     List<Process> readers = new ArrayList<>();
     return new Viewers() {
@@ -261,7 +267,8 @@ public final class PageCost {
   }
 
   /**
-   * Pages in separate windows, because a background tab doesn't draw. They are blank while idle.
+   * Returns viewers that open the live page in separate browser windows, because background tabs
+   * are not rendered. The windows are blank while idle.
    *
    * @param wrapper the command prefix for the browser
    */

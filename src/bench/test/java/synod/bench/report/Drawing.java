@@ -13,7 +13,10 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
-/** The SVG that scripts/plot draws from a result file. Its tests are skipped without Python. */
+/**
+ * The SVG that scripts/plot draws from a result file. Tests that use this class are skipped if
+ * Python is not installed.
+ */
 final class Drawing {
   private final String svg;
   private final Document document;

@@ -14,7 +14,7 @@ class SoakReportTest {
   @TempDir private Path directory;
   private final SoakReport report = new SoakReport(Reports.SETTING);
 
-  /** Ten samples, one each minute; the log grows by 10 % of its first size a minute. */
+  /** Adds ten samples, one per minute. The log grows by 10% of its initial size each minute. */
   private void tenMinutes() {
     for (int minute = 1; minute <= 10; minute++) {
       report.add(
@@ -39,7 +39,7 @@ class SoakReportTest {
     tenMinutes();
     SoakSeries slots = SoakSeries.of(report.samples(), Figure.LOG_SLOTS).get(0);
 
-    // Minutes 9 and 10 against 3 and 4.
+    // The drift compares the mean of minutes 9 and 10 with the mean of minutes 3 and 4.
     assertThat(slots.drift()).isCloseTo(185.0 / 125 - 1, within(1e-9));
     assertThat(printed())
         .anyMatch(line -> line.matches("LOG SLOTS +n1 +100 +140 +190 +100 +190 +\\+48.0 %"))
@@ -78,7 +78,8 @@ class SoakReportTest {
     assertThat(drawing.texts())
         .contains("n1", "n2", "data directory, MiB", "slots in the log", "10 min")
         .doesNotContain("resident memory, MiB");
-    // Disk: one line for n1 and two for n2. Log slots: one line. Throughput: one line.
+    // The plot has three lines for disk usage (one for n1, two for n2), one for log slots and one
+    // for throughput.
     assertThat(drawing.count("polyline")).isEqualTo(5);
   }
 

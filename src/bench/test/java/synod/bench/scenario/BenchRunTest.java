@@ -41,7 +41,10 @@ class BenchRunTest {
     network.shutdownNow();
   }
 
-  /** Responds immediately. If it dies, it fails every request from its third window of gets on. */
+  /**
+   * A driver that responds immediately. If {@code dies} is set, it fails every request once the
+   * third measurement window of gets has started.
+   */
   private final class Dying implements Driver {
     private final boolean dies;
 
@@ -75,7 +78,7 @@ class BenchRunTest {
             new ProgressBar(new PrintWriter(err), false))
         .play(new Rounds(3, Duration.ofMillis(100), Duration.ofMillis(200)));
 
-    // The warm-up has the first window with gets, so the third window belongs to round 2.
+    // The first window of gets belongs to the warm-up, so the third belongs to round 2.
     assertThat(results.series("dying", PUT).rounds())
         .extracting(Measurement::round)
         .containsExactly(1, 2);

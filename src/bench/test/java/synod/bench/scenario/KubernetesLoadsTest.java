@@ -15,10 +15,13 @@ import synod.bench.target.NoServers;
 import synod.bench.target.Target;
 import synod.junit.SynodExtension;
 
-/** Runs the Kubernetes loads against a node in this JVM. Checks the outcomes, not the speed. */
+/**
+ * Runs the Kubernetes workloads against a node in this JVM. Checks the outcomes, but not
+ * performance.
+ */
 @Timeout(120)
 class KubernetesLoadsTest {
-  /** One more than a page. */
+  /** The number of objects, which is one more than fits on a page. */
   private static final int OBJECTS = 501;
 
   @RegisterExtension static final SynodExtension SYNOD = SynodExtension.nodes(1);
@@ -36,7 +39,8 @@ class KubernetesLoadsTest {
       }
       assertThat(run(stranger, KubernetesLoad.PAGES, workload).lastFailure())
           .isEqualTo("found 501 objects instead of 0");
-      // Each update of a client that knows no revisions begins with a conflict.
+      // This client doesn't know the objects' revisions, so each of its updates first hits a
+      // conflict.
       assertThat(run(stranger, KubernetesLoad.UPDATE, workload).lastFailure()).isEmpty();
     }
   }

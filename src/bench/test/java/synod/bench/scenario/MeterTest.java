@@ -19,7 +19,7 @@ import synod.bench.target.Target;
 class MeterTest {
   private static final int KEYS = 200;
 
-  /** Limits the data in flight to what a slow disk can write before a write times out. */
+  /** The data in flight must be limited to what a slow disk can write within the write timeout. */
   @ParameterizedTest
   @CsvSource({"100, 128", "65536, 64", "1048576, 4"})
   void fillingKeepsAtMostFourMebibytesInFlight(int valueBytes, int inFlight) throws Exception {

@@ -36,7 +36,7 @@ class SoakTest {
   private final SoakReport report = new SoakReport(Reports.SETTING);
   private final AtomicInteger asked = new AtomicInteger();
 
-  /** Reports an exited process from the third reading of the gauges on. */
+  /** A fake store that reports an exited process once the gauges have been read three times. */
   private final class Store implements NoServers, Driver {
     private final boolean dies;
 

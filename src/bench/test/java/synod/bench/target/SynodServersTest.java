@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with an externally started cluster, whose single node the test simulates. */
+/** Tests access to an externally started cluster. The test simulates the cluster's single node. */
 @Timeout(30)
 class SynodServersTest {
   private final AtomicInteger asked = new AtomicInteger();

@@ -40,7 +40,10 @@ import synod.storage.snapshot.SnapshotFile;
       "2:wrong usage"
     })
 public final class BackupCommand extends StoreCommand {
-  /** A longer default timeout, since a node may have to read its whole state before it sends. */
+  /**
+   * Provides a longer default timeout, because a node may have to read its entire state before it
+   * starts sending the backup.
+   */
   static final class DefaultTimeout implements IDefaultValueProvider {
     @Override
     public String defaultValue(ArgSpec option) {

@@ -15,7 +15,7 @@ import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 
-/** {@code chaos}: controls the nodes' chaos schedulers, and stops single roles. */
+/** {@code chaos}: controls the nodes' chaos schedulers, and stops individual roles. */
 @Command(
     name = "chaos",
     mixinStandardHelpOptions = true,
@@ -31,7 +31,7 @@ public final class ChaosCommand {
   private static final String SCHEDULE = "/v1/chaos";
   private static final String KILL = "/v1/chaos/kill";
 
-  /** Base of the chaos commands. */
+  /** Base class of the chaos commands. */
   abstract static class Chaos extends EveryNodeCommand {
     /** Prints each node's answer, and returns the exit code. */
     final int report(List<NodeAnswer> answers) {
@@ -56,7 +56,7 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos on}. */
+  /** {@code chaos on}: enables the chaos schedulers. */
   @Command(
       name = "on",
       description = {
@@ -91,7 +91,7 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos off}. */
+  /** {@code chaos off}: disables the chaos schedulers. */
   @Command(name = "off", description = "Stop chaos. Roles that are down restart automatically.")
   public static final class Off extends Chaos {
 
@@ -103,7 +103,7 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos status}. */
+  /** {@code chaos status}: shows the state of the chaos schedulers. */
   @Command(name = "status", description = "Show each node's chaos schedule.")
   public static final class Status extends Chaos {
 
@@ -135,7 +135,9 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos kill}, and {@code kill} in the console. */
+  /**
+   * {@code chaos kill}: stops one role on one node. Also available as {@code kill} in the console.
+   */
   @Command(
       name = "kill",
       description = {"Stop one role of one node now.", "For example: kill acceptor on n3 for 2s"})

@@ -24,7 +24,9 @@ final class ChaosWords {
   record Schedule(Set<Role> roles, Duration every, Duration downtimeMin, Duration downtimeMax) {}
 
   /**
-   * @param downtime null to let the node choose
+   * A request to stop one role on one node.
+   *
+   * @param downtime how long the role stays down; null to let the node choose
    */
   record Kill(Role role, String node, Duration downtime) {}
 
@@ -32,7 +34,7 @@ final class ChaosWords {
 
   private ChaosWords() {}
 
-  /** {@code [ROLES] [every TIME] [for TIME[..TIME]]}; acceptors if no role is named. */
+  /** Parses {@code [ROLES] [every TIME] [for TIME[..TIME]]}. The default role is the acceptor. */
   static Schedule schedule(List<String> words) {
     Set<Role> roles = EnumSet.noneOf(Role.class);
     Duration every = null;
@@ -52,7 +54,7 @@ final class ChaosWords {
     return new Schedule(roles, every, downtime[0], downtime[1]);
   }
 
-  /** {@code ROLE on NODE [for TIME]}. */
+  /** Parses {@code ROLE on NODE [for TIME]}. */
   static Kill kill(List<String> words) {
     if (words.size() != 3 && words.size() != 5 || !words.get(1).equals("on")) {
       throw new UsageException("expected ROLE on NODE [for TIME], as in acceptor on n3 for 2s");

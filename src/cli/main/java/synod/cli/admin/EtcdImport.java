@@ -31,9 +31,9 @@ import synod.model.Transaction.Target;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Copies the keys of an etcd cluster into this store. It merges both key spaces in key order and
- * writes only the differences, so it can be rerun at any time. Each write is conditional on the key
- * being unchanged in this store since it was read.
+ * Copies the keys of an etcd cluster into Synod. The import compares both key spaces in key order
+ * and writes only the differences, so it can be rerun at any time. Each write succeeds only if the
+ * key has not changed in Synod since the import read it.
  */
 final class EtcdImport {
   /** Maximum bytes of keys and values per transaction, safely below the store's limit. */
@@ -50,7 +50,7 @@ final class EtcdImport {
 
   private final LongConsumer progress;
 
-  /** For each lease seen so far, whether it was still alive in etcd. */
+  /** Maps the ID of each lease seen so far to whether the lease was still alive in etcd. */
   private final Map<Long, Boolean> leases = new HashMap<>();
 
   private final List<Comparison> conditions = new ArrayList<>();
@@ -70,7 +70,7 @@ final class EtcdImport {
   private final Skipped tooLarge = new Skipped();
 
   /**
-   * @param grant grants a lease with this id and TTL, unless it exists
+   * @param grant grants a lease with the given ID and TTL, unless the lease already exists
    * @param mirror whether to overwrite keys that differ and delete keys that etcd does not have
    * @param progress called periodically with the number of keys processed
    */
@@ -164,7 +164,7 @@ final class EtcdImport {
     }
     write();
     List<Long> held = leases.keySet().stream().filter(leases::get).toList();
-    // Renew at the end, so that the leases' owners have a full TTL to switch to this store.
+    // Renew the leases last, so that their owners have a full TTL to switch to Synod.
     held.forEach(kept::keep);
     return new Report(
         source.revision(), written, deleted, same, held.size(), ended, differing, tooLarge);
@@ -175,8 +175,8 @@ final class EtcdImport {
   }
 
   /**
-   * Returns this store's next key, or null after the last key. The pages need not share a revision,
-   * because the import never writes beyond the last key that it has read.
+   * Returns the next key in Synod, or null after the last key. Pages may be read at different
+   * revisions, because the import never writes beyond the last key that it has read.
    */
   private KeyValue nextOurs() {
     while (!page.hasNext() && after != null) {
@@ -191,7 +191,7 @@ final class EtcdImport {
   }
 
   /**
-   * @param seen the key's mod revision in this store; 0 if it doesn't exist
+   * @param seen the key's mod revision in Synod, or 0 if the key doesn't exist
    */
   private void put(KeyValue entry, long seen) {
     if (new KeyLine(entry.key(), entry.value()).exceededLimit().isPresent()) {
@@ -222,7 +222,8 @@ final class EtcdImport {
   }
 
   /**
-   * Adds a step to the next transaction, on condition that its key still has the mod revision seen.
+   * Adds a step to the next transaction, on the condition that the key's mod revision still equals
+   * {@code seen}.
    */
   private void add(byte[] key, long seen, int valueBytes, Step step) {
     int bytes = 2 * key.length + valueBytes;
@@ -254,7 +255,10 @@ final class EtcdImport {
     return leases.computeIfAbsent(id, this::copyLease);
   }
 
-  /** Grants the lease in this store under the same id. Returns false if it has expired in etcd. */
+  /**
+   * Grants an etcd lease in Synod under the same ID. Returns false if the lease has expired in
+   * etcd.
+   */
   private boolean copyLease(long id) {
     Optional<Duration> ttl = source.ttl(id);
     if (ttl.isEmpty()) {

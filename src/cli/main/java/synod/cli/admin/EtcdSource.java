@@ -25,13 +25,16 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 
 /**
- * Reads the keys of an etcd cluster at one revision, in byte order, through etcd's JSON gateway.
- * Holds at most {@link #MAX_ANSWER_BYTES} of them in memory.
+ * Reads the keys of an etcd cluster at one revision, in byte order, through etcd's JSON gateway. At
+ * most {@link #MAX_ANSWER_BYTES} bytes of data are held in memory at a time.
  */
 final class EtcdSource {
   private static final int MAX_ANSWER_BYTES = 8 << 20;
 
-  /** Large pages are faster, because etcd counts all remaining keys for every page. */
+  /**
+   * Maximum number of keys per page. Large pages make the import faster, because etcd counts all
+   * remaining keys for every page.
+   */
   private static final int MAX_LIMIT = 10_000;
 
   private static final int FIRST_LIMIT = 100;

@@ -8,12 +8,12 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
 import synod.cli.remote.StoreCommand;
 
-/** Base of the commands that send the same request to several nodes. */
+/** Base class of the commands that send the same request to several nodes. */
 abstract class EveryNodeCommand extends StoreCommand {
   /**
-   * Sends a request to the nodes that the user selected, or else to all members.
+   * Sends a request to the nodes that the user selected, or to all members by default.
    *
-   * @param body null for none
+   * @param body the request body, or null for none
    */
   final List<NodeAnswer> askAll(String method, String target, JsonNode body) {
     return NodeAnswers.ask(

@@ -19,7 +19,10 @@ import synod.model.KvLimits;
 import synod.model.Query.PageAnswer;
 import synod.storage.file.DurableFiles;
 
-/** {@code export}: writes keys to a temporary file and renames it when it is complete. */
+/**
+ * {@code export}: exports keys to a file. The output is written to a temporary file, which is
+ * renamed when the export is complete.
+ */
 @Command(
     name = "export",
     description = {
@@ -60,7 +63,7 @@ public final class ExportCommand extends StoreCommand {
     }
   }
 
-  /** Returns the revision that was read. */
+  /** Writes the export file and returns the revision at which the keys were read. */
   private long writeFile() throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {

@@ -108,7 +108,7 @@ public final class ImportCommand extends StoreCommand {
   }
 
   private void add(KeyLine line, SynodClient client) {
-    // Flush before a repeated key, so that its lines take effect in order.
+    // Flush the batch before a repeated key, so that the puts of that key take effect in order.
     if (batch.size() == BATCH_KEYS
         || batchBytes > KvLimits.MAX_PAGE_BYTES
         || batch.containsKey(line.key())) {

@@ -86,7 +86,7 @@ public final class ImportEtcdCommand extends StoreCommand {
       description = "File that contains only the password.")
   private Path passwordFile;
 
-  /** When to report progress next. */
+  /** The time of the next progress report. */
   private long reportAt = System.nanoTime() + REPORT_EVERY.toNanos();
 
   @Override
@@ -132,7 +132,7 @@ public final class ImportEtcdCommand extends StoreCommand {
         return address;
       }
     } catch (IllegalArgumentException e) {
-      // The message below is more helpful than the parser's.
+      // Fall through to the error below, which is more helpful than the parser's message.
     }
     throw new UsageException("ENDPOINT must be HOST:PORT or a URL with a port, not " + endpoint);
   }

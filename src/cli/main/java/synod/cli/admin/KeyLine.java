@@ -48,7 +48,7 @@ record KeyLine(byte[] key, byte[] value) {
     throw new IllegalArgumentException("needs a string in \"%1$s\" or \"%1$s64\"".formatted(field));
   }
 
-  /** The line, without a line break. */
+  /** Formats this record as a line of JSON, without a trailing line break. */
   String text() {
     return put(put(JsonOutput.object(), "key", key), "value", value).toString();
   }

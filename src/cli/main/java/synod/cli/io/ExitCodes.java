@@ -1,6 +1,6 @@
 package synod.cli.io;
 
-/** Exit codes of these commands besides picocli's 0 (done), 1 (failed) and 2 (wrong usage). */
+/** Exit codes in addition to picocli's 0 (success), 1 (failure) and 2 (usage error). */
 public final class ExitCodes {
   public static final int NOT_FOUND = 3;
   public static final int CONDITION_FAILED = 4;

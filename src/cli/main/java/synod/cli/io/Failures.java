@@ -11,8 +11,8 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.snapshot.SnapshotException;
 
 /**
- * Prints a command's failure: one line for each error. Only a bug in this program prints a stack
- * trace.
+ * Prints a command's failure as one line per error. A stack trace is printed only for a bug in this
+ * program.
  */
 public final class Failures implements IExecutionExceptionHandler {
   @Override

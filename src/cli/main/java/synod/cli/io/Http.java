@@ -15,10 +15,12 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * The HTTP client of all commands, tests and benchmarks: HTTP/1.1, with TLS and a token for nodes
- * that need them. Thread-safe. The blocking methods throw an {@link IOException} if the server
- * can't be reached or the answer is lost, and a {@link CancelledException} if the thread is
- * interrupted, which keeps its interrupt status.
+ * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.
+ * Thread-safe.
+ *
+ * <p>The blocking methods throw an {@link IOException} if the server is unreachable or the response
+ * is lost. If the thread is interrupted, they throw a {@link CancelledException} and preserve the
+ * interrupt status.
  */
 public final class Http {
   private final HttpClient client;
@@ -31,10 +33,9 @@ public final class Http {
   }
 
   /**
-   * @param timeout limits connecting, and waiting for an answer if the request has no timeout of
-   *     its own
-   * @param token supplies the token for each request; empty for none. Its exceptions propagate to
-   *     the caller
+   * @param timeout the connect timeout, and the default timeout for a response
+   * @param token supplies the token for each request; empty for none. Exceptions from the supplier
+   *     propagate to the caller
    * @param trust the TLS context, for nodes that use TLS
    */
   public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
@@ -74,13 +75,13 @@ public final class Http {
     return ask(request(url));
   }
 
-  /** Sends a request and waits for the whole answer, whatever its status. */
+  /** Sends a request and waits for the complete response, regardless of its status code. */
   public HttpAnswer ask(HttpRequest.Builder request) throws IOException {
     HttpResponse<byte[]> response = ask(request, BodyHandlers.ofByteArray());
     return answer(response, response.body());
   }
 
-  /** Sends a request and passes the body to a handler, whatever the status. */
+  /** Sends a request and passes the response body to a handler, regardless of the status code. */
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {
     try {
@@ -93,7 +94,8 @@ public final class Http {
   }
 
   /**
-   * Requests a long response and returns when its headers arrive. The caller closes the body.
+   * Sends a request and returns as soon as the response headers arrive, so that a large body can be
+   * streamed. The caller must close the body.
    *
    * @throws IOException with the server's description of the error, if the status is not 200
    */
@@ -120,8 +122,8 @@ public final class Http {
   }
 
   /**
-   * Stops all HTTP clients of this process, before it exits. The JVM would wait 300 ms for their
-   * threads, which are in native code, and Java 17 has no method that closes a client.
+   * Stops all HTTP clients before this process exits. Otherwise the JVM would wait 300 ms for the
+   * client threads, which are in native code. Java 17 has no method to close an HTTP client.
    */
   public static void stopAll() {
     Thread.getAllStackTraces().keySet().stream()

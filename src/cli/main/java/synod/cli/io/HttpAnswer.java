@@ -24,7 +24,7 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
     return new String(body, UTF_8);
   }
 
-  /** Parses the body. Returns a missing node if it is not JSON. */
+  /** Parses the body as JSON. Returns Jackson's {@code MissingNode} if the body is not JSON. */
   public JsonNode json() {
     try {
       return JsonOutput.parse(body);
@@ -33,16 +33,17 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
     }
   }
 
-  /** The server's description of the error, or else the status code. */
+  /** Returns the server's error message, or the status code if there is no message. */
   public String problem() {
     String detail = json().path("detail").asText();
     return detail.isEmpty() ? uri.getAuthority() + " answered " + status : detail;
   }
 
   /**
-   * Returns this answer if it is a success, for callers that handle all failures alike.
+   * Returns this response if it indicates success. Intended for callers that handle all failures
+   * alike.
    *
-   * @throws IOException with the URL, status and body otherwise
+   * @throws IOException if the request failed; the message contains the URL, status and body
    */
   public HttpAnswer requireOk() throws IOException {
     if (!isOk()) {
@@ -52,9 +53,10 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
   }
 
   /**
-   * Returns this answer if it is a success, for commands that show the error to the user.
+   * Returns this response if it indicates success. Intended for commands that show the error to the
+   * user.
    *
-   * @throws RefusedException with the {@link #problem} otherwise
+   * @throws RefusedException if the request failed; the message is the {@link #problem}
    */
   public HttpAnswer expectOk() {
     if (!isOk()) {
@@ -64,10 +66,10 @@ public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) 
   }
 
   /**
-   * Returns this answer to a write if it is a success.
+   * Checks the response to a write, and returns it if the write succeeded.
    *
    * @throws RefusedException if the write was definitely not applied
-   * @throws UnknownOutcomeException if it may have been applied
+   * @throws UnknownOutcomeException if the write may have been applied
    */
   public HttpAnswer expectWritten() {
     if (status == OUTCOME_UNKNOWN) {

@@ -13,7 +13,10 @@ import synod.model.KeyValue;
 
 /** JSON output of the commands, with the field names of the HTTP interface. */
 public final class JsonOutput {
-  /** Loaded lazily, because loading the mapper takes longer than many commands run. */
+  /**
+   * Holds the JSON mapper. It is loaded lazily, because loading it takes longer than running many
+   * of the commands.
+   */
   private static final class Mapper {
     static final ObjectMapper INSTANCE = new ObjectMapper();
   }
@@ -25,7 +28,7 @@ public final class JsonOutput {
   }
 
   /**
-   * @throws JsonProcessingException if it isn't JSON, or anything follows the first value
+   * @throws JsonProcessingException if the text is not JSON, or has content after the first value
    */
   public static JsonNode parse(String json) throws JsonProcessingException {
 
@@ -71,7 +74,7 @@ public final class JsonOutput {
     return json;
   }
 
-  /** Decodes a Base64 field. A missing field is empty. */
+  /** Decodes a Base64 field. Returns an empty array if the field is missing. */
   public static byte[] bytes(JsonNode field) {
     try {
       return field.isTextual() ? field.binaryValue() : new byte[0];

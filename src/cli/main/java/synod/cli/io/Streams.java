@@ -8,18 +8,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A command's input and output, as bytes, since values are bytes. Text is printed in UTF-8.
+ * A command's input and output. These are byte streams, because stored values may be binary. Text
+ * is printed in UTF-8.
  *
- * @param in null if values can't be read from the standard input
+ * @param in the input; null if values can't be read from standard input
  */
 public record Streams(InputStream in, OutputStream out, Format format) {
   /** Format of printed values. */
   public enum Format {
-    /** For programs: unchanged. */
+    /** Values are printed unchanged, for use by other programs. */
     RAW,
-    /** For programs that read lines: unchanged, each followed by a line break. */
+    /** Values are printed unchanged and followed by a line break, for programs that read lines. */
     LINES,
-    /** For a terminal: on one line, with control characters escaped. */
+    /** Each value is printed on one line with control characters escaped, for a terminal. */
     TERMINAL
   }
 

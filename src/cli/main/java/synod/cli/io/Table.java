@@ -3,7 +3,7 @@ package synod.cli.io;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Text in columns. */
+/** Formats text in aligned columns. */
 public final class Table {
   private static final String GAP = "  ";
 

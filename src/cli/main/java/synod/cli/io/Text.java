@@ -12,7 +12,7 @@ public final class Text {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** A number with its noun, as in {@code 1 key} and {@code 2 keys}. */
+  /** Formats a count with a singular or plural noun, as in {@code 1 key} and {@code 2 keys}. */
   public static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
   }

@@ -1,6 +1,9 @@
 package synod.cli.io;
 
-/** Wrong arguments; the message says which, and what is expected. */
+/**
+ * Thrown when a command's arguments are invalid. The message names the invalid argument and says
+ * what is expected.
+ */
 public final class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

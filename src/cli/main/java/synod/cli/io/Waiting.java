@@ -6,13 +6,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Blocking calls that the user can cancel. If the thread is interrupted, they throw a {@link
- * CancelledException} and keep its interrupt status.
+ * Blocking calls that the user can cancel. If the thread is interrupted, these methods throw a
+ * {@link CancelledException} and preserve the interrupt status.
  */
 public final class Waiting {
   private Waiting() {}
 
-  /** Waits for a result. An unchecked failure is rethrown as it is. */
+  /** Waits for a result. Unchecked exceptions are rethrown unwrapped. */
   public static <T> T result(CompletionStage<T> pending) {
     try {
       return pending.toCompletableFuture().get();

@@ -26,8 +26,8 @@ final class GuardedProcess {
   private GuardedProcess() {}
 
   /**
-   * Runs a command with this process's input and output. Terminates it and its descendants if
-   * ownership is lost or this thread is interrupted.
+   * Runs a command with this process's input and output. Terminates the command and its descendants
+   * if the lock or leadership is lost, or if this thread is interrupted.
    *
    * @param hasInput whether the command may read this process's standard input
    * @return the command's exit code
@@ -61,7 +61,9 @@ final class GuardedProcess {
     }
   }
 
-  /** Sends SIGTERM, and then SIGKILL before another process can take over ownership. */
+  /**
+   * Sends SIGTERM, followed by SIGKILL before another process can acquire the lock or leadership.
+   */
   private static void end(Process process, Ownership owner) {
     if (!process.isAlive()) {
       return;
@@ -76,7 +78,7 @@ final class GuardedProcess {
     } catch (TimeoutException | ExecutionException e) {
       // The remaining processes are killed below.
     } catch (InterruptedException e) {
-      // A second interrupt means: kill without waiting.
+      // On a second interrupt, kill the processes without waiting.
       Thread.currentThread().interrupt();
     }
     all.forEach(ProcessHandle::destroyForcibly);

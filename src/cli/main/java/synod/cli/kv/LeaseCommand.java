@@ -43,7 +43,7 @@ public final class LeaseCommand {
     return Long.parseUnsignedLong(text, 16);
   }
 
-  /** The path of a lease. */
+  /** Returns the URL path of a lease in the HTTP API. */
   private static String path(String id) {
     return LEASES + "/" + Text.percentEncoded(id);
   }
@@ -52,7 +52,7 @@ public final class LeaseCommand {
     return Text.seconds(millis.asLong());
   }
 
-  /** {@code lease grant}. */
+  /** {@code lease grant}: creates a lease. */
   @Command(
       name = "grant",
       description = {
@@ -74,7 +74,7 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease list}. */
+  /** {@code lease list}: lists the leases. */
   @Command(name = "list", description = "List the open leases.")
   static final class Listing extends StoreCommand {
 
@@ -93,7 +93,7 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease show}. */
+  /** {@code lease show}: prints the details of a lease. */
   @Command(name = "show", description = "Show a lease's remaining TTL and its keys, one per line.")
   static final class Show extends StoreCommand {
     @Parameters(paramLabel = "ID")
@@ -116,7 +116,7 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease renew}. */
+  /** {@code lease renew}: renews a lease. */
   @Command(
       name = "renew",
       description = "Renew a lease, resetting its TTL. With --keep, renew it continuously.")
@@ -141,7 +141,7 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease revoke}. */
+  /** {@code lease revoke}: revokes a lease, which deletes its keys. */
   @Command(name = "revoke", description = "Revoke a lease and delete its keys.")
   static final class Revoke extends StoreCommand {
     @Parameters(paramLabel = "ID")

@@ -17,7 +17,7 @@ import synod.cli.remote.StoreCommand;
 import synod.model.KeyValue;
 import synod.model.Query.PageAnswer;
 
-/** {@code list}: prints keys and values, a line each, separated by a tab. */
+/** {@code list}: prints one line per key, with the key and value separated by a tab. */
 @Command(
     name = "list",
     aliases = "ls",

@@ -21,9 +21,12 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.Ownership;
 import synod.model.request.Outcome;
 
-/** Base of the commands that hold a lock or leadership while a command runs, or until Ctrl-C. */
+/**
+ * Base class of the commands that hold a lock or leadership while a child process runs, or until
+ * Ctrl-C.
+ */
 abstract class OwnerCommand extends StoreCommand {
-  /** How long the shutdown hook waits for ownership to be released. */
+  /** How long the shutdown hook waits for the lock or leadership to be released. */
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
 
   @Option(
@@ -41,7 +44,8 @@ abstract class OwnerCommand extends StoreCommand {
   }
 
   /**
-   * Acquires ownership and then runs the command, or waits for Ctrl-C if there is no command.
+   * Acquires the lock or leadership and then runs the command, or waits for Ctrl-C if there is no
+   * command.
    *
    * @return the command's exit code
    */
@@ -76,7 +80,7 @@ abstract class OwnerCommand extends StoreCommand {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // The hook is already running, and its latch has been released.
+      // The JVM is already shutting down. The hook will finish, because its latch was released.
     }
   }
 
@@ -126,7 +130,7 @@ abstract class OwnerCommand extends StoreCommand {
 
   private void release(Ownership owned) {
     if (!owned.isHeld()) {
-      // Already lost. Closing the client revokes the lease if a node is reachable.
+      // Ownership is already lost. Closing the client revokes the lease if a node is reachable.
       return;
     }
     boolean wasInterrupted = Thread.interrupted();

@@ -18,7 +18,7 @@ final class ReadOption {
       description = "Like --stale, but wait until the replica has reached this revision.")
   private long minRevision;
 
-  /** These options as query parameters of the HTTP API, each with its ampersand. */
+  /** Returns these options as query parameters of the HTTP API, each preceded by an ampersand. */
   String parameters() {
     return stale || minRevision > 0 ? "&consistency=stale&min-revision=" + minRevision : "";
   }

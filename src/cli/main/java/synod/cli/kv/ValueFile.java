@@ -16,11 +16,11 @@ final class ValueFile {
   private ValueFile() {}
 
   /**
-   * Reads at most one byte more than the largest allowed value.
+   * Reads a value. Stops reading as soon as the input exceeds the maximum value size by one byte.
    *
-   * @param file a path, or {@code -} for the standard input
-   * @param standardInput null if it isn't available for values
-   * @throws CommandFailedException if it can't be read or is too large
+   * @param file a path, or {@code -} for standard input
+   * @param standardInput null if values can't be read from standard input
+   * @throws CommandFailedException if the value can't be read or is too large
    */
   static byte[] read(String file, InputStream standardInput) {
     if (file.equals(STANDARD_INPUT) && standardInput == null) {

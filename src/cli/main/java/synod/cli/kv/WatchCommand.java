@@ -26,8 +26,8 @@ import synod.model.KeyChange;
 import synod.model.request.Outcome.Reason;
 
 /**
- * {@code watch}: prints each change once, in revision order. If its node fails, it resumes on
- * another node after the last printed change.
+ * {@code watch}: prints each change once, in revision order. If the connected node fails, the watch
+ * resumes on another node after the last printed change.
  */
 @Command(
     name = "watch",
@@ -61,7 +61,7 @@ public final class WatchCommand extends StoreCommand {
       description = "Exit after this many changes.")
   private long count;
 
-  /** Used only by the watch's listener. */
+  /** Number of changes printed. Accessed only by the watch's listener. */
   private long printed;
 
   /** Completes when {@code --count} is reached, and fails if the watch fails. */
@@ -85,14 +85,15 @@ public final class WatchCommand extends StoreCommand {
         requireReachable(client);
       } while (!isDoneWithin(CHECK_INTERVAL));
     } catch (CancelledException e) {
-      // Ctrl-C in the console is the normal way to stop.
+      // In the console, Ctrl-C is the normal way to stop a watch, so clear the interrupt status.
       Thread.interrupted();
     }
     return ExitCode.OK;
   }
 
   /**
-   * The client's watch retries forever, so this read fails if no node answers within the timeout.
+   * Checks with a read that some node responds within the timeout. The watch itself would never
+   * report an outage, because the client retries it forever.
    */
   private void requireReachable(SynodClient client) {
     try {

@@ -14,7 +14,7 @@ import synod.client.WriteResult;
 import synod.model.Command.Condition;
 import synod.model.KeyValue;
 
-/** Base of the commands that change a key: prints the outcome of the write. */
+/** Base class of the commands that change a key. Prints the outcome of the write. */
 public abstract class WriteCommand extends StoreCommand {
 
   @Option(names = "--prev", description = "Print the previous value too.")
@@ -31,7 +31,7 @@ public abstract class WriteCommand extends StoreCommand {
   /**
    * Sets a key, prints the outcome and returns the exit code.
    *
-   * @param lease 0 for none
+   * @param lease the lease ID, or 0 for no lease
    */
   final int put(String key, byte[] value, Condition condition, long lease) {
     WriteResult result =
@@ -45,7 +45,10 @@ public abstract class WriteCommand extends StoreCommand {
     return ": the write may or may not be applied";
   }
 
-  /** The condition that the key is at this revision, or does not exist if the revision is 0. */
+  /**
+   * Returns a condition that holds if the key was last modified at the given revision. Revision 0
+   * means that the key must not exist.
+   */
   static Condition ifRevision(long revision) {
     return revision == 0 ? Condition.ABSENT : new Condition.ModRevision(revision);
   }
@@ -74,7 +77,9 @@ public abstract class WriteCommand extends StoreCommand {
   }
 
   /**
-   * @param version 0 for a deleted key
+   * Formats the outcome of a write.
+   *
+   * @param version the key's version, or 0 if the key was deleted
    */
   public static String text(long revision, long version, long slot) {
     return "revision " + revision + (version == 0 ? "" : ", version " + version) + ", slot " + slot;

@@ -28,7 +28,7 @@ public record ClusterStatus(Path directory, List<Row> rows) {
           "DOWN");
 
   /**
-   * @param answer the node's own status, empty if it doesn't answer
+   * @param answer the status that the node reports; empty if the node doesn't respond
    */
   private record Row(
       LocalNode node, LocalNode.State state, OptionalLong pid, Optional<JsonNode> answer) {

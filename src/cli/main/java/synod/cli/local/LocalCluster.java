@@ -35,8 +35,8 @@ import synod.storage.snapshot.SnapshotFile;
 
 /**
  * A cluster of real processes on this machine, with all its files in one directory ({@link
- * LocalFiles}). The processes outlive the program that started them; later runs find them through
- * the directory. No other process is ever signalled.
+ * LocalFiles}). The processes outlive the program that started them, and later runs find them
+ * through the directory. This class never sends signals to any other process.
  */
 public final class LocalCluster {
   /** The default cluster directory. */
@@ -89,7 +89,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Creates a cluster with a separate address for each node. This machine must reach all of them.
+   * Creates a cluster with a separate address for each node. All addresses must be reachable from
+   * this machine.
    *
    * @param hosts one host per node
    */
@@ -118,8 +119,8 @@ public final class LocalCluster {
   /**
    * Opens the cluster in a directory.
    *
-   * @throws CommandFailedException if there is none
-   * @throws ConfigurationException if its configuration is invalid
+   * @throws CommandFailedException if the directory holds no cluster
+   * @throws ConfigurationException if the cluster's configuration is invalid
    */
   public static LocalCluster open(Path directory, NodeLauncher launcher) {
     LocalFiles files = new LocalFiles(directory);
@@ -213,7 +214,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Waits until each of these nodes serves reads and writes or, if it has no gateway, is live.
+   * Waits until each of the given nodes serves reads and writes. A node without a gateway only has
+   * to be live.
    *
    * @throws CommandFailedException if the timeout elapses or a process exits; the message includes
    *     the last lines of the node's log
@@ -232,7 +234,10 @@ public final class LocalCluster {
     await(awaited, timeout, progress, node -> node.whyNotServing().or(node::whyRecovering));
   }
 
-  /** The node that reports itself as leader, at the highest ballot; empty if none does. */
+  /**
+   * Returns the node that reports itself as leader, or empty if no node does. If several nodes do,
+   * the highest ballot wins.
+   */
   public Optional<LocalNode> leader() {
     Map<LocalNode, Long> leading = new HashMap<>();
     for (LocalNode node : nodes) {
@@ -249,7 +254,7 @@ public final class LocalCluster {
       Consumer<String> progress,
       Function<LocalNode, Optional<String>> whyNot) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    // One node at a time: requests to nodes that are starting slow them down.
+    // Poll one node at a time, because requests slow down nodes that are still starting.
     Deque<LocalNode> pending = new ArrayDeque<>(awaited);
     String said = "";
     while (!pending.isEmpty()) {

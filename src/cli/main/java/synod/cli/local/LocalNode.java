@@ -24,16 +24,16 @@ import synod.node.security.LocalAccess;
 import synod.paxos.Role;
 
 /**
- * One node of a local cluster: its process, found through its pid file, and its files. Signals only
- * the process that was started for this node. Thread-safe.
+ * One node of a local cluster, consisting of its files and its process, which is identified by a
+ * pid file. Signals are sent only to the process that was started for this node. Thread-safe.
  */
 public final class LocalNode implements HttpNode {
   /** State of a node's process. */
   public enum State {
     RUNNING,
-    /** Frozen by SIGSTOP: keeps its connections but doesn't answer. */
+    /** The process is suspended by SIGSTOP. It keeps its connections open but doesn't respond. */
     PAUSED,
-    /** Exited without {@link #stop}: killed or crashed. */
+    /** The process was killed or crashed, rather than being shut down by {@link #stop}. */
     DEAD,
     STOPPED;
 
@@ -45,14 +45,14 @@ public final class LocalNode implements HttpNode {
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Time within which an uncatchable signal must take effect. */
+  /** Maximum time to wait for an uncatchable signal, such as SIGKILL, to take effect. */
   private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int TAIL_BYTES = 16 << 10;
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
   private static final int GONE = 410;
 
-  /** No session ever gets this id. */
+  /** A session ID that is never assigned to a real session. */
   private static final String NO_SESSION = Long.MAX_VALUE + "-0";
 
   private final NodeConfig.Node config;
@@ -61,7 +61,9 @@ public final class LocalNode implements HttpNode {
   private final LocalFiles files;
   private final NodeLauncher launcher;
 
-  /** Created at the first request: stopping a node must work even if its TLS files are gone. */
+  /**
+   * The HTTP client. Created lazily, so that a node can be stopped even if its TLS files are gone.
+   */
   private volatile Http http;
 
   LocalNode(NodeConfig.Node config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
@@ -119,9 +121,9 @@ public final class LocalNode implements HttpNode {
   }
 
   /**
-   * Starts the process unless it is running already; doesn't wait until it serves.
+   * Starts the process unless it is already running. Does not wait for the node to become ready.
    *
-   * @return whether it was started
+   * @return whether a process was started
    */
   public synchronized boolean start() {
     if (isAlive()) {
@@ -145,7 +147,7 @@ public final class LocalNode implements HttpNode {
     await(() -> !isAlive(), SIGNAL_TIMEOUT);
   }
 
-  /** Freezes the process (SIGSTOP), like a long pause of the whole machine. */
+  /** Suspends the process with SIGSTOP, which simulates a long pause of the whole machine. */
   public synchronized void pause() {
     signal("STOP");
     await(() -> state() != State.RUNNING, SIGNAL_TIMEOUT);
@@ -157,7 +159,9 @@ public final class LocalNode implements HttpNode {
     await(() -> state() != State.PAUSED, SIGNAL_TIMEOUT);
   }
 
-  /** Sends SIGTERM, and resumes the process if it is paused; doesn't wait. */
+  /**
+   * Sends SIGTERM, and resumes the process if it is paused. Does not wait for the process to exit.
+   */
   public synchronized void terminate() {
     signal("TERM");
     signal("CONT");
@@ -178,7 +182,7 @@ public final class LocalNode implements HttpNode {
     return ended;
   }
 
-  /** The last lines of the process's output, at most this many. */
+  /** Returns up to {@code lines} lines from the end of the process's output. */
   public List<String> logTail(int lines) {
     try (RandomAccessFile log = new RandomAccessFile(log().toFile(), "r")) {
       log.seek(Math.max(0, log.length() - TAIL_BYTES));

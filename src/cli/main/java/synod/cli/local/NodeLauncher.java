@@ -30,10 +30,10 @@ public record NodeLauncher(
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
   /**
-   * Starts nodes side by side on one machine. Much of a JVM's startup goes into optimizing code
-   * that runs only at startup: with the default compilation thresholds five nodes on two cores
-   * serve after 12.4 s, with thresholds six times as high after 9.8 s. The price: under load the
-   * nodes take longer to reach full speed.
+   * A launcher for nodes that share one machine. A starting JVM spends much of its time optimizing
+   * code that runs only once, so this launcher raises the JIT compilation thresholds sixfold. Five
+   * nodes on two cores then become available after 9.8 s instead of 12.4 s. In exchange, the nodes
+   * take longer to reach full speed under load.
    */
   public static final NodeLauncher BESIDE_OTHERS =
       new NodeLauncher(
@@ -44,8 +44,8 @@ public record NodeLauncher(
               "-XX:Tier4MinInvocationThreshold=6000",
               "-XX:Tier4CompileThreshold=100000",
               "-XX:Tier4BackEdgeThreshold=200000",
-              // Less inlining speeds up the first minute of load but costs a quarter of the later
-              // speed.
+              // Reduced inlining speeds up the first minute under load, but lowers the later speed
+              // by a quarter.
               "-XX:FreqInlineSize=60",
               "-XX:InlineSmallCode=500",
               "-XX:MaxInlineLevel=6"));
@@ -151,7 +151,8 @@ public record NodeLauncher(
   }
 
   /**
-   * The class data archive made by the scripts, which pass the path of their own build's archive.
+   * Returns the path of the class data archive that the launch scripts create. The scripts pass the
+   * path for the running build in {@code SYNOD_ARCHIVE}.
    */
   private Path archive() {
     String ours = System.getenv("SYNOD_ARCHIVE");

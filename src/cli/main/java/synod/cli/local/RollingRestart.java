@@ -10,7 +10,8 @@ import synod.cli.io.CommandFailedException;
 
 /**
  * Restarts the nodes of a local cluster one at a time, without downtime. A node is restarted only
- * while all other nodes are healthy. The leader is last, so that leadership moves only once.
+ * while all other nodes are healthy. The leader is restarted last, so that leadership moves only
+ * once.
  */
 public final class RollingRestart {
   private final LocalCluster cluster;

@@ -10,11 +10,12 @@ import java.util.Optional;
 import synod.storage.file.DurableFiles;
 
 /**
- * A process started by Synod, which later runs find again through a pid file. The id and start time
- * identify it, so that a reused process id is never mistaken for it.
+ * A process started by Synod, which later runs can find through a pid file. The process is
+ * identified by both its ID and its start time, so that another process that reuses the ID is never
+ * mistaken for it.
  *
- * @param birth its start time, unambiguous across reboots; empty if unknown, which matches no
- *     process
+ * @param birth the start time, unambiguous across reboots; if empty, the time is unknown and no
+ *     process matches
  */
 record StartedProcess(long pid, String birth) {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
@@ -25,7 +26,7 @@ record StartedProcess(long pid, String birth) {
    */
   private static final int START_TICKS = 19;
 
-  /** Index of the number of threads among the same fields. */
+  /** Index of the thread count among the fields after the command name in /proc/PID/stat. */
   private static final int THREADS = 17;
 
   static StartedProcess of(ProcessHandle handle) {
@@ -70,9 +71,9 @@ record StartedProcess(long pid, String birth) {
   }
 
   /**
-   * Sends a signal, if the process is still alive.
+   * Sends a signal if the process is still alive.
    *
-   * @param signal its name, as in TERM
+   * @param signal the name of the signal, such as TERM
    */
   void signal(String signal) throws IOException {
     if (!isAlive()) {

@@ -31,7 +31,9 @@ final class AddressOptions {
     return host != null;
   }
 
-  /** Copies the given options to a member, and returns whether there were any. */
+  /**
+   * Applies the specified address options to a member. Returns false if no option was specified.
+   */
   boolean applyTo(MemberEntry member) {
     ObjectNode given =
         JsonOutput.object()

@@ -8,7 +8,7 @@ import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
 import synod.node.status.MemberStates;
 
-/** {@code member list}. */
+/** {@code member list}: lists the members of the cluster. */
 @Command(name = "list", description = "List the members, whether they vote, and how far each lags.")
 final class ListMembers extends StoreCommand {
   @Override

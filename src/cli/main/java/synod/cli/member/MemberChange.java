@@ -14,7 +14,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.request.Outcome.Reason;
 
-/** Base of the commands that change members. */
+/** Base class of the commands that change the cluster's membership. */
 abstract class MemberChange extends StoreCommand {
   private static final int CONFLICT = 409;
   private static final int UNKNOWN = 504;
@@ -45,14 +45,14 @@ abstract class MemberChange extends StoreCommand {
 
   private final long began = System.nanoTime();
 
-  /** The last reason for waiting that was printed. */
+  /** The most recently printed reason for waiting. */
   private String said = "";
 
   final MemberList members() {
     return MemberList.read(access().nodes(), timeout());
   }
 
-  /** Submits an edited list, retrying while the new members are not ready to vote. */
+  /** Submits an edited member list, retrying while the new members are not ready to vote. */
   final MemberList submit(MemberList members) {
     ObjectNode body = members.json().deepCopy().retain("members");
     body.path("members").forEach(member -> ((ObjectNode) member).remove("state"));

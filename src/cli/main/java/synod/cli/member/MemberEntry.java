@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import synod.cli.io.JsonOutput;
 
-/** One member in a {@link MemberList}. Changing it changes the list. */
+/** One member in a {@link MemberList}. Changes to this entry are reflected in the list. */
 public record MemberEntry(ObjectNode json) {
   String name() {
     return json.path("name").asText();
@@ -21,7 +21,7 @@ public record MemberEntry(ObjectNode json) {
     return json.at("/state/votes").asBoolean() && !json.at("/state/failed").asBoolean();
   }
 
-  /** Whether the member runs on a disk other than the one registered for its vote. */
+  /** Whether the member reports a different disk ID than the one registered in the membership. */
   boolean hasOtherDisk() {
     return json.path("state").isObject() && !json.at("/state/disk").equals(json.path("disk"));
   }
@@ -50,13 +50,18 @@ public record MemberEntry(ObjectNode json) {
     assign("acceptor", "proposer", "learner", "gateway");
   }
 
-  /** Sets the roles, and clears the disk so that the cluster registers the current one. */
+  /**
+   * Sets the member's roles, and clears its disk ID so that the cluster registers the member's
+   * current disk.
+   */
   void assign(String... roles) {
     List.of(roles).forEach(json.putArray("roles")::add);
     json.putNull("disk");
   }
 
-  /** The member's line in a cluster.conf, with all roles. */
+  /**
+   * Returns the member's line for a cluster.conf file. The line assigns all roles to the member.
+   */
   String confLine() {
     return "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
         .formatted(

@@ -44,7 +44,9 @@ public record MemberList(ObjectNode json) {
         .orElseThrow(() -> new UsageException(name + " is not a member: the members are " + names));
   }
 
-  /** Adds a learner, with the address of the first member whose ports are known. */
+  /**
+   * Adds a learner. Its address is initially copied from the first member whose ports are known.
+   */
   MemberEntry addLearner(String name) {
     MemberEntry first =
         all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
@@ -59,8 +61,8 @@ public record MemberList(ObjectNode json) {
   }
 
   /**
-   * Renders the cluster.conf for a new node. It gives every node all roles, so that any other
-   * joining node can also start with this file and become a voter.
+   * Renders the cluster.conf for a new node. The file gives every node all roles, so that any other
+   * joining node can also start with it and become a voter.
    */
   public String clusterConf(String name) {
     List<String> acceptors =

@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
 
-/** {@code member replace}. */
+/** {@code member replace}: replaces a member, or its lost disk. */
 @Command(
     name = "replace",
     description = {
@@ -49,8 +49,9 @@ final class ReplaceMember extends MemberChange {
   }
 
   /**
-   * Waits until the node itself reports that it votes. A successful membership change is not
-   * enough: a change made while the node is still starting registers the lost disk again.
+   * Registers a member's new disk, and waits until the node itself reports that it is voting. A
+   * successful membership change is not enough: if the node is still starting, the change registers
+   * the lost disk again.
    */
   private MemberList admitDisk(MemberList before) {
     if (!before.require(old).hasVote()) {

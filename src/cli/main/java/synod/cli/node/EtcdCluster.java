@@ -47,7 +47,9 @@ final class EtcdCluster {
   private final Optional<URI> advertised;
   private final int clientPort;
 
-  /** This node's name in the cluster. When it joins a running cluster, that cluster assigns it. */
+  /**
+   * This node's name. If the node joins a running cluster, the name is assigned by that cluster.
+   */
   private String node;
 
   /**
@@ -106,7 +108,7 @@ final class EtcdCluster {
     return file.toFile().length() > 0;
   }
 
-  /** Loads the stored cluster file, overriding this node's peer address and client port. */
+  /** Loads the stored cluster file, and overrides this node's peer address and client port. */
   private Config kept(Map<String, String> others) {
     Config kept = ConfigFactory.parseFile(file.toFile());
     node = kept.getString("node");
@@ -141,8 +143,8 @@ final class EtcdCluster {
     settings.put("synod.cluster.acceptors", list(voters));
     settings.put(
         "synod.cluster.seed-nodes",
-        // A joining node must not be its own seed: as first seed, it would form a new cluster if
-        // its peers were slow to respond.
+        // A joining node must not list itself as a seed node. If it were the first seed, it would
+        // form a new cluster whenever its peers were slow to respond.
         list(voters.stream().filter(seed -> joins.isEmpty() || !seed.equals(node)).toList()));
     return new ConfigFiles(null, null, settings).load();
   }
@@ -151,7 +153,10 @@ final class EtcdCluster {
     return names.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(",", "[", "]"));
   }
 
-  /** Renders a member. This node has one port for all clients; other members' ports are unknown. */
+  /**
+   * Renders a member's configuration entry. The local node uses one port for all clients. The
+   * client ports of other members are unknown.
+   */
   private String node(Member member) {
     boolean isSelf = member.name().equals(node);
     return "{ name = %s, host = %s, akka-port = %s, http-port = %s, roles = [%slearner, gateway] }"

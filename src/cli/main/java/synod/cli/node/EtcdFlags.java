@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 
 /**
- * The flags of {@code etcd}, by name without dashes. As in etcd, the command line overrides the
- * environment, and a configuration file replaces both.
+ * The flags of {@code etcd}, keyed by name without the leading dashes. As in etcd, the command line
+ * overrides the environment, and a configuration file replaces both.
  */
 final class EtcdFlags {
   /** Supported flags that take a value. */
@@ -60,7 +60,10 @@ final class EtcdFlags {
   /** Supported boolean flags. */
   private static final Set<String> SWITCHES = Set.of("client-cert-auth");
 
-  /** Flags that are accepted silently: Synod always behaves that way, or they are etcd-internal. */
+  /**
+   * Flags that are accepted without a warning, because Synod always behaves as they request or
+   * because they only concern etcd's internals.
+   */
   private static final Set<String> OBEYED =
       Set.of(
           "strict-reconfig-check",
@@ -112,7 +115,10 @@ final class EtcdFlags {
           "bootstrap-defrag-threshold-megabytes",
           "memory-mlock");
 
-  /** Flags that are refused because ignoring them would be wrong, each with an alternative. */
+  /**
+   * Flags that are rejected because ignoring them would be wrong, mapped to a suggested
+   * alternative.
+   */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
           Map.entry("auto-tls", "give certificates with --cert-file and --key-file"),
@@ -154,7 +160,7 @@ final class EtcdFlags {
           if (variable.startsWith(ENVIRONMENT)) {
             String name =
                 variable.substring(ENVIRONMENT.length()).toLowerCase(Locale.ROOT).replace('_', '-');
-            // Other variables with this prefix aren't etcd flags.
+            // Skip environment variables that have the ETCD_ prefix but are not etcd flags.
             if (isKnown(name) && !flags.given.containsKey(name) && !value.isEmpty()) {
               flags.set(name, value);
             }

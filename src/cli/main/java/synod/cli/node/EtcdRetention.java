@@ -6,7 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.cli.io.CommandFailedException;
 
-/** Translates etcd's compaction flags. As in etcd, nothing else compacts the history. */
+/**
+ * Translates etcd's auto-compaction flags into Synod settings. As in etcd, the history is compacted
+ * automatically only if these flags say so.
+ */
 final class EtcdRetention {
   /** One part of a Go duration such as 1h30m or 0.5h. */
   private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|ms|s|m|h)");
@@ -31,7 +34,8 @@ final class EtcdRetention {
     }
     boolean isPeriodic = mode.equals("periodic");
     String text = flags.text("auto-compaction-retention").orElse("0");
-    // A plain number counts hours or revisions. etcd reads a duration's nanoseconds as revisions.
+    // A plain number means hours in periodic mode, and revisions otherwise. In revision mode, etcd
+    // treats a duration as a revision count equal to its length in nanoseconds.
     long amount = nanos(text.matches("\\d+") ? text + (isPeriodic ? "h" : "ns") : text);
     if (amount > 0 && isPeriodic) {
       settings.put("synod.history.retention-time", amount + " ns");

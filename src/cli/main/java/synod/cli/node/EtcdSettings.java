@@ -32,10 +32,13 @@ final class EtcdSettings {
   private static final String PEER_URL = "http://localhost:2380";
   private static final String ADVERTISED = "initial-advertise-peer-urls";
 
-  /** The longest duration that the configuration accepts. Clients log in again after expiry. */
+  /**
+   * The longest token lifetime that the configuration accepts. Clients log in again when a token
+   * expires.
+   */
   private static final long MAX_TOKEN_SECONDS = 3_600;
 
-  /** A single value could exceed a smaller quota. */
+  /** The minimum storage quota. A single value could exceed a smaller quota. */
   private static final long MIN_QUOTA_BYTES = 1 << 20;
 
   /** The subdirectory of --data-dir in which etcd stores its data. */
@@ -100,7 +103,7 @@ final class EtcdSettings {
         return url;
       }
     } catch (IllegalArgumentException e) {
-      // The message below is more helpful than the parser's.
+      // Fall through to the error below, which is more helpful than the parser's message.
     }
     throw new CommandFailedException(
         "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT");
@@ -145,8 +148,8 @@ final class EtcdSettings {
   }
 
   /**
-   * Warns about each URL that has no TLS although certificates are given, about each world-readable
-   * key file, and about a limit that is too high.
+   * Returns warnings about URLs that don't use TLS although certificates are configured, about
+   * world-readable key files, and about a request size limit above the maximum.
    */
   List<String> warnings() {
     boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
@@ -179,7 +182,7 @@ final class EtcdSettings {
     }
   }
 
-  /** As with etcd, a CA for clients is enough to require their certificates. */
+  /** As in etcd, configuring a client CA is enough to make client certificates mandatory. */
   private boolean needsClientCertificates() {
     return flags.isOn("client-cert-auth") || flags.file("trusted-ca-file").isPresent();
   }
@@ -203,7 +206,8 @@ final class EtcdSettings {
     settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
     // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
-    // etcd accepts such keys, and Kubernetes mounts Secrets with mode 644 by default.
+    // etcd accepts world-readable key files, and Kubernetes mounts Secrets with mode 644 by
+    // default.
     settings.put("synod.security.allow-open-key-files", "on");
     addPeerTls(settings);
     addClientTls(settings);
@@ -241,7 +245,10 @@ final class EtcdSettings {
     }
   }
 
-  /** Derives the cluster name from the token, replacing characters that a name cannot contain. */
+  /**
+   * Derives the cluster name from etcd's cluster token, replacing characters that are not allowed
+   * in a name.
+   */
   private String clusterName() {
     String token = flags.text("initial-cluster-token").orElse("etcd-cluster");
     return token.replaceAll("[^a-zA-Z0-9_-]", "-").replaceFirst("^[_-]", "c");

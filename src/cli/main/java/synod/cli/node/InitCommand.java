@@ -18,9 +18,9 @@ import synod.storage.file.Identity;
 import synod.storage.rocksdb.NativeLibrary;
 
 /**
- * {@code synod init}: marks an empty data directory as a cluster member's, trusting the operator
- * that it never held data. Without this command, a cluster forms automatically once all acceptors
- * report that they have never run.
+ * {@code synod init}: initializes an empty data directory for a cluster member. By running this
+ * command, the operator asserts that the member has never held data. Without this command, a
+ * cluster forms automatically once all acceptors report that they have never run.
  */
 @Command(
     name = "init",

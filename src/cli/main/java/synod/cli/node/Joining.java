@@ -19,8 +19,8 @@ import synod.storage.DataDirectory;
 import synod.storage.file.DurableFiles;
 
 /**
- * Gets the {@code cluster.conf} of a new node from one member of a running cluster. The file is
- * kept beside the node's data directory, so that later starts don't need that member.
+ * Fetches the {@code cluster.conf} for a new node from a member of a running cluster. The file is
+ * stored next to the node's data directory, so that later starts don't depend on that member.
  */
 public final class Joining {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

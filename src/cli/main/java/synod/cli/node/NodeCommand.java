@@ -13,8 +13,8 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
 /**
- * {@code synod node}: runs a node in this process until it is stopped. Prints one line once the
- * node serves; all other output is the log.
+ * {@code synod node}: runs a node in this process until it is stopped. Prints one line when the
+ * node is ready; all other output is log output.
  */
 @Command(
     name = "node",

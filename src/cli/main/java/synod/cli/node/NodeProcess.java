@@ -11,7 +11,10 @@ import synod.node.config.NodeConfig;
 
 /** Runs a node as this process's only task, until Ctrl-C or SIGTERM. */
 final class NodeProcess {
-  /** Shutdown timeout after draining. Longer than the sum of all phases in application.conf. */
+  /**
+   * Shutdown timeout, which starts after the node's drain period. It exceeds the sum of all
+   * shutdown phase timeouts in application.conf.
+   */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
   private final Synod node;
@@ -32,7 +35,7 @@ final class NodeProcess {
    */
   static void run(NodeConfig config, Config akka, HttpEndpoint endpoint, Runnable whenReady) {
     String name = config.self().name();
-    // The log names the node in each line.
+    // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
     NodeProcess process =
         new NodeProcess(
@@ -57,7 +60,8 @@ final class NodeProcess {
   }
 
   /**
-   * Halts the JVM if shutdown hangs. Like a crash, this is safe: acknowledged writes are durable.
+   * Halts the JVM if shutdown hangs. Halting is as safe as a crash, because acknowledged writes are
+   * already durable.
    */
   private void haltAfterTimeout() {
     Waiting.pause(timeout);

@@ -13,8 +13,8 @@ import synod.storage.Restore;
 import synod.storage.snapshot.SnapshotFile;
 
 /**
- * {@code synod restore}: restores a backup on a node that has never run. Once every acceptor holds
- * the same backup, they form a new cluster with its data.
+ * {@code synod restore}: restores a backup on a node that has never run. Once the same backup has
+ * been restored on every acceptor, the nodes form a new cluster with the backup's data.
  */
 @Command(
     name = "restore",

@@ -38,7 +38,7 @@ public record Address(String name, String host, int port, boolean tls, boolean s
   /**
    * Finds a node by name.
    *
-   * @throws UsageException if there is none; the message lists the names
+   * @throws UsageException if there is no such node; the message lists the valid names
    */
   public static Address named(String name, List<Address> nodes) {
     for (Address node : nodes) {
@@ -53,7 +53,10 @@ public record Address(String name, String host, int port, boolean tls, boolean s
     return String.join(", ", nodes.stream().map(Address::name).toList());
   }
 
-  /** Whether a connection fails at once. A node that is only slow does not count. */
+  /**
+   * Whether connecting to this address fails immediately. Returns false for a node that is merely
+   * slow.
+   */
   boolean refusesConnections() {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(host, port), PROBE_MILLIS);

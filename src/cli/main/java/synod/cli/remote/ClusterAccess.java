@@ -99,7 +99,7 @@ public final class ClusterAccess implements AutoCloseable {
   /** Supplies the bearer token. Set by {@link #nodes()}. */
   private Optional<Supplier<String>> token;
 
-  /** Read lazily, because it may require a prompt. */
+  /** The user's password. It is read lazily, because reading it may require a prompt. */
   private String password;
 
   /** The nodes' HTTP API, for status and administration. */
@@ -122,7 +122,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Returns the shared client for single reads and writes, which {@link #close} closes.
+   * Returns the shared client for individual reads and writes. It is closed by {@link #close}.
    *
    * @param timeout the request timeout, if this call creates the client
    * @throws RefusedException if no node is running; a new client would retry until its timeout
@@ -183,7 +183,8 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** The settings of a client for these nodes, with a request timeout. */
   public ClientSettings.Builder settings(Duration timeout) {
-    // A JVM that has just started may itself be slow, which should not trigger a failover.
+    // Allow a generous timeout per attempt, so that a slow, newly started client JVM does not
+    // trigger a failover.
     return settings()
         .requestTimeout(timeout)
         .attemptTimeout(Duration.ofMillis(1 + timeout.toMillis() / 4));

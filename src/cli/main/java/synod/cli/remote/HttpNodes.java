@@ -31,9 +31,9 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Client for the nodes' HTTP API, with failover. A request tries the nodes in turn, starting at a
- * random node, until one answers. A write is retried only if it definitely was not applied. Not
- * thread-safe.
+ * Client for the nodes' HTTP API, with failover. Each request is sent to the nodes in turn,
+ * starting at a random node, until a node responds. A write is retried only if it definitely was
+ * not applied. Not thread-safe.
  */
 public final class HttpNodes {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -41,7 +41,7 @@ public final class HttpNodes {
   /** Extra time to wait for an answer beyond the node's own deadline. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
-  /** Pause between two rounds through all nodes. */
+  /** Delay before retrying after all nodes have been tried. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final int SERVICE_UNAVAILABLE = 503;
@@ -81,7 +81,7 @@ public final class HttpNodes {
         .body();
   }
 
-  /** The nodes that serve clients, starting at a random one. */
+  /** Returns the nodes that serve clients, in round-robin order from a random starting node. */
   public List<Address> gatewaysInTurn() {
     if (gateways.isEmpty()) {
       throw new RefusedException(
@@ -93,11 +93,11 @@ public final class HttpNodes {
   }
 
   /**
-   * Tries nodes until one answers with anything but "unavailable".
+   * Tries the nodes in turn until one returns a response other than "unavailable".
    *
    * @param request builds the request for a node and a timeout
-   * @throws RefusedException if no node has served it in time
-   * @throws UnknownOutcomeException if a node may have received the write and doesn't answer
+   * @throws RefusedException if no node served the request in time
+   * @throws UnknownOutcomeException if a node may have received a write but didn't respond
    */
   public HttpAnswer askAny(
       boolean isWrite,
@@ -112,7 +112,7 @@ public final class HttpNodes {
         if (left.toMillis() < 1) {
           throw refused("not served within " + timeout.toMillis() + " ms", troubles);
         }
-        // Reads may be retried: leave time for another node if this one doesn't answer.
+        // Reads can be retried, so reserve time to try another node if this node doesn't respond.
         Duration limit =
             isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
@@ -122,13 +122,14 @@ public final class HttpNodes {
           }
           troubles.put(node, answer.problem());
         } catch (HttpConnectTimeoutException e) {
-          // Nothing was sent, so a retry is safe: the node or this machine may only be slow.
+          // The request was never sent, so a retry is safe. The node or this machine may just be
+          // slow.
           troubles.put(node, "accepts no connection at " + node.url());
         } catch (ConnectException e) {
           unreachable++;
           troubles.put(node, "can't be reached at " + node.url());
         } catch (SSLHandshakeException e) {
-          // Nothing was sent.
+          // The request was never sent, so a retry is safe.
           unreachable++;
           troubles.put(node, "is not trusted at " + node.url() + ": " + e.getMessage());
         } catch (IOException e) {
@@ -151,7 +152,7 @@ public final class HttpNodes {
    * Sends an idempotent request to any node.
    *
    * @param target the path and optional query, to which the timeout is appended
-   * @throws RefusedException if no node has served it in time
+   * @throws RefusedException if no node served the request in time
    */
   public HttpAnswer sendAny(String method, String target, Duration timeout) {
     return sendAny(false, method, target, null, timeout);

@@ -8,8 +8,8 @@ import synod.client.Pending;
 import synod.client.SynodClient;
 
 /**
- * Existing leases that a client keeps alive but does not own. Close this object before the client,
- * which would otherwise revoke them.
+ * Keeps existing leases alive through a client that does not own them. Close this object before
+ * closing the client; otherwise the client revokes the leases.
  */
 public final class KeptLeases implements AutoCloseable {
   private final SynodClient client;

@@ -9,8 +9,9 @@ import synod.model.KeyValue;
 import synod.model.Query.PageAnswer;
 
 /**
- * Reads single pages of keys over HTTP. Unlike the Java client's ranges, a page is limited in
- * bytes, so that a command can read a past revision of any size in bounded memory.
+ * Reads keys over HTTP, one page at a time. Unlike a range read of the Java client, a page has a
+ * size limit in bytes, so a command can read any amount of data at a past revision in bounded
+ * memory.
  */
 public final class KeyPages {
   private KeyPages() {}

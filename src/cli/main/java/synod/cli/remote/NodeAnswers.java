@@ -73,7 +73,10 @@ public final class NodeAnswers {
     }
   }
 
-  /** Retries connect timeouts, which a JVM's first TLS handshake can exceed on a busy machine. */
+  /**
+   * Sends a request, and retries after a connect timeout. On a busy machine, a JVM's first TLS
+   * handshake can exceed that timeout.
+   */
   private static HttpAnswer askWithRetry(
       HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout)
       throws IOException {

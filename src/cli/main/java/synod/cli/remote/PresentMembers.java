@@ -13,19 +13,21 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
  * membership change, so the nodes that it lists are queried for the current members.
  */
 public final class PresentMembers {
-  /** Short, so that a hung node does not delay the command for the other nodes. */
+  /**
+   * Timeout of the membership query. It is short, so that one hung node does not delay the command.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private PresentMembers() {}
 
-  /** The nodes that the user selected, or else all members. */
+  /** Returns the addresses of the nodes that the user selected, or of all members by default. */
   public static List<Address> addresses(ClusterAccess access) {
     return access.isWholeCluster()
         ? statuses(access, TIMEOUT).stream().map(NodeAnswer::node).toList()
         : access.nodes().addresses();
   }
 
-  /** The statuses of the nodes of {@link #addresses}. */
+  /** Fetches the status of each node that {@link #addresses} returns. */
   public static List<NodeAnswer> statuses(ClusterAccess access, Duration timeout) {
     List<NodeAnswer> answers = ask(access, access.nodes().addresses(), timeout);
     Optional<JsonNode> latest =

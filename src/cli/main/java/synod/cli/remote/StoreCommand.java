@@ -20,15 +20,15 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
 /**
- * Base of all commands that use a running cluster. Provides the timeout and JSON options, and maps
- * each kind of failure to one line on stderr and its own exit code.
+ * Base class of all commands that use a running cluster. Provides the timeout and JSON options.
+ * Each kind of failure is reported as one line on standard error and has a distinct exit code.
  */
 @Command(
     sortOptions = false,
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {"0:done", "1:failed", "2:wrong usage", "5:a change may or may not be applied"})
 public abstract class StoreCommand implements Callable<Integer> {
-  /** The name of the mixin through which a command has its own {@link ClusterAccess}. */
+  /** The name of the picocli mixin that gives a command its own {@link ClusterAccess}. */
   public static final String NODE_OPTIONS = "nodes";
 
   @Spec private CommandSpec spec;
@@ -47,7 +47,7 @@ public abstract class StoreCommand implements Callable<Integer> {
       usageHelp = true,
       order = 62,
       description = "Show this help.")
-  @SuppressWarnings("UnusedVariable") // Read by picocli.
+  @SuppressWarnings("UnusedVariable") // This field is read by picocli.
   private boolean help;
 
   @Option(names = "--json", order = 61, description = "Print one JSON object.")
@@ -56,7 +56,10 @@ public abstract class StoreCommand implements Callable<Integer> {
   private ClusterAccess access;
   private Streams streams;
 
-  /** Connects this command to a cluster and its input and output. Called once, before it runs. */
+  /**
+   * Sets the cluster connection and the I/O streams of this command. Called once, before the
+   * command runs.
+   */
   public final void bind(ClusterAccess access, Streams streams) {
     this.access = access;
     this.streams = streams;
@@ -92,7 +95,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     return "";
   }
 
-  /** Prints one line to the error output. */
+  /** Prints one line to standard error. */
   public final void say(String message) {
     PrintWriter err = spec.commandLine().getErr();
     err.println("synod: " + message);
@@ -105,7 +108,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Prints an error and returns its exit code. */
+  /** Prints an error message and returns the given exit code. */
   public final int fail(int exitCode, String message) {
     say(message);
     return exitCode;

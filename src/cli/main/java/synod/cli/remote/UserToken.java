@@ -11,8 +11,8 @@ import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Obtains tokens with a user's password. It logs in again periodically, since a node expires a
- * token five minutes after its last use there. Thread-safe.
+ * Obtains tokens by logging in with a user's password. Logs in again periodically, because a token
+ * expires on a node five minutes after it was last used there. Thread-safe.
  */
 final class UserToken implements Supplier<String> {
   private static final Duration RENEWED_AFTER = Duration.ofMinutes(2);
@@ -23,7 +23,7 @@ final class UserToken implements Supplier<String> {
   private final String user;
   private final String credentials;
 
-  /** Null until a login has succeeded. */
+  /** The current token; null until a login has succeeded. */
   private String token;
 
   private long since;
@@ -39,14 +39,14 @@ final class UserToken implements Supplier<String> {
   }
 
   /**
-   * Returns the token. It is empty if the cluster has no users, or if login is currently
-   * impossible, as without a quorum, so that endpoints that need no token still work.
+   * Returns the token. Returns an empty string if authentication is disabled or login is currently
+   * impossible, for example without a quorum. Endpoints that need no token then still work.
    *
    * @throws RefusedException if the password is wrong
    */
   @Override
   public synchronized String get() {
-    // Don't cache the absence of users: authentication may be enabled at any time.
+    // Don't cache an empty token, because authentication may be enabled at any time.
     if (token == null || token.isEmpty() || System.nanoTime() - since > RENEWED_AFTER.toNanos()) {
       token = login();
       since = System.nanoTime();

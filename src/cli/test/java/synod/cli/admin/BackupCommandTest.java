@@ -33,7 +33,7 @@ import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.SnapshotFile;
 import synod.store.KvStateMachine;
 
-/** The files that {@code synod backup} writes, tested against a fake node. */
+/** Tests the files that {@code synod backup} writes, using a fake node. */
 class BackupCommandTest {
   @TempDir private Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz target of a line in a file of {@code export}. */
+/** The fuzz target for parsing one line of a file written by {@code export}. */
 public final class ExportFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(

@@ -40,9 +40,10 @@ public final class FakeNode implements AutoCloseable {
   }
 
   /**
-   * @param status 0 to drop the connection
-   * @param sent how many bytes of the body to send; if that is not all, the connection is then
-   *     dropped
+   * A scripted HTTP response.
+   *
+   * @param status the status code, or 0 to drop the connection
+   * @param sent the number of body bytes to send; the connection is dropped if the body is longer
    */
   public record Reply(int status, Map<String, String> headers, byte[] body, int sent) {
     public Reply(int status, Map<String, String> headers, byte[] body) {
@@ -90,8 +91,8 @@ public final class FakeNode implements AutoCloseable {
   }
 
   /**
-   * A node that serves the Java client. It manages sessions itself, and passes all other operations
-   * to the function.
+   * Creates a fake node for the Java client. The node handles session operations itself, and
+   * delegates all other operations to {@code answer}.
    */
   public static FakeNode gateway(Function<Operation, Outcome> answer) {
     return new FakeNode(

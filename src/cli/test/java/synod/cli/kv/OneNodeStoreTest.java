@@ -51,7 +51,7 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.paxos.Role;
 
-/** Commands that need several requests, tested against a real single-node cluster. */
+/** Tests commands that send several requests, using a real single-node cluster. */
 @Timeout(60)
 @Tag("slow")
 class OneNodeStoreTest {
@@ -122,7 +122,7 @@ class OneNodeStoreTest {
     return Integer.parseInt(run("list", prefix, "--count").out().strip());
   }
 
-  // Files
+  // Export and import files
 
   private static String file(String name, String text) throws IOException {
     return Files.writeString(directory.resolve(name), text).toString();
@@ -134,7 +134,7 @@ class OneNodeStoreTest {
 
   @Test
   void anExportHasEveryImportedByteAndNoLeasedKey() throws IOException {
-    // More than one page of keys, followed by "file/" with the byte FF.
+    // The input has more than one page of keys, followed by the key "file/" plus the byte 0xFF.
     String lines =
         IntStream.range(1000, 2100)
                 .mapToObj(i -> keyLine("file/" + i, "é\\n" + i))
@@ -269,7 +269,7 @@ class OneNodeStoreTest {
 
   // Locks and elections
 
-  /** The other holder's key has the form that etcdctl creates. */
+  /** The key of the competing lock holder has the format that etcdctl uses. */
   @Test
   void aLockWaitsForTheOlderKeyAndIsReleasedAfterItsCommand() throws Exception {
     Path ran = directory.resolve("ran");
@@ -428,7 +428,7 @@ class OneNodeStoreTest {
             ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n2");
     assertThat(n2.fingerprint()).isEqualTo(node.services().config().fingerprint());
     assertThat(n2.quorums().acceptors()).containsExactly("n1");
-    // Each new node can start with the other's file and become a voter later.
+    // Each new node can start with the other new node's cluster file and become a voter later.
     String forN3 = run("member", "add", "n3", "--host", "127.0.0.4").out();
     assertThat(
             ConfigReader.read(

@@ -43,7 +43,7 @@ import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** The requests, output and exit codes of the one-shot commands, tested against fake nodes. */
+/** Tests the requests, output and exit codes of the non-interactive commands, using fake nodes. */
 class OneShotTest {
   private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"succeeded\":true}");
   private static final Outcome STORED = written(new Result.Applied(7, 2, null));
@@ -360,7 +360,7 @@ class OneShotTest {
     assertThat(complaint()).contains("no node can be reached", away);
   }
 
-  /** The node may just be slow, as on a busy machine, so the whole timeout is used. */
+  /** The node may just be slow, as on a busy machine, so the command retries until its timeout. */
   @Test
   void aConnectTimeoutIsRetried() throws Exception {
     List<Socket> others = new ArrayList<>();

@@ -26,7 +26,7 @@ import synod.model.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** The requests and output of {@code watch} and the cluster-wide commands. */
+/** Tests the requests and output of {@code watch} and the cluster-wide commands. */
 class WatchCommandTest {
   private static final long LATEST = 12;
 
@@ -58,7 +58,10 @@ class WatchCommandTest {
     return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
   }
 
-  /** Adds a node whose history has one page for each revision that is read. */
+  /**
+   * Adds a fake node that serves history reads. {@code pageFrom} returns the page for a start
+   * revision.
+   */
   private void history(LongFunction<Outcome> pageFrom) {
     nodes.add(
         FakeNode.gateway(

@@ -30,7 +30,7 @@ import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** With real processes, a cluster restored from a backup starts with the backup's contents. */
+/** Checks with real processes that a cluster restored from a backup has the backup's contents. */
 @Tag("long")
 @Timeout(240)
 class BackupRestoreTest {

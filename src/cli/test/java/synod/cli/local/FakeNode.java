@@ -47,7 +47,10 @@ public final class FakeNode {
     server.start();
   }
 
-  /** Proves that the probe can't change anything. */
+  /**
+   * Fails unless the request targets the nonexistent session, which proves that the readiness probe
+   * can't change any data.
+   */
   private static void write(HttpExchange exchange) throws IOException {
     boolean harmless = exchange.getRequestURI().getPath().endsWith("/" + Long.MAX_VALUE + "-0");
     answer(exchange, harmless ? 410 : 500, "{}");

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
 import synod.node.config.Ports;
 
-/** Starting, finding, signalling and stopping node processes, without touching other processes. */
+/**
+ * Tests starting, finding, signalling and stopping node processes, and checks that other processes
+ * are not affected.
+ */
 class LocalClusterTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

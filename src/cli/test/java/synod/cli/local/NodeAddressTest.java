@@ -34,7 +34,10 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** A host may be an IPv4 or IPv6 address, or a name that resolves only later. */
+/**
+ * Checks that a node's host may be an IPv4 address, an IPv6 address, or a name that is not yet
+ * resolvable at startup.
+ */
 @Timeout(120)
 class NodeAddressTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -33,7 +33,10 @@ import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** With real processes, acknowledged writes survive {@code kill -9} and nodes stop cleanly. */
+/**
+ * Checks with real processes that acknowledged writes survive {@code kill -9} and that nodes stop
+ * cleanly.
+ */
 @Timeout(240)
 @Tag("slow")
 class RealClusterTest {

@@ -31,7 +31,7 @@ import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
-/** Real processes are restarted one after the other, and clients don't notice. */
+/** Checks with real processes that a rolling restart causes no failures for clients. */
 @Tag("long")
 @Timeout(240)
 class RollingRestartTest {
@@ -43,8 +43,8 @@ class RollingRestartTest {
   private static final Duration PACE = Duration.ofMillis(20);
 
   /**
-   * The request timeout is below the election timeout, so requests fail if a leader stops without
-   * handing over. Both are long enough for a busy machine.
+   * The request timeout is shorter than the election timeout, so requests fail if a leader stops
+   * without transferring leadership. Both timeouts are long enough for a busy machine.
    */
   private static final String SETTINGS =
       """
@@ -144,8 +144,8 @@ class RollingRestartTest {
   }
 
   /**
-   * Repeatedly writes and reads its own key. It moves to the next node only when a connection is
-   * refused or closed.
+   * A client that repeatedly writes and reads its own key. It fails over to the next node only when
+   * a connection is refused or closed.
    */
   private static final class Client implements Callable<Void> {
     private final String name;

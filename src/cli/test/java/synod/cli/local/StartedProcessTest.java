@@ -45,7 +45,7 @@ class StartedProcessTest {
     }
   }
 
-  /** Holds a lock while all its threads write to the disk, until it is killed. */
+  /** A process that holds a file lock while all its threads write to disk, until it is killed. */
   static final class Writers {
     public static void main(String[] arguments) throws IOException {
       Path directory = Path.of(arguments[0]);

@@ -29,8 +29,8 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
 /**
- * A node that hears the leader but cannot reach it. The node considers itself ready, and only an
- * actual request shows that it is not.
+ * Tests a node that receives messages from the leader but cannot send to it. The node considers
+ * itself ready, and only an actual request reveals the problem.
  */
 @Timeout(120)
 class UnheardNodeTest {
@@ -52,7 +52,7 @@ class UnheardNodeTest {
     other.stop();
     other.awaitEnd();
 
-    // Its messages to the leader go to an address where nothing listens.
+    // The messages of n2 to the leader go to an address where nothing is listening.
     other = start("n2", "127.0.0.2");
     Synod unheard = other;
     try {

@@ -25,7 +25,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
-/** Nodes started with etcd's flags, including a node that joins a running cluster. */
+/** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
 

@@ -29,7 +29,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.testkit.Certificates;
 
-/** etcd's flags configure a node that behaves equivalently. */
+/** Checks that etcd's flags are translated into equivalent Synod settings. */
 class EtcdSettingsTest {
   @TempDir private Path directory;
 
@@ -85,7 +85,7 @@ class EtcdSettingsTest {
     assertThat(node.housekeeping().historyRevisions()).isEqualTo(Long.MAX_VALUE);
   }
 
-  /** As with etcd, a CA for clients is enough to require their certificates. */
+  /** As in etcd, configuring a client CA is enough to make client certificates mandatory. */
   @Test
   void theTlsFlagsBecomeSettingsOfTheNode() throws Exception {
     Certificates lab = Certificates.make(directory, "a=127.0.0.1", "--user", "stolen");

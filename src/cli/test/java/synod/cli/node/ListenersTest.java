@@ -25,7 +25,9 @@ import synod.etcd.messages.AuthenticateRequest;
 import synod.node.Synod;
 import synod.node.config.Ports;
 
-/** Each of etcd's listen flags opens a port that serves its own services and no others. */
+/**
+ * Checks that each of etcd's listen flags opens a port that serves only the services for that flag.
+ */
 @Timeout(120)
 class ListenersTest {
   private static final List<Ports> PORTS = Ports.free(2);

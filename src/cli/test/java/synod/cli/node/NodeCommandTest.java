@@ -20,7 +20,7 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 
-/** Each startup error is reported on one line, with an exit code and no stack trace. */
+/** Checks that each startup error is reported on one line, with an exit code and no stack trace. */
 class NodeCommandTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();

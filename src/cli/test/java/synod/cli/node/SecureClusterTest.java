@@ -59,8 +59,8 @@ import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
 /**
- * Nodes with TLS and tokens. Only holders of a certificate from the CA can connect as peers. HTTP
- * clients need a token and verify the server's certificate.
+ * Tests nodes with TLS and tokens. Only holders of a certificate from the CA can connect as peers.
+ * HTTP clients need a token and verify the server's certificate.
  */
 @Timeout(120)
 @Tag("slow")
@@ -114,7 +114,9 @@ class SecureClusterTest {
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 
-  /** A single acceptor, so that the other nodes need not run. */
+  /**
+   * Returns a cluster configuration with a single acceptor, so that the other nodes need not run.
+   */
   private static String cluster() {
     StringBuilder text = new StringBuilder("synod.cluster { name = synod, nodes = [\n");
     List<Ports> ports = Ports.free(NODES);
@@ -149,7 +151,7 @@ class SecureClusterTest {
     return running;
   }
 
-  // Nodes
+  // Connections between nodes
 
   @Test
   void onlyNodesWithACertificateFromTheCaJoin() {
@@ -158,7 +160,8 @@ class SecureClusterTest {
     Synod friend = start("n2", lab.settings());
 
     assertThat(friend.awaitReady()).isTrue();
-    // They started before the legitimate node, so they have had enough time once it has joined.
+    // The unauthorized nodes were started before the legitimate node n2. Once n2 has joined, they
+    // have had enough time to try.
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!members(first).contains("n2")) {
       assertThat(System.nanoTime()).as("n2 is a member").isLessThan(deadline);
@@ -177,10 +180,10 @@ class SecureClusterTest {
   }
 
   /**
-   * Whether the peer port accepts a TLS connection and keeps it open. This client trusts every
-   * certificate, so only the node can refuse.
+   * Whether the peer port accepts a TLS connection and keeps it open. The test client trusts every
+   * certificate, so only the node can refuse the connection.
    *
-   * @param of null to present no certificate
+   * @param of the source of the client certificate; null to present no certificate
    */
   private static boolean isLetIn(Certificates of, String name, Duration timeout) throws Exception {
     KeyManager[] keys = of == null ? null : keys(of, name);

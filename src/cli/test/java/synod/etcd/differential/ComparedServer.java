@@ -89,7 +89,7 @@ final class ComparedServer implements AutoCloseable {
   /**
    * Starts Synod with the JVM flags that it ships with.
    *
-   * @param launcher the scripts/etcd of another build; null for the classes under test
+   * @param launcher the path of scripts/etcd in another build; null to run the classes under test
    */
   static ComparedServer synod(String launcher, Path directory) throws IOException {
     List<String> command = new ArrayList<>();
@@ -121,7 +121,7 @@ final class ComparedServer implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=a=" + peer));
     ProcessBuilder builder = new ProcessBuilder(command);
-    // Both programs would interpret such variables as flags.
+    // Both etcd and Synod would interpret ETCD_* environment variables as flags.
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     channel =
@@ -142,7 +142,9 @@ final class ComparedServer implements AutoCloseable {
     }
   }
 
-  /** Returns the first response, or the status of a call that has none. */
+  /**
+   * Makes a gRPC call. Returns the first response, or the call's status if there is no response.
+   */
   ObjectNode call(Rpc rpc, byte[] request) {
     try (OpenCall call = new OpenCall(rpc)) {
       call.send(request);
@@ -181,7 +183,7 @@ final class ComparedServer implements AutoCloseable {
     }
   }
 
-  /** A gRPC call whose responses, and finally its status, are queued. */
+  /** An open gRPC call. Its responses and its final status are collected in a queue. */
   final class OpenCall implements AutoCloseable {
     private final BlockingQueue<ObjectNode> received = new LinkedBlockingQueue<>();
     private final ClientCall<byte[], DynamicMessage> call;
@@ -245,7 +247,7 @@ final class ComparedServer implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Describes the process and the end of its log, for the message of a failure. */
+  /** Describes the process and the end of its log, for use in failure messages. */
   String state() {
     try {
       String text = new String(Files.readAllBytes(log), UTF_8);

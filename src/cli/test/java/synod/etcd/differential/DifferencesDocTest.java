@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The documentation lists exactly the differences from etcd that the tests allow. */
+/** Checks that the documentation lists exactly the differences from etcd that the tests allow. */
 class DifferencesDocTest {
   private static final Pattern ITEM = Pattern.compile("(?m)^- (.*(?:\n  .*)*)");
 

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the same requests to Synod and to etcd 3.5, each a process of its own, and compares the
- * responses field by field. docs/verification.md describes the system properties.
+ * Sends the same requests to Synod and to etcd 3.5, which run as separate processes, and compares
+ * the responses field by field. docs/verification.md describes the system properties.
  */
 @Tag("long")
 class EtcdDifferentialTest {
@@ -144,7 +144,10 @@ class EtcdDifferentialTest {
     servers.send(rpc, random.next(rpc), random.oneIn(6));
   }
 
-  /** Only one lease contends at a time, so that no call has to wait. */
+  /**
+   * Makes random lock and election calls. Only one lease contends at a time, so that no call
+   * blocks.
+   */
   private void lockOrElection() {
     long lease = random.pick(1, 2, 3);
     String key = "lock/" + lease;
@@ -165,7 +168,10 @@ class EtcdDifferentialTest {
     servers.call(UNLOCK, "key: '%s'", key);
   }
 
-  /** The smaller list is assembled in Synod's memory, and the larger one is sent in parts. */
+  /**
+   * Compares two large range reads during concurrent writes. Synod builds the smaller response in
+   * memory, and streams the larger response in parts.
+   */
   private void largeListsBesideAWriter() {
     for (int key = 0; key < 20; key++) {
       servers.call(PUT, "key: 'large/%02d' value: '%s'", key, ("" + key % 10).repeat(500_000));
@@ -179,8 +185,8 @@ class EtcdDifferentialTest {
   }
 
   /**
-   * Lists Synod's keys during writes and then repeats the writes at etcd. Each list must equal
-   * etcd's list at the revision in its header.
+   * Lists Synod's keys during concurrent writes, and then replays the writes on etcd. Each response
+   * from Synod must equal etcd's response for the revision in the response header.
    */
   private void listBesideAWriter(String options, int times) {
     String list = "key: 'large/' range_end: 'large0' " + options;
@@ -211,7 +217,10 @@ class EtcdDifferentialTest {
     }
   }
 
-  /** Each request has a legal size, but becomes many times as large if all of it is kept. */
+  /**
+   * Sends requests that are within the size limit but would take many times more memory if they
+   * were fully parsed.
+   */
   private void requestsThatGrowWhenParsed() {
     String key = "\n\1a";
     String group = "\173".repeat(90) + "\174".repeat(90);
@@ -247,7 +256,7 @@ class EtcdDifferentialTest {
     servers.call(ROLE_GRANT, "name: 'app' perm { permType: READ key: 'b' range_end: '\\0' }");
     servers.call(ROLE_GRANT, "name: 'app' perm { permType: WRITE key: '\\0' }");
     servers.call(AUTH_ENABLE, "");
-    // "strangers": only valid requests get the same error.
+    // Send only valid requests, since the errors differ otherwise (known difference "strangers").
     for (Rpc rpc : List.of(PUT, RANGE, DELETE, UNLOCK)) {
       servers.call(rpc, "key: 'a'");
     }

@@ -26,8 +26,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Demonstrates listed differences that the random requests avoid or that {@link Tolerances}
- * disregards. An example that stops differing fails the test, so that its entry gets removed.
+ * Demonstrates the documented differences from etcd that the random requests avoid or that {@link
+ * Tolerances} ignores. If an example no longer shows a difference, the test fails, so that the
+ * obsolete entry is removed from the list.
  */
 final class Examples {
   private final ServerPair servers;
@@ -38,7 +39,7 @@ final class Examples {
     this.servers = servers;
   }
 
-  /** Needs empty stores, and leaves both in the same state. */
+  /** Runs the examples that require empty stores. Both stores are in the same state afterwards. */
   void atTheStart() {
     keys();
     leases();
@@ -109,7 +110,10 @@ final class Examples {
     }
   }
 
-  /** Needs 10 MB of values with the prefix "large/". The stores differ afterwards. */
+  /**
+   * Runs the examples that require 10 MB of values under the prefix "large/". The two stores differ
+   * afterwards.
+   */
   void atTheEnd() {
     String large = "key: 'large/' range_end: 'large0'";
     agrees(server -> server.post(RANGE, RANGE.request(large)), "/code", "");
@@ -133,7 +137,7 @@ final class Examples {
     agrees(call(DELETE, "key: 'many/' range_end: 'many0'"), "/code", "");
   }
 
-  /** Checks that both servers give this value for one field. */
+  /** Checks that both servers return the expected value in one field of the response. */
   private void agrees(Function<ComparedServer, JsonNode> request, String field, String value) {
     for (ComparedServer server : List.of(servers.etcd, servers.synod)) {
       assertThat(request.apply(server).at(field).asText()).as(field).isEqualTo(value);

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * An entry of the list of differences from etcd.
+ * An entry in the list of differences from etcd.
  *
  * @param kind "accepted", "known" or "tests"
- * @param text on one line
+ * @param text the description, on one line
  */
 record ListedDifference(String name, String kind, String text) {
   static final Path FILE = Path.of("src/server/test/etcd/differences.txt");

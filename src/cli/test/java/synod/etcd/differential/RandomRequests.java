@@ -17,24 +17,31 @@ import java.util.function.LongSupplier;
 import synod.etcd.messages.RangeRequest;
 
 /**
- * Makes random requests from the messages' descriptors, so that no field is left out. Values come
- * from small sets, so that requests affect each other, and include the edge values of each field.
- * Inputs for which a listed difference would make the stores diverge are left to {@link Examples}.
+ * Generates random requests from the protobuf descriptors, so that every field is covered. Values
+ * are drawn from small sets, so that requests interact, and include each field's boundary values.
+ * Inputs that would make the stores diverge because of a documented difference are covered by
+ * {@link Examples} instead.
  */
 final class RandomRequests {
-  /** With one lock key there are at most 12 keys. Up to that number, etcd's sorting is stable. */
+  /**
+   * The keys used in requests. Including one lock key, the store holds at most 12 keys. etcd's sort
+   * is stable only up to that number.
+   */
   private static final String[] KEYS = {
     "a", "a/1", "a/2", "b", "b\0", "c", "\0", "\377", "\377\377"
   };
 
-  /** Longer than any run, so that no lease expires. */
+  /** A lease TTL that is longer than any test run, so that no lease expires. */
   static final long TTL = 1_000_000;
 
   private final Random random;
   private final LongSupplier revision;
   private final LongSupplier compacted;
 
-  /** The only range end with which each key is granted to roles. */
+  /**
+   * Maps each key to the single range end that is used when permissions on the key are granted to
+   * roles.
+   */
   private final Map<String, String> grantedEnds = new HashMap<>();
 
   RandomRequests(Random random, LongSupplier revision, LongSupplier compacted) {
@@ -54,11 +61,11 @@ final class RandomRequests {
 
   private boolean isComparable(Rpc rpc, JsonNode request) {
     return switch (rpc) {
-      // Without an ID, each server would grant a lease with an ID of its own. Without a TTL, it
-      // would expire.
+      // Without an ID, each server would choose a different one. Without a TTL, the lease would
+      // expire.
       case GRANT -> request.has("ID") && request.has("TTL");
       case PROCLAIM, RESIGN -> !request.has("leader") || request.get("leader").has("lease");
-      case ROLE_GRANT -> { // "permission-order"
+      case ROLE_GRANT -> { // Known difference "permission-order".
         String end = request.at("/perm/range_end").asText();
         yield grantedEnds.computeIfAbsent(request.at("/perm/key").asText(), key -> end).equals(end);
       }
@@ -94,14 +101,14 @@ final class RandomRequests {
     return type.getName().equals("RangeRequest") ? comparable(message, depth) : message.build();
   }
 
-  /** Changes a range request so that no listed difference applies. */
+  /** Adjusts a range request so that it triggers none of the documented differences from etcd. */
   private Message comparable(DynamicMessage.Builder fields, int depth) {
     RangeRequest.Builder range = RangeRequest.newBuilder().mergeFrom(fields.build());
     if (range.getSortOrderValue() == 0 && range.getSortTargetValue() != 0 && range.getLimit() > 0) {
-      range.setSortOrder(RangeRequest.SortOrder.ASCEND); // "sort-without-order"
+      range.setSortOrder(RangeRequest.SortOrder.ASCEND); // Known difference "sort-without-order".
     }
     if (depth > 0 && range.getRevision() < 0) {
-      range.clearRevision(); // "negative-revision"
+      range.clearRevision(); // Known difference "negative-revision".
     }
     return range.build();
   }
@@ -113,7 +120,10 @@ final class RandomRequests {
     return depth == 0 ? random.nextInt(4) : depth < 5 ? random.nextInt(3) : 0;
   }
 
-  /** How often to set a field. Fields that cause errors are rare, so that most requests succeed. */
+  /**
+   * Returns the probability, in percent, that a field is set. Fields that cause errors are rarely
+   * set, so that most requests succeed.
+   */
   private static int percentSet(FieldDescriptor field) {
     return switch (field.getName()) {
       case "key", "name", "role", "user", "ID", "TTL", "perm", "leader", "options" -> 99;

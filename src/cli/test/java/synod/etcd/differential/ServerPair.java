@@ -22,7 +22,7 @@ final class ServerPair {
   private final List<String> failures = new ArrayList<>();
   private int compared;
 
-  /** The revision of etcd's last response, and its last compaction. */
+  /** The revision in etcd's last response. The next field holds etcd's last compacted revision. */
   long revision = 1;
 
   long compacted;
@@ -33,12 +33,12 @@ final class ServerPair {
     this.seed = seed;
   }
 
-  /** Compares the responses over gRPC and returns etcd's response. */
+  /** Sends a gRPC request to both servers, compares the responses and returns etcd's response. */
   ObjectNode call(Rpc rpc, String format, Object... arguments) {
     return send(rpc, rpc.request(format, arguments), false);
   }
 
-  /** Compares the responses and returns etcd's response. */
+  /** Sends a request to both servers, compares the responses and returns etcd's response. */
   ObjectNode send(Rpc rpc, Message request, boolean asJson) {
     Function<ComparedServer, ObjectNode> send =
         server -> asJson ? server.post(rpc, request) : server.call(rpc, request);
@@ -64,7 +64,9 @@ final class ServerPair {
     return response.path("header").path("revision").asLong();
   }
 
-  /** Once the stores have diverged, further differences mean nothing. */
+  /**
+   * Fails if the stores' revisions have diverged, because further comparisons would be meaningless.
+   */
   private void requireSameRevision() {
     Message read = Rpc.RANGE.request("key: 'a' count_only: true");
     if (revision(etcd.call(Rpc.RANGE, read)) != revision(synod.call(Rpc.RANGE, read))) {
@@ -82,7 +84,10 @@ final class ServerPair {
     }
   }
 
-  /** Records a failure. The test continues for a while, because differences rarely come alone. */
+  /**
+   * Records a failure. The test continues for a while, so that related differences are also
+   * reported.
+   */
   void fail(String message) {
     failures.add(message);
     if (failures.size() >= MAX_FAILURES) {

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import synod.model.KeyRange;
 
 /**
- * What the comparison of random requests disregards. The quoted names are entries of
- * src/server/test/etcd/differences.txt; see also {@link Examples}.
+ * The differences from etcd that are ignored when responses to random requests are compared. The
+ * quoted names refer to entries in src/server/test/etcd/differences.txt; see also {@link Examples}.
  */
 final class Tolerances {
   private Tolerances() {}
@@ -24,10 +24,10 @@ final class Tolerances {
       copy.findParents(field).forEach(parent -> ((ObjectNode) parent).put(field, "present"));
     }
     if (copy.path("message").asText().matches("grpc: .*(unmarshalling|malformed).*")) {
-      ((ObjectNode) copy).remove("message"); // "malformed"
+      ((ObjectNode) copy).remove("message"); // Known difference "malformed".
     }
     if (copy.has("authRevision")) {
-      ((ObjectNode) copy).remove("authRevision"); // "auth-revision"
+      ((ObjectNode) copy).remove("authRevision"); // Known difference "auth-revision".
     }
     if (copy.has("grantedTTL") && copy.path("TTL").asLong() > 0) {
       long left = copy.path("grantedTTL").asLong() - copy.path("TTL").asLong();
@@ -35,7 +35,7 @@ final class Tolerances {
     }
     for (String field : List.of("leases", "keys")) {
       if (copy.get(field) instanceof ArrayNode array) {
-        // "lease-order"
+        // Known difference "lease-order".
         Set<String> sorted = new TreeSet<>();
         array.forEach(element -> sorted.add(element.toString()));
         ((ObjectNode) copy).put(field, array.size() + " " + sorted);
@@ -45,25 +45,26 @@ final class Tolerances {
   }
 
   /**
-   * Whether Synod has refused a request because of a listed difference. The request is then not
-   * sent to etcd, which would carry it out.
+   * Whether Synod rejected a request because of a documented difference from etcd. Such a request
+   * is not sent to etcd, which would execute it.
    */
   static boolean isStricter(Rpc rpc, JsonNode request, JsonNode response) {
     String message = response.path("message").asText();
     if (message.matches("etcdserver: (invalid sort option|unknown .* of a .*)")) {
-      // "unknown-enums": only unknown constants are numbers. Some of them crash etcd.
+      // Known difference "unknown-enums". Only unknown enum values appear as numbers in JSON. Some
+      // of these values crash etcd.
       return Stream.of("sort_order", "sort_target", "result", "target", "permType")
           .anyMatch(field -> request.findValues(field).stream().anyMatch(JsonNode::isInt));
     }
     if (message.contains("lease")) {
-      // "lease-ids"
+      // Known difference "lease-ids".
       return request.findValues(rpc == Rpc.GRANT ? "ID" : "lease").stream()
           .anyMatch(id -> id.asLong() < 0);
     }
     return message.contains("duplicate key") && hasOverlapThatEtcdMisses(request);
   }
 
-  /** "put-and-delete" */
+  /** Known difference "put-and-delete". */
   private static boolean hasOverlapThatEtcdMisses(JsonNode transaction) {
     boolean isNested = transaction.findValue("request_txn") != null;
     for (JsonNode delete : transaction.findValues("request_delete_range")) {
@@ -77,7 +78,7 @@ final class Tolerances {
     return false;
   }
 
-  /** "empty-ranges" */
+  /** Known difference "empty-ranges". */
   static boolean hasEmptyRange(JsonNode request) {
     return request.findParents("range_end").stream().anyMatch(message -> range(message).isEmpty());
   }
@@ -90,25 +91,25 @@ final class Tolerances {
     return Base64.getDecoder().decode(message.path(field).asText());
   }
 
-  /** Removes the listed differences from two responses. */
+  /** Removes the documented differences between etcd and Synod from a pair of responses. */
   static void adjust(Rpc rpc, ObjectNode expected, ObjectNode actual) {
-    // "json-errors"
+    // Known difference "json-errors".
     expected.remove("error");
     actual.remove("error");
     if (actual.path("http").asInt() == 412 && expected.path("http").asInt() == 400) {
       actual.put("http", 400);
     }
-    // "error-order"
+    // Known difference "error-order".
     String errors = expected.path("message").asText() + " / " + actual.path("message").asText();
     if (rpc == Rpc.PUT && errors.matches(".*lease not found / .*key not found")
         || rpc == Rpc.RANGE && errors.matches(".*(denied|name is empty) / .*compacted")) {
       actual.setAll(expected);
     }
-    // "campaign-revision"
+    // Known difference "campaign-revision".
     if (rpc == Rpc.CAMPAIGN && ServerPair.revision(actual) == ServerPair.revision(expected) + 1) {
       expected.withObject("/header").set("revision", actual.at("/header/revision"));
     }
-    // "lock-errors"
+    // Known difference "lock-errors".
     boolean isLock = !rpc.method.getFullName().startsWith("etcdserverpb");
     if (isLock && List.of("2", "UNKNOWN").contains(expected.path("code").asText())) {
       expected.remove(List.of("code", "http"));

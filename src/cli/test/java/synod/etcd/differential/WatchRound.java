@@ -13,8 +13,9 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 
 /**
- * One watch stream to each server, with random watches and writes. Servers may group events into
- * responses as they like, so the streams are compared as one sequence of events per watch.
+ * Opens one watch stream to each server, and runs random watches and writes. Servers may group
+ * events into responses differently, so the streams are compared as one sequence of events per
+ * watch.
  */
 final class WatchRound {
   private WatchRound() {}
@@ -77,7 +78,8 @@ final class WatchRound {
     JsonNode finish() {
       for (long id : List.copyOf(open.keySet())) {
         if (open.get(id) > servers.revision) {
-          send("progress_request {}"); // It must not be answered yet.
+          // The server must not answer this request while a watch starts in the future.
+          send("progress_request {}");
           cancel(id);
         }
       }
@@ -97,7 +99,10 @@ final class WatchRound {
       call.send(Rpc.WATCH.request(format, arguments).toByteArray());
     }
 
-    /** Servers ignore a progress request while a watch is catching up, so it is repeated. */
+    /**
+     * Waits until a condition holds. Progress requests are repeated, because servers ignore them
+     * while a watch is catching up.
+     */
     private void await(BooleanSupplier isDone, boolean asksForProgress) {
       long deadline = System.nanoTime() + ComparedServer.TIMEOUT.toNanos();
       while (!hasEnded && !isDone.getAsBoolean()) {
@@ -130,7 +135,7 @@ final class WatchRound {
       } else if (open.remove(id) != null) {
         note(id, response);
         if (response.has("compact_revision")) {
-          // "compacted-watch"
+          // Known difference "compacted-watch".
           response.withObject("/header").remove("revision");
           send("cancel_request { watch_id: %d }", id);
         }
@@ -141,7 +146,7 @@ final class WatchRound {
       if (!response.has("canceled")) {
         open.put(id, creating);
         if (isEtcd && creating != 0 && creating <= servers.revision) {
-          // "watch-created"
+          // Known difference "watch-created".
           response.withObject("/header").put("revision", "" + Math.max(1, creating - 1));
         }
       }
@@ -155,7 +160,7 @@ final class WatchRound {
         event.put("misplaced in a response with the revision", revision);
       }
       if (changed == servers.compacted) {
-        event.remove("prev_kv"); // "compacted-revision"
+        event.remove("prev_kv"); // Known difference "compacted-revision".
       }
       note(id, event);
     }
