@@ -90,7 +90,7 @@ public final class EtcdServer {
   private final Clients clients;
   private final OpenCalls calls;
 
-  /** Counted separately, so that connections to a monitoring port cannot evict other clients. */
+  /** Monitoring connections are counted separately, so that they cannot evict other clients. */
   private final Clients monitors;
 
   private final ClientLimits limits;
@@ -109,7 +109,7 @@ public final class EtcdServer {
     limits = ClientLimits.of(services.config());
     int unauthenticated = limits.unauthenticatedStreams();
     clients = new Clients(limits.etcdConnections(), limits.streams(), unauthenticated);
-    // These ports speak only HTTP/1.1, so a connection has at most one stream.
+    // Monitoring ports speak only HTTP/1.1, so a connection has at most one stream.
     int monitoring = limits.monitoringConnections();
     monitors = new Clients(monitoring, monitoring, monitoring);
     methods = Methods.create(resources, options);
@@ -120,11 +120,11 @@ public final class EtcdServer {
   }
 
   /**
-   * Serves on the node's etcd port until the actor system terminates. Does nothing on a node
-   * without a gateway. If the port was not set explicitly and cannot be bound, the node runs
+   * Serves the etcd API on the node's etcd port until the actor system terminates. Does nothing on
+   * a node without a gateway. If the port was not set explicitly and cannot be bound, the node runs
    * without the etcd API.
    *
-   * @return fails with a {@link BindException} that names the host, port and node
+   * @return a stage that can fail with a {@link BindException} naming the host, port and node
    */
   public static CompletionStage<?> start(SharedResources resources) {
     NodeConfig.Node self = resources.services().config().listening();
@@ -150,9 +150,9 @@ public final class EtcdServer {
   }
 
   /**
-   * Serves on the given URLs until the actor system terminates.
+   * Serves the etcd API on the given URLs until the actor system terminates.
    *
-   * @return fails with a {@link BindException} that names the URL that could not be bound
+   * @return a stage that fails with a {@link BindException} naming any URL that cannot be bound
    */
   public static CompletionStage<?> start(SharedResources resources, EtcdOptions options) {
     EtcdServer server = new EtcdServer(resources, options);
@@ -231,14 +231,14 @@ public final class EtcdServer {
   private HttpServerOptions serverOptions() {
     long maxStreams = Math.min(options.maxStreams(), limits.streams());
     return ServerSetup.options()
-        // Applies only until the client's first bytes; after that, a watch may be idle
-        // indefinitely.
+        // The timeout ends with the client's first bytes; a watch may then be idle indefinitely.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
-        // A certificate can identify a user.
+        // Request a client certificate, because it can identify a user.
         .setClientAuth(ClientAuth.REQUEST)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-        // Cancellation is normal, and a cancelled call stays counted until its work is done.
+        // Clients cancel calls routinely, so resets are not limited. A cancelled call still
+        // counts against the limits until its work is done.
         .setHttp2RstFloodMaxRstFramePerWindow(Integer.MAX_VALUE)
         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(maxStreams));
   }
@@ -338,7 +338,10 @@ public final class EtcdServer {
 
   // Timeouts
 
-  /** The client's timeout, capped at the node's maximum; the node's default if there is none. */
+  /**
+   * The client's timeout, capped at the node's maximum, or the node's default if the client set
+   * none.
+   */
   private Duration timeout(HttpServerRequest request) {
     NodeConfig.Timing timing = services.config().timing();
     String wanted = request.getHeader(GRPC_TIMEOUT);

@@ -69,7 +69,7 @@ import synod.etcd.watch.Watches;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 
-/** Lists the RPC methods, each with the permission that it requires and with its handler. */
+/** Lists each RPC method with its required permission and its handler. */
 final class Methods {
   private Methods() {}
 

@@ -31,9 +31,9 @@ import synod.server.RequestMemory;
 import synod.server.Sockets;
 
 /**
- * Tracks the connections to the HTTP server and their requests. At the limit, a new connection
- * evicts the connection that has been idle longest. If none is idle, a few more are accepted for
- * monitoring and operators. Confined to the event loop.
+ * Tracks the connections to the HTTP server and their requests. At the connection limit, a new
+ * connection evicts the connection that has been idle longest. If none is idle, a few extra
+ * connections are accepted for monitoring and operators. Confined to the event loop.
  */
 final class Connections {
   /**
@@ -57,7 +57,7 @@ final class Connections {
   private final Router router;
   private final Authorization authorization;
 
-  /** Maximum number of connections. Connections beyond it serve only probes and operators. */
+  /** Maximum number of regular connections. Extra connections serve only probes and operators. */
   private final int maxConnections;
 
   /** Number of extra connections for probes and operators when all regular connections are busy. */
@@ -70,7 +70,7 @@ final class Connections {
   private final RequestMemory ofOperators;
   private final RequestMemory ofProbes;
 
-  /** Least recently used first. */
+  /** The open connections, least recently used first. */
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The state of one connection. */
@@ -121,8 +121,9 @@ final class Connections {
   }
 
   /**
-   * Handles a client that has closed its sending side. It has either disconnected or is waiting for
-   * its last responses, so short responses are still sent, and long-running responses are ended.
+   * Handles a client that has closed its sending side. The client has either disconnected or is
+   * waiting for its last responses. Short responses are therefore still sent, but long-running
+   * responses are ended.
    */
   private void inputEnded(HttpConnection connection) {
     Client client = clients.get(connection);
@@ -135,7 +136,7 @@ final class Connections {
     }
   }
 
-  /** Pipelined requests may still be unanswered. */
+  /** Closes the connection only if it is idle; pipelined requests may still be unanswered. */
   private static void closeIfIdle(HttpConnection connection, Client client) {
     if (client.exchange == null) {
       connection.close();
@@ -253,7 +254,7 @@ final class Connections {
           431, "Request Header Fields Too Large", "the headers exceed this server's limit");
     }
     String detail = String.valueOf(cause.getMessage());
-    // Netty reports an unreadable version only in the message's text.
+    // Netty reports an unparsable HTTP version only in the exception message.
     return cause instanceof NettyAdapter.UnknownVersion || detail.contains("version")
         ? Problem.plain(505, "HTTP Version Not Supported", "this server speaks HTTP/1.1")
         : Problem.invalid("the request is not valid HTTP: " + detail).toResponse();

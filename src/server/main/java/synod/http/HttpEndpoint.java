@@ -11,7 +11,7 @@ import synod.server.SharedResources;
 
 /** A replica's HTTP API and live page. Each replica has its own instance. */
 public final class HttpEndpoint implements Endpoint {
-  /** Created before the replica, so that no event is missed. */
+  /** The metrics are created before the replica, so that they miss no event. */
   private final Metrics metrics = new Metrics();
 
   private final Function<SharedResources, CompletionStage<?>> next;

@@ -34,8 +34,9 @@ import synod.server.TlsGuard;
 import synod.server.ViewReader;
 
 /**
- * A node's HTTP API: the store, sessions, status, events, health, metrics and chaos. It reaches the
- * node's actors only through {@link NodeServices}. No request can bring the node down.
+ * A node's HTTP API: the store, sessions, status, events, health, metrics and fault injection. The
+ * server accesses the node's actors only through {@link NodeServices}. No request can crash the
+ * node.
  *
  * <p>A request passes through {@link Connections}, {@link synod.http.io.HttpExchange} and {@link
  * Router} to the handler that {@link Routes} lists for it. For a PUT, {@link
@@ -81,11 +82,12 @@ public final class HttpServer {
   }
 
   /**
-   * Binds the node's host and HTTP port, and serves until the actor system terminates. Thread-safe.
+   * Binds the node's host and HTTP port, and serves requests until the actor system terminates.
+   * Thread-safe.
    *
    * @param metrics must have received the node's events from the start; closed with the server
-   * @return fails with a {@link BindException} that names the host, port and node if the port can't
-   *     be bound
+   * @return a stage that fails if the port cannot be bound, with a {@link BindException} naming the
+   *     host, port and node
    */
   public static CompletionStage<ServerBinding> start(NodeServices services, Metrics metrics) {
     NodeConfig.Node self = services.config().listening();
@@ -138,8 +140,8 @@ public final class HttpServer {
   }
 
   /**
-   * Detects a port in use early, for a clear error: a second node on the same port is a common
-   * mistake.
+   * Checks early whether the port is in use, in order to report a clear error. Starting a second
+   * node on the same port is a common mistake.
    */
   private static void tryPort(InetSocketAddress address) throws IOException {
     try (ServerSocket socket = new ServerSocket()) {

@@ -52,7 +52,7 @@ final class Router {
     this.view = view;
   }
 
-  /** Handles a request. The result never fails. */
+  /** Handles a request. The returned stage never fails. */
   CompletionStage<HttpResponse> answer(HttpRequest request) {
     return answer(request, this::route);
   }
@@ -121,7 +121,7 @@ final class Router {
     }
     response.addHeader("Synod-Node", services.config().self().name());
     authorization.origins().mark(request, response);
-    // Makes the client reconnect for its next request, to a node that isn't stopping.
+    // If the node is stopping, make the client connect to another node for its next request.
     return services.status().view().stopping()
         ? response.addHeader("Connection", "close")
         : response;

@@ -57,7 +57,9 @@ import synod.server.MemoryBudget;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 
-/** The table of the HTTP API: the handler and the required permission for each path and method. */
+/**
+ * The routing table of the HTTP API: the handler and required permission for each path and method.
+ */
 final class Routes {
   /** Matches any single path segment. */
   private static final String ANY = "*";
@@ -224,7 +226,8 @@ final class Routes {
   }
 
   /**
-   * Loads Logback's classes only on use, because an application that embeds a node may omit them.
+   * Loads Logback's classes lazily, because an application that embeds a node may not include
+   * Logback.
    */
   private static LogLevelHandler logLevels() {
     String log = LoggerFactory.getILoggerFactory().getClass().getName();

@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
  * text is escaped and truncated, and clients cannot flood the log. Thread-safe.
  */
 public final class AuditLog {
-  /** Maximum number of lines per interval, separately for failed logins and for refusals. */
+  /**
+   * Maximum number of log lines per interval. Failed logins and refusals are limited separately.
+   */
   static final int MAX_LINES = 10;
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -74,7 +76,7 @@ public final class AuditLog {
         "{} from {} {}", user.isEmpty() ? "a client" : "user " + quoted(user), address, change);
   }
 
-  /** Quotes text for the log: printable ASCII on one line, with "..." after it if it was cut. */
+  /** Quotes text for the log as one line of printable ASCII, followed by "..." if truncated. */
   public static String quoted(String text) {
     StringBuilder safe = new StringBuilder("\"");
     for (char c : text.substring(0, Math.min(text.length(), MAX_CHARACTERS)).toCharArray()) {

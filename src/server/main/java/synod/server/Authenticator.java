@@ -70,7 +70,7 @@ public final class Authenticator {
       WRONG,
       /** Too many password checks are already queued. */
       BUSY,
-      /** Users and roles are not enabled. */
+      /** Authentication is not enabled. */
       NO_USERS
     }
 

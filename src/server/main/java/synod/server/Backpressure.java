@@ -9,9 +9,10 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /**
- * Makes a client wait with the rest of a request's body. Bytes that are already in flight are still
- * delivered, so the caller can account for them; pausing the request in Vert.x would buffer them
- * unseen. Other streams of an HTTP/2 connection continue. Confined to the event loop.
+ * Stops a client from sending the rest of a request's body. Bytes that are already in flight are
+ * still delivered, so that the caller can account for them. Pausing the request in Vert.x would
+ * instead buffer those bytes without accounting. Other streams of an HTTP/2 connection are not
+ * affected. Confined to the event loop.
  */
 public final class Backpressure {
   private final ChannelHandlerContext channel;
@@ -22,12 +23,15 @@ public final class Backpressure {
     streamId = (int) request.streamId();
   }
 
-  /** Stops reading an HTTP/1 connection, or extending the window of an HTTP/2 stream. */
+  /**
+   * Stops reading from an HTTP/1 connection, or stops extending an HTTP/2 stream's flow control
+   * window.
+   */
   public void pause() {
     allow(0);
   }
 
-  /** Lets the client continue, with this many bytes in flight. */
+  /** Lets the client continue sending, with up to the given number of bytes in flight. */
   public void resume(int bytes) {
     allow(Math.max(bytes, RequestMemory.LARGE_BYTES));
   }
@@ -41,7 +45,7 @@ public final class Backpressure {
     if (stream != null) {
       Http2LocalFlowController flow = http2.decoder().flowController();
       try {
-        // Netty refills a stream's window up to its initial size, which this changes.
+        // Netty refills a stream's window up to its initial size, so adjust the initial size.
         flow.incrementWindowSize(stream, bytes - flow.initialWindowSize(stream));
         channel.channel().flush();
       } catch (Http2Exception e) {

@@ -12,19 +12,19 @@ import synod.node.status.NodeStatus;
 
 /**
  * The sender of one request or stream. Every check uses the current tokens and users, so that a
- * stream can be checked repeatedly while it is open. The expiry of a user's token is the exception:
- * it only prevents new requests. Thread-safe.
+ * stream can be checked repeatedly while it is open. The one exception is the expiry of a user's
+ * token, which only prevents new requests. Thread-safe.
  */
 public final class Caller {
   /** The result of a check. */
   public enum Decision {
     ALLOWED,
-    /** Users are enabled, and the caller has presented no credentials. */
+    /** Authentication is enabled, and the caller has presented no credentials. */
     NO_USER,
-    /** The token is missing, unknown, withdrawn or expired. */
+    /** The token is missing, unknown, revoked or expired. */
     INVALID_TOKEN,
     DENIED,
-    /** The node does not know yet whether users are enabled; the caller should retry. */
+    /** The node does not know yet whether authentication is enabled; the caller should retry. */
     NOT_KNOWN
   }
 
@@ -34,7 +34,7 @@ public final class Caller {
   private final Principal owner;
   private final Supplier<String> certificateName;
 
-  /** The users and roles when the request arrived. */
+  /** The users and roles at the time the request arrived. */
   private final AccessControl initial;
 
   /**
@@ -68,7 +68,7 @@ public final class Caller {
     return user == null ? Principal.NOBODY : new Principal(name, user.since());
   }
 
-  /** Whether the node accepts requests without credentials, and the caller has no valid ones. */
+  /** Whether the caller has no valid credentials and the node accepts requests without them. */
   public boolean isAnonymous() {
     return !needsToken() && principal().equals(Principal.NOBODY);
   }
@@ -88,14 +88,15 @@ public final class Caller {
     if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
       return Decision.ALLOWED;
     }
-    // Read in this order, because the replica publishes its users before it is marked up to date.
+    // The order of these reads matters: the replica publishes its users before it is marked as
+    // up to date.
     boolean isKnown = status.knowsAccess();
     AccessControl access = status.access();
     if (access.isEnabled()) {
       return checkUser(needed.level(), access);
     }
     if (needsToken()) {
-      // The token may belong to a user of whom this replica has not learned yet.
+      // The token may belong to a user that this replica does not know about yet.
       boolean mayBeUser = !isKnown && !token.isEmpty();
       return mayBeUser ? Decision.NOT_KNOWN : Decision.INVALID_TOKEN;
     }

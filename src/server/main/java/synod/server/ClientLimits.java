@@ -6,12 +6,12 @@ import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 
 /**
- * Divides the budgets for connections and streams, and the file descriptors of the process, among
- * the client ports. Each kind of client has its own part, so that it cannot starve another kind.
+ * Divides the memory budgets for connections and streams, and the process's file descriptors, among
+ * the client ports. Each kind of client has its own share, so that it cannot starve another kind.
  *
- * <p>Invariant: all connections together, including those that have not sent a request yet, leave
- * {@link #RESERVED_DESCRIPTORS}, or half of the descriptors if that is less, to the rest of the
- * node.
+ * <p>Invariant: {@link #RESERVED_DESCRIPTORS} descriptors, or half of all descriptors if that is
+ * less, remain available to the rest of the node. Connections that have not sent a request yet are
+ * included in this calculation.
  *
  * @param connectionBytes the size of {@link HeapBudget#CONNECTIONS}
  * @param streamBytes the size of {@link HeapBudget#STREAMS}
@@ -26,10 +26,12 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
 
   private static final int HTTP1_CONNECTION_BYTES = 4 << 10;
 
-  /** For the state, the log, snapshots, connections to other nodes, and the JVM. */
+  /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
   static final int RESERVED_DESCRIPTORS = 1024;
 
-  /** Limit on connections that have not sent a request, however many descriptors there are. */
+  /**
+   * Upper limit on connections that have not sent a request, regardless of available descriptors.
+   */
   private static final int MAX_NEW_CONNECTIONS = 1024;
 
   public static ClientLimits of(NodeConfig config) {
@@ -55,7 +57,9 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
     return (int) Math.min(MAX_NEW_CONNECTIONS, available(descriptors) / 8);
   }
 
-  /** The number of connections that fit into a part of the memory and of the descriptors. */
+  /**
+   * The number of connections that fit into the given fraction of the memory and file descriptors.
+   */
   private int connections(int sixtyFourths, int bytesEach) {
     long byDescriptors = available(descriptors) - newConnections(descriptors);
     long all = Math.min(connectionBytes / bytesEach, byDescriptors);
@@ -73,8 +77,8 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
   }
 
   /**
-   * Maximum number of connections to monitoring ports, and separately of the connections to the
-   * HTTP port that serve probes and operators when all others are busy.
+   * Maximum number of connections to monitoring ports. The same limit applies separately to the
+   * extra HTTP connections that serve probes and operators when all regular connections are busy.
    */
   public int monitoringConnections() {
     return connections(1, HTTP1_CONNECTION_BYTES);
@@ -96,8 +100,8 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
   }
 
   /**
-   * Memory for each of the four minor kinds of requests: unauthenticated streams, and the HTTP
-   * requests of unauthenticated clients, of operators and of probes.
+   * Memory for each of four small pools: unauthenticated streams, unauthenticated HTTP requests,
+   * operator requests and health probes.
    */
   public long minorBytes() {
     return streamBytes / 16;

@@ -32,9 +32,9 @@ public final class Collector<T> implements Receiver<T> {
   }
 
   /**
-   * The last slice.
+   * Returns the last slice.
    *
-   * @throws ViewLostException if the client left before it was read
+   * @throws ViewLostException if the client disconnected before the last slice was read
    */
   public T last() {
     if (last == null) {

@@ -32,8 +32,7 @@ public final class EventLoop implements Executor {
                     .setEventLoopPoolSize(1)
                     // The worker pool gets no tasks, so its thread is never started.
                     .setWorkerPoolSize(1)
-                    // Runs TLS handshakes. One thread, so that a burst of them leaves CPU for other
-                    // work.
+                    // TLS handshakes get one thread, so that a burst leaves CPU for other work.
                     .setInternalBlockingPoolSize(1)
                     .setFileSystemOptions(
                         new FileSystemOptions()
@@ -49,9 +48,9 @@ public final class EventLoop implements Executor {
   }
 
   /**
-   * Runs a task on the event loop: immediately if called from it, otherwise soon. After the server
-   * has stopped, the task runs on the calling thread, which is safe because no connections are
-   * left.
+   * Runs a task on the event loop. The task runs immediately if the caller is on the event loop,
+   * and is queued otherwise. After the server has stopped, the task runs on the calling thread,
+   * which is safe because no connections remain.
    */
   @Override
   public void execute(Runnable task) {
@@ -92,7 +91,7 @@ public final class EventLoop implements Executor {
     vertx.close();
   }
 
-  /** Runs a task on the thread after this delay. */
+  /** Runs a task on the event loop after the given delay. */
   public void after(Duration delay, Runnable task) {
     vertx.setTimer(Math.max(1, delay.toMillis()), id -> task.run());
   }

@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 /**
  * Limits the memory of large responses. A response reserves memory before its data is read from the
  * store, and releases it once the data has been written to the socket. Requests for memory wait in
- * FIFO order. While any are waiting, the reservations of clients that have stopped reading are
- * evicted, so that slow readers can't block other clients for long. Any thread may reserve and
- * release; everything else is confined to the event loop.
+ * FIFO order. While any request is waiting, the reservations of clients that have stopped reading
+ * are evicted, so that slow readers cannot block other clients for long. Any thread may reserve and
+ * release memory; everything else is confined to the event loop.
  *
- * <p>Each kind of response has its own budget, so that it can't block the other kinds.
+ * <p>Each kind of response has its own budget, so that it cannot block the other kinds.
  */
 public final class MemoryBudget {
   /** Time without progress after which a reservation can be evicted for waiting requests. */
@@ -26,7 +26,10 @@ public final class MemoryBudget {
   private final EventLoop loop;
   private final long size;
 
-  /** The sum of all reservations. Invariant: only a single reservation can exceed the limit. */
+  /**
+   * The sum of all reservations. Invariant: the sum exceeds the limit only if there is exactly one
+   * reservation.
+   */
   private long inUse;
 
   private final Set<Reservation> reservations = new LinkedHashSet<>();
@@ -51,7 +54,9 @@ public final class MemoryBudget {
     private long bytes;
     private long progressAt = System.nanoTime();
 
-    /** Null while the data is being read from the store, during which it can't be evicted. */
+    /**
+     * The eviction task. Null while the data is being read from the store, which prevents eviction.
+     */
     private Runnable evict;
 
     private LongSupplier lastProgress = () -> progressAt;
@@ -78,10 +83,11 @@ public final class MemoryBudget {
     }
 
     /**
-     * Allows eviction, once only the client can delay the release.
+     * Makes the reservation evictable. Call this method once the release depends only on the
+     * client.
      *
-     * @param task must drop the data; {@link #release} is called afterwards. Null prevents eviction
-     *     again
+     * @param task drops the data, after which {@link #release} is called; null makes the
+     *     reservation non-evictable again
      */
     public void evictBy(Runnable task) {
       evict = task;
@@ -89,9 +95,10 @@ public final class MemoryBudget {
     }
 
     /**
-     * Allows eviction of one of several responses that a client reads in order.
+     * Makes the reservation evictable, for one of several responses that a client reads in order.
      *
-     * @param progressAt the {@link System#nanoTime} at which the client last read any of them
+     * @param progressAt supplies the {@link System#nanoTime} at which the client last read from any
+     *     of those responses
      */
     public void evictBy(Runnable task, LongSupplier progressAt) {
       evict = task;
@@ -111,8 +118,10 @@ public final class MemoryBudget {
   }
 
   /**
-   * @return completes once the memory is available, in call order; a caller that no longer needs
-   *     the memory must fail the future
+   * Reserves memory. Requests are granted in call order.
+   *
+   * @return a future that completes once the memory is available; a caller that no longer needs the
+   *     memory must complete the future exceptionally
    */
   public CompletableFuture<Reservation> reserve(long bytes) {
     CompletableFuture<Reservation> reservation = new CompletableFuture<>();
@@ -148,7 +157,7 @@ public final class MemoryBudget {
               .setTimer(
                   Math.max(1, timeout.toMillis()),
                   id -> reservation.completeExceptionally(late.get()));
-      // The timer would keep the reservation, and with it the request, in memory.
+      // Cancel the timer, which would otherwise keep the reservation and its request in memory.
       reservation.whenComplete((reserved, failure) -> loop.vertx().cancelTimer(timer));
     }
     return reservation;

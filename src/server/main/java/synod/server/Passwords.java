@@ -102,7 +102,8 @@ public final class Passwords {
   }
 
   /**
-   * @param loop must queue tasks, not run them at once: long queues would overflow the stack
+   * @param loop must queue tasks instead of running them immediately, or a long queue of checks
+   *     would overflow the stack
    */
   public Passwords(Executor loop) {
     this.loop = loop;
@@ -159,7 +160,10 @@ public final class Passwords {
             });
   }
 
-  /** Runs a task when its client and user have their turn; empty if too many tasks are queued. */
+  /**
+   * Runs a task when it is the turn of its client and user. The result is empty if too many tasks
+   * are queued.
+   */
   private <T> CompletionStage<Optional<T>> enqueue(
       String client, String user, Supplier<CompletionStage<T>> task) {
     List<String> both = List.of(client, user);

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The places for responses that keep a view beyond their first step. A pinned view retains old
- * index nodes on the heap and old values on the disk, so the places are limited, and one client
- * gets at most half of them. Confined to the event loop.
+ * Limits how many responses may keep a read view pinned beyond their first read step. Each such
+ * response occupies one <em>place</em>, and one client gets at most half of the places. The limit
+ * exists because a pinned view retains old index nodes on the heap and old values on disk. Confined
+ * to the event loop.
  */
 final class PinnedViews {
   private final int places;
@@ -34,7 +35,7 @@ final class PinnedViews {
     }
   }
 
-  /** Returns whether the transfer had a place. */
+  /** Stops counting the transfer as holding a pinned view. Returns false if it was not counted. */
   boolean remove(Transfer<?> transfer) {
     if (!holders.remove(transfer)) {
       return false;

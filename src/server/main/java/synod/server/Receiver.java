@@ -10,14 +10,15 @@ import synod.server.read.Slices;
  */
 public interface Receiver<T> {
   /**
-   * Takes the next slice.
+   * Accepts the next slice.
    *
-   * @param memory reserved for the slice, and released by the receiver; null if it is small
-   * @return the next slice is not read before this completes
+   * @param memory the memory reserved for the slice, which the receiver releases; null for a small
+   *     slice
+   * @return a stage that must complete before the next slice is read
    */
   CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast);
 
-  /** Whether the client no longer waits for the response. */
+  /** Whether the client has stopped waiting for the response. */
   boolean isOver();
 
   /** The client's IP address. */

@@ -14,19 +14,20 @@ import java.util.function.Consumer;
  * other clients. Confined to the event loop.
  *
  * <p>A small request is refused if there is no room. A large request waits instead: it {@linkplain
- * Account#reserve reserves} its whole length before its body is received. Reservations take only a
- * part of a client's share, which leaves room for its small requests and for the first bytes of its
- * waiting requests.
+ * Account#reserve reserves} its whole length before its body is received. Reservations may use only
+ * part of a client's share. The rest is left for the client's small requests and for the first
+ * bytes of its waiting requests.
  */
 public final class RequestMemory {
-  /** The length above which a request reserves memory. It is HTTP/2's initial window. */
+  /** Requests longer than this must reserve memory. The value is HTTP/2's initial window size. */
   public static final int LARGE_BYTES = 64 << 10;
 
   /** A client may hold at most this multiple of the bytes that remain free. */
   private static final int HELD_PER_FREE = 3;
 
   /**
-   * A client's reservations beyond this size would only queue up for the log, and grow the heap.
+   * Maximum total size of one client's reservations. Additional requests would only wait for the
+   * log and increase heap usage.
    */
   private static final long MAX_RESERVED_BY_CLIENT = 16 << 20;
 
@@ -34,7 +35,7 @@ public final class RequestMemory {
   private final Map<String, Long> heldBy = new HashMap<>();
   private long held;
 
-  /** The part of the held bytes that is in reservations. */
+  /** The number of held bytes that belong to reservations, by client. */
   private final Map<String, Long> reservedBy = new HashMap<>();
 
   private long reserved;
@@ -42,13 +43,13 @@ public final class RequestMemory {
   /** The accounts that wait for a reservation, by client, oldest first. */
   private final Map<String, Set<Account>> waiting = new LinkedHashMap<>();
 
-  /** Creates a limit of this many bytes. */
+  /** Creates a memory limit of the given size in bytes. */
   public RequestMemory(long size) {
     this.size = size;
   }
 
   /**
-   * Takes bytes until they are released. Returns false if there is no room.
+   * Acquires the given number of bytes until they are released. Returns false if there is no room.
    *
    * @param client the client's IP address
    */
@@ -64,12 +65,12 @@ public final class RequestMemory {
     return held;
   }
 
-  /** Releases bytes that this client holds. */
+  /** Releases bytes that the given client holds. */
   public void release(String client, long bytes) {
     count(client, -bytes);
   }
 
-  /** Changes the bytes that a client holds, in either direction, regardless of the limit. */
+  /** Increases or decreases the number of bytes that a client holds, ignoring the limit. */
   public void count(String client, long bytes) {
     held += bytes;
     add(heldBy, client, bytes);
@@ -87,8 +88,8 @@ public final class RequestMemory {
   }
 
   /**
-   * Grants the reservations that fit. Invariant afterwards: an account waits only while another has
-   * a reservation, whose end calls this method again.
+   * Grants the waiting reservations that fit. Afterwards, an account is waiting only if another
+   * account has a reservation. This method runs again when that reservation ends.
    */
   private void grant() {
     for (String client : List.copyOf(waiting.keySet())) {
@@ -105,21 +106,21 @@ public final class RequestMemory {
     }
   }
 
-  /** The memory of one request. It holds the larger of what it uses and what it has reserved. */
+  /** The memory of one request. An account holds the larger of its used and its reserved bytes. */
   public final class Account {
     private final String client;
     private long used;
     private long reservation;
     private long wanted;
 
-    /** Null unless the account waits. */
+    /** The callback of a pending reservation; null unless the account is waiting. */
     private Consumer<Boolean> whenDone;
 
     private Account(String client) {
       this.client = client;
     }
 
-    /** Uses more bytes. Returns false if there is no room. */
+    /** Acquires additional bytes. Returns false if there is no room. */
     public boolean hold(long bytes) {
       long more = growth(bytes);
       boolean hasRoom = more == 0 || RequestMemory.this.hold(client, more);
@@ -127,7 +128,7 @@ public final class RequestMemory {
       return hasRoom;
     }
 
-    /** Changes the bytes in use, in either direction, regardless of the limit. */
+    /** Increases or decreases the number of bytes in use, ignoring the limit. */
     public void count(long bytes) {
       RequestMemory.this.count(client, growth(bytes));
       used += bytes;
@@ -139,10 +140,10 @@ public final class RequestMemory {
 
     /**
      * Reserves memory for the whole request, after the client's earlier requests. May be called
-     * once.
+     * only once.
      *
-     * @param done called with true when the memory is reserved, which may be at once, or with false
-     *     if there is no room and no other reservation to wait for
+     * @param done called with true when the memory is reserved, possibly immediately; called with
+     *     false if there is no room and no other reservation to wait for
      */
     public void reserve(long bytes, Consumer<Boolean> done) {
       wanted = bytes;
@@ -179,7 +180,7 @@ public final class RequestMemory {
       }
     }
 
-    /** Ends the reservation, or the wait for it. The bytes in use stay held. */
+    /** Ends the reservation, or stops waiting for it. The bytes in use remain held. */
     public void endReservation() {
       stopWaiting();
       if (reservation > 0) {
@@ -191,7 +192,7 @@ public final class RequestMemory {
       }
     }
 
-    /** Releases everything. */
+    /** Releases all memory of this account. */
     public void close() {
       count(-used);
       endReservation();

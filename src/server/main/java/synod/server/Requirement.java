@@ -4,22 +4,22 @@ import java.util.Set;
 import synod.node.security.Permission;
 
 /**
- * What a route or an RPC requires of its caller. Every route and RPC declares one, and {@link
- * Caller#check} enforces it. A token from the node's configuration needs the listed permissions;
- * all other callers must meet the {@link Level} once users are enabled.
+ * What a route or an RPC requires of its caller. Every route and RPC declares a requirement, and
+ * {@link Caller#check} enforces it. A token from the node's configuration needs the listed
+ * permissions. All other callers must meet the {@link Level} once authentication is enabled.
  */
 public enum Requirement {
-  /** Health probes, logins and the files of the live page. */
+  /** Requires nothing. Used for health probes, logins and the files of the live page. */
   NONE(Level.ANYONE),
-  /** As in etcd, enabling users does not protect metrics, but a tokens file does. */
+  /** As in etcd, enabling user authentication does not protect metrics, but a tokens file does. */
   METRICS(Level.ANYONE, Permission.READ),
-  /** etcd's watch stream, which refuses each watch separately. */
+  /** For etcd's watch stream, on which each watch is authorized separately. */
   WATCH(Level.STRANGER, Permission.READ),
   READ_KEYS(Level.USER, Permission.READ),
   WRITE_KEYS(Level.USER, Permission.WRITE),
-  /** Members, alarms, and the caller's own user and roles. */
+  /** For reading members, alarms, and the caller's own user and roles. */
   DISCOVER(Level.USER, Permission.READ),
-  /** Status, hashes, events, sessions and log levels. */
+  /** For reading status, hashes, events, sessions and log levels. */
   INSPECT(Level.ROOT, Permission.READ),
   COMPACT(Level.ROOT, Permission.WRITE),
   ADMIN(Level.ROOT, Permission.ADMIN),
@@ -29,9 +29,9 @@ public enum Requirement {
   /** A caller who can change users can become root, so a token needs every permission. */
   CHANGE_USERS(Level.ROOT, Permission.values());
 
-  /** The least privileged caller who is admitted when users are enabled. */
+  /** The least privileged kind of caller that is admitted when authentication is enabled. */
   public enum Level {
-    /** Everyone, even while the node does not know whether users are enabled. */
+    /** Any caller, even while the node does not know whether authentication is enabled. */
     ANYONE,
     STRANGER,
     USER,
@@ -61,7 +61,8 @@ public enum Requirement {
 
   /**
    * Whether the request is checked again against an up-to-date replica before it takes effect. Such
-   * a request may wait for a leader at a node that does not know yet whether users are enabled.
+   * a request may wait for a leader even if the node does not know yet whether authentication is
+   * enabled.
    */
   public boolean isCheckedByStore() {
     return this == READ_KEYS || this == WRITE_KEYS || this == CHANGE_USERS;

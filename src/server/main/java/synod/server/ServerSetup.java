@@ -16,7 +16,10 @@ public final class ServerSetup {
   /** Maximum number of connections that wait to be accepted. */
   private static final int BACKLOG = 1024;
 
-  /** Enough for a list request whose prefix and "after" are 4 KiB each, percent-encoded. */
+  /**
+   * Maximum length of a request line. It fits a list request whose prefix and "after" parameters
+   * are 4 KiB each before percent-encoding.
+   */
   private static final int MAX_LINE_BYTES = 32 << 10;
 
   private ServerSetup() {}
@@ -32,10 +35,10 @@ public final class ServerSetup {
   }
 
   /**
-   * Ties a server to the phases of Akka's shutdown: first no new connections are accepted and
-   * open-ended streams end, then open requests get some time to complete.
+   * Registers a server with Akka's shutdown phases. First, the server stops accepting connections
+   * and ends open-ended streams. Then, open requests get some time to complete.
    *
-   * @param api names the API in Akka's log
+   * @param api the API's name in Akka's log
    * @param endStreams called on one of Akka's threads
    */
   public static void stopWith(

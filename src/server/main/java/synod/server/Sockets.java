@@ -41,17 +41,20 @@ import synod.node.config.HeapBudget;
 /**
  * Limits the memory that Netty and Vert.x hold for the connections of all ports: unfinished headers
  * and frames, pipelined requests, and unread output such as the replies to a flood of pings. The
- * libraries limit these only for each connection, if at all. When the total is too high, the
- * connection that holds the most is closed. Confined to the event loop.
+ * libraries limit this memory only per connection, if at all. When the total is too high, the
+ * connection that holds the most memory is closed. Confined to the event loop.
  */
 public final class Sockets extends NioTransport {
-  /** Weight of heap bytes, because the heap is scarcer than off-heap memory. */
+  /** Factor by which heap bytes are weighted, because the heap is scarcer than off-heap memory. */
   private static final int HEAP = 4;
 
   /** Maximum total for all connections. Bytes on the heap count {@link #HEAP} times. */
   private static final long MAX_BYTES = HEAP * HeapBudget.SOCKETS.of(HeapBudget.MINIMUM_HEAP);
 
-  /** An authenticated connection may hold this many times more memory before it is closed. */
+  /**
+   * An authenticated connection may hold this many times as much memory as an unauthenticated one
+   * before it is closed.
+   */
   private static final int PRIVILEGE = 32;
 
   /** Maximum number of connections that have not completed their handshake and first message. */
@@ -64,7 +67,7 @@ public final class Sockets extends NioTransport {
   /** Heap size of a header without its text, or of a queued write. */
   private static final int ENTRY_BYTES = 160;
 
-  // Netty has no accessors for what its decoders hold.
+  // Accesses a private field, because Netty does not expose the bytes that its decoders buffer.
   private static final VarHandle CUMULATION =
       field(ByteToMessageDecoder.class, "cumulation", ByteBuf.class);
   private static final VarHandle MESSAGE =
@@ -90,7 +93,10 @@ public final class Sockets extends NioTransport {
     }
   }
 
-  /** The transport is Vert.x's only hook for a connection before its first request. */
+  /**
+   * Overridden because the transport is Vert.x's only hook into a connection before its first
+   * request.
+   */
   @Override
   public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
     super.configure(config, isDomainSocket, server);
@@ -158,7 +164,7 @@ public final class Sockets extends NioTransport {
     /** Heap size of the HTTP/1 requests that are not answered yet. */
     private long unanswered;
 
-    /** The decoder keeps a buffer for the longest line, which is at least the longest URI. */
+    /** Length of the longest URI so far. The decoder keeps a line buffer at least this large. */
     private int longestUri;
 
     /** Bytes that were read before the connection was established. */
@@ -204,10 +210,9 @@ public final class Sockets extends NioTransport {
 
     private void limit() {
       if (measure() > MAX_BYTES) {
-        all.forEach(
-            Meter::measure); // All connections are measured again, because their output may have
-        // drained. Close more than necessary, so that such full measurements
-        // remain rare.
+        // Measure all connections again, because their output may have been sent by now.
+        all.forEach(Meter::measure);
+        // Close more connections than necessary, so that such full measurements remain rare.
         while (total > MAX_BYTES - MAX_BYTES / 16) {
           Collections.max(all, Comparator.comparingLong(meter -> meter.counted / meter.privilege))
               .close();
@@ -265,7 +270,10 @@ public final class Sockets extends NioTransport {
       measure();
     }
 
-    /** Counts HTTP/1 requests until they are answered, because Vert.x queues pipelined ones. */
+    /**
+     * Counts the memory of HTTP/1 requests until they are answered, because Vert.x queues pipelined
+     * requests.
+     */
     private final class Unanswered extends ChannelDuplexHandler {
       private final Deque<Long> sizes = new ArrayDeque<>(2);
 
@@ -276,7 +284,7 @@ public final class Sockets extends NioTransport {
           sizes.add(0L);
           count(size(request.uri(), request.headers()));
         }
-        // The body of the first request goes to its handler, which accounts for it.
+        // Count only the bodies of queued requests; the first request's handler counts its own.
         if (sizes.size() > 1 && message instanceof HttpContent content) {
           count(ENTRY_BYTES + content.content().readableBytes());
           if (message instanceof LastHttpContent last) {

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 import synod.node.security.ClientTls;
 
 /**
- * Applies {@link ClientTls} to a server, and keeps out clients whose certificates are no longer
- * trusted. The handshake alone cannot do that: a resumed session skips the certificate check, and a
- * connection may stay open for months. Confined to the event loop.
+ * Applies {@link ClientTls} to a server, and disconnects clients whose certificates are no longer
+ * trusted. The handshake alone is not sufficient: a resumed session skips the certificate check,
+ * and a connection may stay open for months. Confined to the event loop.
  */
 public final class TlsGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TlsGuard.class);
@@ -37,7 +37,10 @@ public final class TlsGuard {
   /** Interval between checks of connections that send no requests, such as watch connections. */
   private static final long CHECK_EVERY_MILLIS = 1_000;
 
-  /** The last successful check of a connection. Renegotiation can replace its session. */
+  /**
+   * The last successful check of a connection. Renegotiation can replace the connection's TLS
+   * session.
+   */
   private record Checked(SSLSession session, Object trustVersion) {}
 
   private final ClientTls tls;
@@ -79,7 +82,7 @@ public final class TlsGuard {
         .setEnabledSecureTransportProtocols(tls.policy().protocols())
         .setKeyCertOptions(KeyCertOptions.wrap(tls.keys()))
         .setTrustOptions(TrustOptions.wrap(tls))
-        // Many handshakes at once, as after a restart, must not delay other clients.
+        // A burst of handshakes, for example after a restart, must not delay other clients.
         .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));
     tls.policy().cipherSuites().forEach(options::addEnabledCipherSuite);
     if (tls.policy().requiresCertificate()) {
@@ -93,7 +96,7 @@ public final class TlsGuard {
     List.copyOf(checked.keySet()).forEach(this::admits);
   }
 
-  /** Returns whether the connection may be used, and closes it otherwise. */
+  /** Returns whether the connection may be used, and closes the connection if not. */
   private boolean admits(HttpConnection connection) {
     Checked now = new Checked(connection.sslSession(), tls.trustVersion());
     Checked before = checked.get(connection);

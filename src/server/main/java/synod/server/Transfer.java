@@ -7,10 +7,10 @@ import synod.server.read.Slices;
 import synod.store.ReadView;
 
 /**
- * One response on its way from a view to a client. It belongs to a reader thread during {@link
- * #step}, and to the event loop otherwise.
+ * One response that is being sent from a read view to a client. A transfer is owned by a reader
+ * thread during {@link #step}, and by the event loop at all other times.
  *
- * <p>Invariant: every slice is read from {@link #view}, which is replaced only before the first
+ * <p>Invariant: every slice is read from {@link #view}. The view is replaced only before the first
  * slice has been read, and is never closed during a step.
  */
 final class Transfer<T> {
@@ -28,7 +28,7 @@ final class Transfer<T> {
   final CompletableFuture<Void> done = new CompletableFuture<>();
   final long startedAt = System.nanoTime();
 
-  /** Pins a view; null if the response must come from the view that it started with. */
+  /** Pins a new view; null if the response must be read from its original view. */
   final Supplier<ReadView> pin;
 
   private final Function<ReadView, Slices<T>> open;
@@ -64,7 +64,9 @@ final class Transfer<T> {
     view = pinned;
   }
 
-  /** Reads a slice if it has memory or needs none, and plans the slice that is read next. */
+  /**
+   * Reads the planned slice if its memory is reserved or not needed, and then plans the next slice.
+   */
   void step() {
     try {
       if (slices == null) {
@@ -85,7 +87,10 @@ final class Transfer<T> {
     }
   }
 
-  /** Passes the slice and its memory to the receiver, and returns when the next may be read. */
+  /**
+   * Passes the slice and its memory to the receiver. The returned future completes when the next
+   * slice may be read.
+   */
   CompletableFuture<Void> deliver() {
     T taken = slice;
     MemoryBudget.Reservation reserved = memory;
@@ -99,7 +104,7 @@ final class Transfer<T> {
     }
   }
 
-  /** Releases the view, and forgets what was planned from it. */
+  /** Releases the view, and discards the slices that were planned from it. */
   void unpin() {
     if (view != null) {
       view.close();

@@ -105,7 +105,7 @@ public final class UserTokens {
       long since = from.varint();
       return new Use(new Principal(new String(from.rest(), UTF_8), since), key, atMillis);
     } catch (IllegalArgumentException | CodecException e) {
-      return null; // This class did not issue the token.
+      return null; // The token was not issued by this class.
     }
   }
 

@@ -27,29 +27,34 @@ import synod.store.ReadViews;
 import synod.store.mvcc.KeySpace;
 
 /**
- * Sends responses of any length, each from one pinned view. A response alternates between a reader
- * thread, which reads one slice, and the event loop, which passes the slice to the client and
- * reserves memory for the next one. A small response takes a single step, and short reads that
- * arrive together share one task. Confined to the event loop.
+ * Sends responses of any length, each from one pinned view. Work on a response alternates between a
+ * reader thread and the event loop. The reader thread reads one slice; the event loop passes the
+ * slice to the client and reserves memory for the next one. A small response takes a single step,
+ * and short reads that arrive together share one task. Confined to the event loop.
  *
- * <p>A response that needs a second step needs one of the {@link PinnedViews places}. A read that
- * finds none releases its view and starts again when there is one. The response to a write cannot
- * start again, so the write waits for a place before it is submitted.
+ * <p>{@link PinnedViews} limits the number of responses that take more than one step. At that
+ * limit, a read releases its view and restarts when there is capacity. The response to a write
+ * cannot be restarted, so a write waits for capacity before it is submitted.
  */
 public final class ViewReader {
   /** Maximum size of a response that is read without reserving memory. */
   public static final int SMALL_BYTES = 8 << 10;
 
-  /** The number of places for responses that keep a view. */
+  /** Maximum number of responses that may keep a view pinned beyond their first step. */
   static final int PLACES = 256;
 
-  /** Time without progress after which a client loses its view if others wait for a place. */
+  /**
+   * Time without progress after which a response is aborted if other responses are waiting to pin a
+   * view.
+   */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
-  /** Time without progress after which a client loses its view, and limit on waiting for one. */
+  /**
+   * Time without progress after which a response is aborted. Also the maximum wait to pin a view.
+   */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-  /** Time after which a response loses its view, even if its client is still reading. */
+  /** Time after which a response is aborted, even if its client is still reading. */
   private static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   private static final Duration TICK = Duration.ofMillis(200);
@@ -61,7 +66,7 @@ public final class ViewReader {
   private final PinnedViews pinned = new PinnedViews(PLACES);
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-  /** Short reads whose next step will be one task, and the memory that they have reserved. */
+  /** Short reads whose next steps will run together in one task. */
   private List<Transfer<?>> batch = new ArrayList<>();
 
   private long batchBytes;
@@ -80,11 +85,12 @@ public final class ViewReader {
   /**
    * Sends a response from the latest view.
    *
-   * @param minSlot the slot that the view must contain: the gateway's answer to the read
+   * @param minSlot the slot that the view must contain, as returned by the gateway for this read
    * @param query what the client must be permitted to read, according to the view's users and roles
-   * @param open called on a reader thread
-   * @return completes when the receiver has taken the last slice or is over; fails with a {@link
-   *     ViewLostException}, a {@link NotPermittedException}, or what the slices throw
+   * @param open creates the slices; called on a reader thread
+   * @return a stage that completes when the receiver has taken the last slice or has stopped
+   *     waiting. It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
+   *     exception that the slices throw
    */
   public <T> CompletionStage<Void> send(
       long minSlot,
@@ -100,7 +106,7 @@ public final class ViewReader {
         receiver);
   }
 
-  /** The same for a response that no single query describes. */
+  /** Sends a response from the latest view, with a custom permission check instead of a query. */
   public <T> CompletionStage<Void> send(
       long minSlot,
       Function<AccessControl, AccessControl.Verdict> permission,
@@ -121,9 +127,9 @@ public final class ViewReader {
   }
 
   /**
-   * Sends a response from a given view, which is closed afterwards.
+   * Sends a response from the given view, and closes the view afterwards.
    *
-   * @param view null fails the response
+   * @param view the view to read; if null, the response fails
    * @param isShort whether the response reads only single keys
    */
   public <T> CompletionStage<Void> send(
@@ -134,12 +140,12 @@ public final class ViewReader {
   }
 
   /**
-   * Submits a transaction and sends its response. If the transaction may read, a reservation keeps
-   * compactions from taking what it read.
+   * Submits a transaction and sends its response. If the transaction may read keys, a reservation
+   * prevents compaction from discarding the data that it read.
    *
    * @param result extracts the result from an outcome, and throws if there is none
-   * @param open describes the response. It gets no keys if the transaction read nothing, or if this
-   *     node's replica is not open
+   * @param open creates the response's slices. Its key space is null if the transaction read
+   *     nothing, or if this node's replica is not open
    */
   public <T> CompletionStage<Void> transact(
       Transaction transaction,
@@ -266,7 +272,7 @@ public final class ViewReader {
     }
   }
 
-  /** Must not be called during a step. */
+  /** Ends a transfer and releases its resources. Must not be called during a step. */
   private void end(Transfer<?> transfer, Throwable failure) {
     if (transfer.state == State.MEMORY) {
       transfer.awaitedMemory.cancel(false);
@@ -286,7 +292,7 @@ public final class ViewReader {
     }
   }
 
-  // Places
+  // The limit on pinned views
 
   private boolean keepsView(Transfer<?> transfer) {
     if (transfer.pin != null

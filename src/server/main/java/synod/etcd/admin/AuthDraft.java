@@ -50,7 +50,7 @@ final class AuthDraft {
     tokenKey = before.tokenKey();
   }
 
-  /** The new state, which replaces the state that this draft was created from. */
+  /** Returns the edited users and roles, which replace those that the draft was created from. */
   AccessControl toAccess() {
     return new AccessControl(nextRevision(), isEnabled, tokenKey, users, roles);
   }

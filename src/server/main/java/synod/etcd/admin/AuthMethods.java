@@ -100,8 +100,8 @@ public final class AuthMethods {
   }
 
   /**
-   * Adds a method that changes users or roles. The responses of all these methods consist of only
-   * the header, so they have the same encoding and can share one message type.
+   * Adds a method that changes users or roles. All such methods respond with only a header, so
+   * their responses have the same encoding and can share one message type.
    */
   private <Q extends Message> void change(
       String path, Q example, BiFunction<Q, Answers<?>, CompletionStage<ResponseHeader>> change) {

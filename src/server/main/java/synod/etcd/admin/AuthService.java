@@ -83,7 +83,7 @@ public final class AuthService {
   /**
    * Like {@link #present}, for calls that only unrestricted callers may make.
    *
-   * @return fails with an {@link EtcdError} if the caller is restricted
+   * @return a stage that fails with an {@link EtcdError} if the caller is restricted
    */
   private CompletionStage<AccessControl> administered(Answers<?> call) {
     return present(call)
@@ -190,9 +190,10 @@ public final class AuthService {
   }
 
   /**
-   * Hashes a new password. The hash is computed only if the caller may set passwords.
+   * Hashes a new password, but only if the caller is allowed to set passwords.
    *
-   * @param given a precomputed hash to use instead, either plain or in base64 as etcd expects it
+   * @param given a precomputed hash to use instead of the password, either as plain text or in the
+   *     base64 form that etcd expects
    */
   private CompletionStage<String> hash(String password, String given, Answers<?> call) {
     if (!password.isEmpty() || given.isEmpty()) {

@@ -12,8 +12,8 @@ import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
 /**
- * Promotes this node to a voting member as soon as it has caught up, if it was added to a running
- * cluster as a voting member. See {@link ClusterService#add}.
+ * Promotes this node to a voting member as soon as it has caught up. Applies only to a node that
+ * was added to a running cluster as a non-learner. See {@link ClusterService#add}.
  */
 public final class AutoPromotion {
   private static final Duration INTERVAL = Duration.ofMillis(500);

@@ -61,8 +61,8 @@ public final class ClusterService {
 
   /**
    * Lists the members. A node can serve requests before it has learned the names and URLs of the
-   * other nodes. A client that takes its endpoints from the list would miss those nodes, so the
-   * call waits for them for up to half of its timeout.
+   * other nodes, and a client that takes its endpoints from the list would miss those nodes. The
+   * call therefore waits up to half of its timeout for that information.
    */
   public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
     long now = System.nanoTime();
@@ -95,9 +95,9 @@ public final class ClusterService {
   }
 
   /**
-   * Adds a node, which is identified by its peer URL when it starts. It joins without a vote, so
-   * that a member that never starts does no harm. Unless it is added as a learner, it may lead
-   * immediately, and {@link AutoPromotion} gives it a vote later.
+   * Adds a node, which is identified by its peer URL when it starts. The node joins without a vote,
+   * so that a member that never starts does no harm. Unless it is added as a learner, the node may
+   * become leader immediately, and {@link AutoPromotion} gives it a vote later.
    */
   public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -253,7 +253,7 @@ public final class ClusterService {
         .thenApplyAsync(changed -> header(changed, notNow), loop);
   }
 
-  /** Asks the cluster to replace its present members with the given nodes. */
+  /** Asks the cluster to replace its current members with the given nodes. */
   static CompletionStage<MembersMessage.Changed> propose(
       NodeServices services, Members present, List<NodeConfig.Node> nodes, Duration timeout) {
     return AskPattern.ask(
@@ -277,7 +277,7 @@ public final class ClusterService {
   private Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
     Set<String> roles = akkaRoles(node);
-    // Nodes started with etcd's flags announce their names and URLs, which the configuration lacks.
+    // A node started with etcd's flags announces its name and URLs; they are not configured.
     boolean isKnown = node.httpPort() != 0;
     List<String> urls = roles.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {

@@ -29,7 +29,7 @@ public record EtcdOptions(
     long maxStreams,
     Duration progressInterval) {
 
-  /** By default, only the node's memory limits the streams of a connection. */
+  /** By default, the number of streams per connection is limited only by the node's memory. */
   public static final long MAX_STREAMS = Long.MAX_VALUE;
 
   public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);

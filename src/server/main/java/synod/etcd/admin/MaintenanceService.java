@@ -41,8 +41,8 @@ import synod.server.SharedResources;
 /** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
   /**
-   * The etcd version whose API is implemented. Clients enable features based on it: Kubernetes
-   * sends progress requests only to 3.5.13 and later.
+   * The etcd version whose API is implemented. Clients use the version to enable features: for
+   * example, Kubernetes sends progress requests only to 3.5.13 and later.
    */
   public static final String VERSION = "3.5.17";
 
@@ -100,7 +100,7 @@ public final class MaintenanceService {
     return answer.build();
   }
 
-  /** Does nothing, because the store reclaims space automatically. */
+  /** Defragmentation is a no-op, because the store reclaims space automatically. */
   public CompletionStage<DefragmentResponse> defragment(
       DefragmentRequest request, Answers<?> call) {
     return completedFuture(DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());

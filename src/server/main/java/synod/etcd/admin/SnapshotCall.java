@@ -68,7 +68,8 @@ final class SnapshotCall implements Requests<SnapshotRequest> {
   }
 
   private CompletionStage<Void> begin(LearnerMessage.SnapshotReply taken) {
-    // Checked after the read: until then, the replica may not know that authentication is enabled.
+    // Check permissions only after the read. Before it, the replica may not know that
+    // authentication is enabled.
     AuthService.requireAll(services.status().access(), call);
     if (taken.snapshot() == null) {
       throw EtcdError.of(EtcdError.Code.UNAVAILABLE, taken.problem());

@@ -12,18 +12,21 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.RangeScan;
 
-/** A range in a view, whose values have not been read yet. Used on reader threads. */
+/** A key range in a read view, before its values have been read. Used on reader threads. */
 public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
-  /** The range that a transaction read. The view must {@link KeySpace#has have} its data. */
+  /**
+   * Returns the range that a transaction read. The view must {@link KeySpace#has contain} the
+   * range's data.
+   */
   static FoundRange of(KeySpace keys, Query.Range query) {
     return new FoundRange(
         keys, keys.range(query), query.selection().content() == Selection.Content.ALL);
   }
 
   /**
-   * The range that a client asks for.
+   * Returns the range that a client requested.
    *
-   * @throws EtcdError if its revision is compacted or in the future
+   * @throws EtcdError if the requested revision is compacted or in the future
    */
   public static FoundRange requested(KeySpace keys, Query.Range query) {
     if (query.revision() > keys.revision()) {

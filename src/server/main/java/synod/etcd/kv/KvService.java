@@ -64,7 +64,10 @@ public final class KvService {
     return views.send(read(query, request.getSerializable()), call, view -> range(view, query));
   }
 
-  /** Like {@link #range}, but returns the response. The request must have a small limit. */
+  /**
+   * Like {@link #range}, but returns the response instead of sending it. The request must have a
+   * small limit.
+   */
   public CompletionStage<Answer<RangeResponse>> rangeWhole(RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
     return views.collect(
@@ -77,7 +80,7 @@ public final class KvService {
     return FoundRange.requested(view.keys(), query).response(ids.header(view.revision()));
   }
 
-  /** Sends a range in several messages. */
+  /** Streams the keys of a range in several messages. */
   public CompletionStage<Answer<RangeStreamResponse>> rangeStream(
       RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
@@ -154,7 +157,7 @@ public final class KvService {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
-                // The header needs a revision at which the key is absent, and the result has none.
+                // The header needs a revision without the key, but the result has no revision.
                 try (ReadView now = resources.services().views().pin()) {
                   if (now != null
                       && now.applied() >= slot(outcome)
@@ -198,7 +201,10 @@ public final class KvService {
             });
   }
 
-  /** As in etcd, the limit applies to the whole request, so a maximum-size value exceeds it. */
+  /**
+   * As in etcd, the size limit applies to the whole request, so a request with a maximum-size value
+   * is too large.
+   */
   private void checkSize(Message request) {
     if (request.getSerializedSize() > resources.limits().maxBytes()) {
       throw EtcdError.TOO_LARGE;
@@ -212,7 +218,10 @@ public final class KvService {
         .thenApply(Outcomes::result);
   }
 
-  /** Writes on behalf of a call. Fails with an {@link EtcdError} if the result has another type. */
+  /**
+   * Submits a command on behalf of a call. Fails with an {@link EtcdError} if the result is not of
+   * the expected type.
+   */
   <R extends Result> CompletionStage<R> write(Command command, Answers<?> call, Class<R> type) {
     return write(command, call.principal(), call.timeout())
         .thenApply(result -> Outcomes.expect(type, result));
@@ -238,9 +247,12 @@ public final class KvService {
     return transact(request, call, response -> response.toTransaction(request));
   }
 
-  /** Like {@link #transact}, but returns the response. Its ranges must have small limits. */
+  /**
+   * Like {@link #transact}, but returns the response instead of sending it. The transaction's
+   * ranges must have small limits.
+   */
   public CompletionStage<Answer<TxnResponse>> transactWhole(TxnRequest request, Answers<?> call) {
-    // A caller that cleans up after its client needs the outcome even if the client has left.
+    // Collect the outcome even if the client disconnects: the caller needs it to clean up.
     Collector<TxnResponse> collector = new Collector<>(call.client(), () -> false);
     return transact(
             request,
@@ -285,14 +297,14 @@ public final class KvService {
             receiver);
   }
 
-  /** The caller's permissions have been checked in the state that the transaction saw. */
+  /** Builds the response. Permissions were already checked against the state that was read. */
   private TransactionResponse response(
       Transaction transaction, Result.Transacted outcome, KeySpace keys) {
     List<FoundRange> found = new ArrayList<>();
     for (Query.Range read : transaction.reads(outcome)) {
       if (keys == null || !keys.has(read)) {
-        // This replica skipped the transaction by installing a snapshot. Any other error would
-        // imply that nothing changed.
+        // This replica installed a snapshot instead of applying the transaction. Report a timeout,
+        // because any other error would imply that nothing changed.
         throw EtcdError.TIMED_OUT;
       }
       found.add(FoundRange.of(keys, read));
@@ -301,8 +313,8 @@ public final class KvService {
   }
 
   /**
-   * Runs a transaction for a client that has disconnected, with the maximum timeout. It runs with
-   * the node's permissions, because it only cleans up after the client.
+   * Runs a cleanup transaction for a client that has disconnected. The transaction has the maximum
+   * timeout and, because it only cleans up after the client, the node's own permissions.
    */
   public void transactAlone(TxnRequest request) {
     write(

@@ -17,7 +17,7 @@ import synod.node.service.ClientGateway;
 import synod.node.service.NotPermittedException;
 import synod.store.ReadView;
 
-/** Describes the responses that list a lease's keys, or all leases. Used on reader threads. */
+/** Builds the responses that list either a lease's keys or all leases. Used on reader threads. */
 record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   static final byte[] FIRST = {};
 
@@ -50,7 +50,10 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
             lease -> StreamedMessage.of(LeaseStatus.newBuilder().setID(lease.id()).build()));
   }
 
-  /** As in etcd, a user may list the leases only if none of them has keys of other users. */
+  /**
+   * Reads a page of leases. As in etcd, a user may list leases only if the user may read all keys
+   * attached to them.
+   */
   private List<Query.OpenLease> leasesAfter(long id) {
     List<Query.OpenLease> page =
         ((Query.LeasesAnswer) view.read(new Query.ListLeases(id, PAGE))).leases();
@@ -73,7 +76,10 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   }
 
   /**
-   * @param pageAfter reads the page after an item, or the first page for null; empty at the end
+   * Iterates over the items of all pages.
+   *
+   * @param pageAfter returns the page that follows the given item, or the first page if the item is
+   *     null; an empty page marks the end
    */
   private static <E> Iterable<E> pages(Function<E, List<E>> pageAfter) {
     return () ->

@@ -106,7 +106,7 @@ public final class LeaseService {
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
-        // The call itself limits the number of responses that its client has not read.
+        // No limit is needed here: the call already limits its unread responses.
         last =
             last.thenAcceptBoth(
                     renewal,
@@ -120,7 +120,7 @@ public final class LeaseService {
                         answers.fail(failure);
                       }
                     });
-        // Each call may take a fraction of what is left, so that no call starves the others.
+        // A call may use only a fraction of the remaining capacity, to avoid starving others.
         return waiting < (MAX_WAITING_RENEWALS - waitingInAll) / 8 ? DONE : last;
       }
 

@@ -62,7 +62,8 @@ public final class MemberIds {
   }
 
   /**
-   * IDs always have 16 hex digits, because etcdctl pads shorter IDs and scripts don't expect that.
+   * Derives an ID that always has 16 hex digits, because etcdctl pads shorter IDs and scripts do
+   * not expect the padding.
    */
   private static long number(String text) {
     try {

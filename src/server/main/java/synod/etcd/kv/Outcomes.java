@@ -54,11 +54,11 @@ public final class Outcomes {
         case UNAVAILABLE -> EtcdError.NO_LEADER;
       };
     }
-    // Clients know that after this error the write may or may not have been applied.
+    // Clients treat a timeout as meaning that the write may or may not have been applied.
     return EtcdError.TIMED_OUT;
   }
 
-  /** The error for a command that changed nothing. */
+  /** Returns the etcd error for a command that failed without changing anything. */
   public static EtcdError error(Result result) {
     if (result instanceof Result.LeaseNotFound) {
       return EtcdError.LEASE_NOT_FOUND;

@@ -15,9 +15,9 @@ import synod.model.KvLimits;
 import synod.model.Result;
 
 /**
- * Batches the lease renewals of all clients into few commands. The first renewal after an idle
- * period is sent immediately: until its first renewal is answered, etcd's client abandons a lease
- * after a few seconds without a response, regardless of the TTL. Confined to the event loop.
+ * Batches the lease renewals of all clients into a small number of commands. The first renewal
+ * after an idle period is sent immediately, because etcd's client abandons a lease, regardless of
+ * its TTL, if the first renewal is not answered within a few seconds. Confined to the event loop.
  */
 final class Renewals {
   private static final Duration GATHER = Duration.ofMillis(50);
@@ -31,7 +31,7 @@ final class Renewals {
   private boolean isGathering;
 
   /**
-   * @param store submits a command; its result fails with an {@link EtcdError}
+   * @param store submits a command, and reports failure as an {@link EtcdError}
    * @param timer runs a task on the event loop after a delay
    */
   Renewals(Function<Command, CompletionStage<Result>> store, BiConsumer<Duration, Runnable> timer) {
@@ -40,8 +40,9 @@ final class Renewals {
   }
 
   /**
-   * @return the lease's TTL in milliseconds, or 0 if the lease no longer exists; fails with an
-   *     {@link EtcdError}
+   * Renews a lease. The returned stage reports failure as an {@link EtcdError}.
+   *
+   * @return the lease's TTL in milliseconds, or 0 if the lease no longer exists
    */
   CompletionStage<Long> renew(long lease) {
     CompletableFuture<Long> renewed =

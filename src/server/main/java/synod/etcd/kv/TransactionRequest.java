@@ -42,13 +42,13 @@ final class TransactionRequest {
     return transaction;
   }
 
-  /** Whether there are operations, and all of them are serializable ranges. */
+  /** Whether the transaction has operations, and all of them are serializable range reads. */
   boolean isSerializable() {
     return operations().findAny().isPresent()
         && operations().allMatch(operation -> operation.getRequestRange().getSerializable());
   }
 
-  /** Whether it only compares and reads single keys, without nesting. */
+  /** Whether the transaction only compares and reads single keys, without nesting. */
   boolean isShort() {
     return request.getCompareList().stream().allMatch(compare -> compare.getRangeEnd().isEmpty())
         && operations()
@@ -164,9 +164,9 @@ final class TransactionRequest {
   // Responses
 
   /**
-   * Returns the result of the transaction if it was executed.
+   * Returns the result of an executed transaction.
    *
-   * @throws EtcdError if it was not
+   * @throws EtcdError if the transaction was not executed
    */
   Result.Transacted outcome(Result result) {
     if (result instanceof Result.Transacted outcome) {

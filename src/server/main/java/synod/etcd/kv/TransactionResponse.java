@@ -16,7 +16,10 @@ import synod.etcd.messages.TxnResponse;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.Result;
 
-/** Describes the response to a transaction, by following the branches that it took. Used once. */
+/**
+ * Builds the response to a transaction by following the branches that the transaction took. An
+ * instance can be used only once.
+ */
 final class TransactionResponse {
   private final ResponseHeader header;
   private final ResponseHeader afterChanges;
@@ -24,7 +27,10 @@ final class TransactionResponse {
   private final Iterator<Integer> deleted;
   private final Iterator<FoundRange> found;
 
-  /** As in etcd, operations before the first change report the revision that they saw. */
+  /**
+   * The header for the next operation. As in etcd, operations that precede the first change report
+   * the revision that they read.
+   */
   private ResponseHeader revision;
 
   /**

@@ -17,7 +17,10 @@ import synod.server.SharedResources;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 
-/** Answers the reads of etcd calls, each from one view. Confined to the event loop. */
+/**
+ * Serves the reads of etcd calls. Each response comes from a single read view. Confined to the
+ * event loop.
+ */
 public final class ViewResponses {
   private final SharedResources resources;
 
@@ -28,8 +31,9 @@ public final class ViewResponses {
   /**
    * Streams a message as the call's response.
    *
-   * @param read the consistency, and what the caller must be permitted to read
-   * @param message called on a reader thread
+   * @param read specifies the consistency level and the keys that the caller must be allowed to
+   *     read
+   * @param message builds the message; called on a reader thread
    */
   <A extends Message> CompletionStage<Answer<A>> send(
       Operation.Read read, Answers<?> call, Function<ReadView, StreamedMessage> message) {
@@ -46,7 +50,7 @@ public final class ViewResponses {
         .thenApply(done -> new Answer<>(collector.last(), collector.memory()));
   }
 
-  /** Waits until the replica has what the read must see, and then reads from the latest view. */
+  /** Waits until the replica is recent enough for the read, and then reads from the latest view. */
   <T> CompletionStage<Void> read(
       Operation.Read read,
       Answers<?> call,
@@ -61,7 +65,7 @@ public final class ViewResponses {
                 resources.reader().send(slot(outcome), call.principal(), query, open, receiver));
   }
 
-  /** The same for a transaction that only reads. */
+  /** Waits until the replica is recent enough, and then evaluates a read-only transaction. */
   <T> CompletionStage<Void> read(
       TransactionRequest readOnly,
       Answers<?> call,

@@ -20,7 +20,9 @@ import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.Answer;
 import synod.etcd.rpc.Requests;
 
-/** The Election service. The first candidate in the queue leads; see {@link LockCandidate}. */
+/**
+ * The Election service. The first candidate in the queue is the leader; see {@link LockCandidate}.
+ */
 public final class ElectionService {
   private static final EtcdError NOT_LEADER =
       new EtcdError(EtcdError.Code.UNKNOWN, "election: not leader");
@@ -102,7 +104,7 @@ public final class ElectionService {
     return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
   }
 
-  /** Builds the response, which keeps the memory reserved for the leader's possibly large value. */
+  /** Builds the response. The leader's value may be large, so its memory stays reserved. */
   static Answer<LeaderResponse> response(Answer<RangeResponse> found) {
     RangeResponse range = found.message();
     return new Answer<>(

@@ -27,10 +27,10 @@ import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 
 /**
- * One client in the queue for a lock or an election. The queue consists of the keys under a name,
- * in creation order; the owner of the first key holds the lock or leads. Client libraries also
- * implement this queue themselves, so the keys have the format that they expect. Confined to the
- * event loop.
+ * One client in the queue for a lock or an election. The queue consists of the keys under the
+ * lock's name, in creation order. The owner of the first key holds the lock or is the leader.
+ * Client libraries also implement this queue themselves, so the keys use the same format as theirs.
+ * Confined to the event loop.
  */
 final class LockCandidate {
   private final KvService keys;
@@ -66,7 +66,10 @@ final class LockCandidate {
     this.expired = expired;
   }
 
-  /** A request for the oldest key in the queue with this name. Its range is the whole queue. */
+  /**
+   * Builds a request for the oldest key in the named queue. The request's range covers the whole
+   * queue.
+   */
   static RangeRequest.Builder firstOf(ByteString name) {
     KeyRange queue = KeyRange.withPrefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
     return RangeRequest.newBuilder()
@@ -111,8 +114,8 @@ final class LockCandidate {
   }
 
   /**
-   * Joins the queue, or keeps the position that the lease already has in it, and waits until this
-   * candidate is first.
+   * Joins the queue and waits until this candidate is first. If the lease already has a position in
+   * the queue, that position is kept.
    *
    * @param givenLease the lease of the key, or 0 for a new lease; the candidate leaves the queue
    *     when the lease ends

@@ -25,7 +25,7 @@ public record LockService(
     KvService keys,
     LeaseService leases,
     Function<Answers<WatchResponse>, Requests<WatchRequest>> watching) {
-  /** TTL of the lease granted to a client that supplies none. That lease is never renewed. */
+  /** TTL of the lease that is granted when a client supplies no lease. It is never renewed. */
   private static final long DEFAULT_TTL_MILLIS = 60_000;
 
   private static final EtcdError EXPIRED =

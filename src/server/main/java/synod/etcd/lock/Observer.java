@@ -95,7 +95,7 @@ final class Observer implements Requests<LeaderRequest> {
 
   private void onChange(WatchResponse response) {
     if (response.getEventsCount() > 0 || !response.getCancelReason().isEmpty()) {
-      look(); // Fails if the client has lost its read permission.
+      look(); // The read fails if the client has lost its read permission.
     } else {
       answers.fail(EtcdError.COMPACTED);
     }

@@ -13,8 +13,9 @@ import synod.model.Principal;
 import synod.server.MemoryBudget;
 
 /**
- * A watch on the keys of a queue, which the server runs on behalf of a call. It has the call's
- * permissions and counts against the limits of the call's client. Confined to the event loop.
+ * A watch on the keys of a lock or election queue, which the server runs on behalf of a call. The
+ * watch has the call's permissions and counts against the client's limits. Confined to the event
+ * loop.
  */
 final class QueueWatch implements Answers<WatchResponse> {
   private final Answers<?> call;
@@ -37,7 +38,7 @@ final class QueueWatch implements Answers<WatchResponse> {
   }
 
   CompletionStage<Void> start(WatchCreateRequest.Builder request) {
-    // A large revision arrives as messages only if it may be fragmented.
+    // Without fragmentation, a large revision would be delivered as bytes instead of messages.
     request.setFragment(true);
     return watch.take(WatchRequest.newBuilder().setCreateRequest(request).build());
   }

@@ -25,10 +25,10 @@ public interface Answers<A extends Message> {
   CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory);
 
   /**
-   * Sends small responses that share most of their fields.
+   * Sends several small responses that differ in only a few fields.
    *
-   * @param own the remaining fields of each response
-   * @return as for {@link #send}, for the last response
+   * @param own the fields that are specific to each response
+   * @return a stage for the last response, as described in {@link #send}
    */
   default CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     CompletionStage<Void> last = Requests.DONE;
@@ -58,17 +58,19 @@ public interface Answers<A extends Message> {
   }
 
   /**
-   * Returns a receiver for the slices of one encoded response, which ends a unary call. No other
-   * response may be sent between its first and its last slice. If the call fails in between, it is
-   * aborted, so that the client can't mistake a partial response for a complete one.
+   * Returns a receiver for the slices of one encoded response. That response ends a unary call. No
+   * other response may be sent between the first and the last slice. If the call fails in between,
+   * it is aborted, so that the client cannot mistake a partial response for a complete one.
    */
   default Receiver<byte[]> slices() {
     return receiver(false);
   }
 
   /**
-   * @param areMessages whether each slice is a whole message, and the last one ends the call;
-   *     otherwise as {@link #slices}
+   * Returns a receiver for encoded slices.
+   *
+   * @param areMessages if true, each slice is a whole message and the last slice ends the call; if
+   *     false, the receiver behaves as described in {@link #slices}
    */
   default Receiver<byte[]> receiver(boolean areMessages) {
     throw new UnsupportedOperationException("this call takes no encoded responses");

@@ -14,8 +14,9 @@ import synod.server.Caller;
 import synod.server.Requirement;
 
 /**
- * Enforces the {@link Requirement} of each call, with the errors of etcd 3.5. Where no token is
- * needed, calls from web pages are refused, because any site can make a browser send them.
+ * Enforces the {@link Requirement} of each call and reports the same errors as etcd 3.5. If no
+ * token is required, calls from web pages are refused, because any site can make a browser send
+ * them.
  */
 public final class CallAuthorization {
   private static final String SCHEME = "Bearer ";
@@ -46,8 +47,8 @@ public final class CallAuthorization {
    * Identifies the caller from the call's headers.
    *
    * @param maySendCertificate whether to use the name in the client certificate if the call has no
-   *     token. As in etcd, this is false for JSON, which proxies forward on behalf of their own
-   *     clients
+   *     token. As in etcd, this is false for JSON calls, because proxies forward them on behalf of
+   *     their own clients
    */
   Caller caller(HttpServerRequest call, boolean maySendCertificate) {
     boolean isNamed = maySendCertificate && certificatesNameUsers;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import synod.server.Backpressure;
 import synod.server.RequestMemory;
 
-/** The request memory of one call. Confined to the event loop. */
+/** Accounts for the memory used by the requests of one call. Confined to the event loop. */
 final class CallMemory {
   private static final byte[] EMPTY = {};
 
@@ -38,7 +38,8 @@ final class CallMemory {
   }
 
   /**
-   * Takes memory, or releases it if negative. Evicts stalled requests if necessary.
+   * Acquires the given number of bytes, or releases them if the number is negative. Evicts stalled
+   * requests if necessary.
    *
    * @throws EtcdError if no memory is available
    */
@@ -54,15 +55,15 @@ final class CallMemory {
     }
   }
 
-  /** Takes memory regardless of the limit. */
+  /** Counts the given bytes as in use, even if they exceed the limit. */
   void count(long bytes) {
     account.count(bytes);
   }
 
   /**
-   * Makes the client of a large request wait until there is memory for all of it.
+   * If the request is large, pauses the client until there is memory for the whole request.
    *
-   * @param length the announced length of the request
+   * @param length the declared length of the request
    * @param example a message of the request's type
    */
   void reserveIfLarge(int length, Message example, Runnable whenGranted) {
@@ -89,7 +90,7 @@ final class CallMemory {
     return account.isWaiting();
   }
 
-  /** Ends the wait for memory, if any, so that the connection is read again. */
+  /** Stops any wait for memory, so that reading from the connection resumes. */
   void stopWaiting() {
     if (account.isWaiting()) {
       account.endReservation();
@@ -114,14 +115,14 @@ final class CallMemory {
 
     void append(Buffer more) {
       if (end + more.length() > bytes.length) {
-        // Doubling would let a large request take twice its share of the memory for requests.
+        // Grow by a quarter: doubling would let a large request use twice its share of memory.
         growTo(Math.max(length() + more.length(), length() + length() / 4));
       }
       more.getBytes(bytes, end);
       end += more.length();
     }
 
-    /** Makes room for this many bytes in total. */
+    /** Grows the buffer to the given capacity in bytes. */
     private void growTo(int capacity) {
       if (start + capacity > bytes.length) {
         hold(capacity - bytes.length);
@@ -131,12 +132,12 @@ final class CallMemory {
       }
     }
 
-    /** The content, without a copy; valid until the next change. */
+    /** Returns the content without copying it. The result is valid until this input is modified. */
     Buffer view() {
       return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, start, length()));
     }
 
-    /** Drops bytes from the beginning, and frees the memory if none are left. */
+    /** Discards bytes from the start of the buffer, and frees the buffer if it becomes empty. */
     void skip(int count) {
       start += count;
       if (start == end) {

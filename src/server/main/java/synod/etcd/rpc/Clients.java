@@ -19,13 +19,13 @@ import synod.server.ClientLimits;
 import synod.server.Sockets;
 
 /**
- * Limits the connections and streams of all clients. Every request is a stream, whatever its path,
- * and counts until HTTP/2 has closed it, which can be long after its response was written.
- * Unauthenticated streams have a separate limit, so they never evict authenticated streams.
- * Confined to the event loop.
+ * Limits the connections and streams of all clients. Every request counts as a stream, regardless
+ * of its path. A stream is counted until HTTP/2 closes it, which can be long after the response was
+ * written. Unauthenticated streams have a separate limit, so they never evict authenticated
+ * streams. Confined to the event loop.
  */
 public final class Clients {
-  /** A stream counts as one additional stream per this many bytes of heap used by its headers. */
+  /** For every this many bytes of heap that its headers use, a stream is counted once more. */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
   /** Heap size of a header without its text. */
@@ -37,7 +37,7 @@ public final class Clients {
   /** The name of the Vert.x handler that closes idle connections. */
   private static final String IDLE = "idle";
 
-  /** Least recently used first. */
+  /** The open connections, least recently used first. */
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Shares<String> connections = new Shares<>();
@@ -45,7 +45,7 @@ public final class Clients {
   private final Pool known;
   private final Pool unauthenticated;
 
-  /** All limits are numbers; a stream with large headers counts several times. */
+  /** All limits are counts, not bytes. A stream with large headers counts as several streams. */
   public Clients(int maxConnections, int maxStreams, int maxUnauthenticatedStreams) {
     this.maxConnections = maxConnections;
     known = new Pool(maxStreams);
@@ -133,7 +133,7 @@ public final class Clients {
       for (Map.Entry<String, String> header : request.headers()) {
         bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
       }
-      // A /v1 response may hold one chunk in memory that is not reserved elsewhere.
+      // A /v1 response may hold one chunk that no memory budget covers, so it weighs more.
       boolean holdsPart =
           pool == known && id > 0 && String.valueOf(request.path()).startsWith("/v1");
       weight = (holdsPart ? 4 : 1) + bytes / HEADER_BYTES_PER_STREAM;
@@ -155,14 +155,14 @@ public final class Clients {
     }
 
     /**
-     * Ends the stream at once and drops its unsent data. A gRPC client sees UNAVAILABLE and
-     * retries, or INTERNAL if a write may have been applied. It never sees CANCELLED, after which
-     * etcd's clients abandon a watch.
+     * Ends the stream immediately and drops its unsent data. A gRPC client sees UNAVAILABLE and
+     * retries, or sees INTERNAL if a write may have been applied. CANCELLED is never used, because
+     * it makes etcd's clients abandon a watch.
      */
     void abort() {
       closed();
       if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
-        // Vert.x cannot reset a stream whose end is still waiting for the flow control window.
+        // Vert.x cannot reset a stream whose last frame is still blocked by flow control.
         Http2Error error = isRepeatable ? Http2Error.REFUSED_STREAM : Http2Error.INTERNAL_ERROR;
         Http2Stream stream = http2.connection().stream(id);
         if (stream != null) {

@@ -24,10 +24,10 @@ public final class CommonFields<A extends Message> {
   }
 
   /**
-   * Encodes complete responses as consecutive gRPC messages. The last result is cached: instances
-   * of one application assign the same watch IDs, so most calls can reuse it.
+   * Encodes complete responses as consecutive gRPC messages. The last result is cached. Most calls
+   * can reuse it, because instances of the same application assign the same watch IDs.
    *
-   * @param own the remaining fields of each response; the list is retained
+   * @param own the fields that are specific to each response; the list is retained
    * @return shared bytes, which must not be modified
    */
   byte[] encodedWithEach(List<A> own) {

@@ -90,7 +90,10 @@ public final class EtcdError extends RuntimeException {
   public static final EtcdError NO_LEADER = of(Code.UNAVAILABLE, "no leader");
   public static final EtcdError STOPPED = of(Code.UNAVAILABLE, "server stopped");
 
-  /** Replaces {@link #TOO_MANY_REQUESTS} on streams, which clients resume only after this code. */
+  /**
+   * Used instead of {@link #TOO_MANY_REQUESTS} on streams, because clients resume a stream only
+   * after UNAVAILABLE.
+   */
   static final EtcdError OVERLOADED = of(Code.UNAVAILABLE, "the node is overloaded; try again");
 
   public static final EtcdError TIMED_OUT = of(Code.UNAVAILABLE, "request timed out");
@@ -99,7 +102,10 @@ public final class EtcdError extends RuntimeException {
   static final EtcdError INVALID_TOKEN = of(Code.UNAUTHENTICATED, "invalid auth token");
   static final EtcdError ACCESS_UNKNOWN = of(Code.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN);
 
-  /** Ends a stream. etcd's clients then authenticate again and resume it if they are permitted. */
+  /**
+   * Ends a stream whose credentials are no longer valid. etcd's clients then authenticate again
+   * and, if permitted, resume the stream.
+   */
   public static final EtcdError RECONNECT =
       of(Code.UNAVAILABLE, "the credentials of this stream are no longer valid");
 
@@ -115,7 +121,10 @@ public final class EtcdError extends RuntimeException {
     return new EtcdError(code, "etcdserver: " + text);
   }
 
-  /** The error for a failed permission check. Clients authenticate again after some of them. */
+  /**
+   * Returns the error for a failed permission check. Some of these errors make clients authenticate
+   * again.
+   */
   public static EtcdError of(AccessControl.Verdict verdict) {
     return switch (verdict) {
       case NO_USER -> NO_USER;

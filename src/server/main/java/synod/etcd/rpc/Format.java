@@ -15,15 +15,15 @@ public interface Format {
    *
    * @param arrived the bytes received after the previous request
    * @param isAll whether the client has finished sending
-   * @param isFirst whether this is the call's first request
+   * @param isFirst whether the next request is the call's first
    * @return {@link #NONE} if there is no complete request
    * @throws EtcdError if the request is malformed or too large
    */
   int nextRequest(Buffer arrived, boolean isAll, boolean isFirst);
 
   /**
-   * Returns the length that the client has announced for an incomplete first request, which {@link
-   * #nextRequest} has not refused; {@link #NONE} if it is not known.
+   * Returns the length that the client declared for its first request, or {@link #NONE} if the
+   * length is unknown. Applies to an incomplete request that {@link #nextRequest} has not rejected.
    */
   int announced(Buffer arrived, HttpServerRequest wire);
 
@@ -43,7 +43,7 @@ public interface Format {
    * Sets the response headers before the first message is sent.
    *
    * @param isChunked whether the length of the whole body is unknown
-   * @param length the length of the body otherwise
+   * @param length the length of the body, if it is not chunked
    */
   void begin(HttpServerResponse response, boolean isChunked, int length);
 

@@ -22,7 +22,10 @@ final class FrameCorrections extends Http2FrameListenerDecorator {
     corrections.onSettingsRead(channel, null); // Vert.x has already seen the first frame.
   }
 
-  /** Vert.x needs none of a client's settings, and would retain thousands of unknown ones. */
+  /**
+   * Discards the client's settings. Vert.x needs none of them, and would retain thousands of
+   * unknown settings.
+   */
   @Override
   public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
     try {

@@ -30,7 +30,10 @@ public final class GrpcFormat implements Format {
 
   private static final int PREFIX_BYTES = 5;
 
-  /** As in etcd, gRPC itself refuses only a request that is this much above the limit. */
+  /**
+   * As in etcd, the gRPC layer rejects a request only if it exceeds the size limit by this many
+   * bytes.
+   */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
   private final RequestLimits limits;
@@ -67,7 +70,7 @@ public final class GrpcFormat implements Format {
   @Override
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
-    // Not a copy. The parser copies the fields, so the request does not retain the buffer.
+    // Avoid a copy. The parser copies the fields, so the request does not retain the buffer.
     ByteBuffer bytes =
         ((BufferInternal) arrived).getByteBuf().nioBuffer(PREFIX_BYTES, length - PREFIX_BYTES);
     try {
@@ -83,7 +86,7 @@ public final class GrpcFormat implements Format {
     }
   }
 
-  /** Counts what parsing a message would allocate, without allocating it. */
+  /** Counts the objects that parsing a message would allocate, without allocating them. */
   private static void measure(CodedInputStream in, Descriptor type, ParseBudget budget, int depth)
       throws IOException {
     if (depth > ParseBudget.MAX_DEPTH) {
@@ -146,7 +149,7 @@ public final class GrpcFormat implements Format {
     return bytes;
   }
 
-  /** The prefix of a message of this length. */
+  /** Returns the gRPC prefix for a message of the given length. */
   public static byte[] prefix(long length) {
     return ByteBuffer.allocate(PREFIX_BYTES).putInt(1, (int) length).array();
   }

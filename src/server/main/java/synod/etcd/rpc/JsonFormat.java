@@ -28,7 +28,7 @@ public final class JsonFormat implements Format {
     return length == null ? NONE : (int) Math.min(Long.parseLong(length), maxLength());
   }
 
-  /** Maximum length of a request. It is higher than for gRPC to allow for base64 encoding. */
+  /** Maximum length of a JSON request. It exceeds the gRPC limit to allow for base64 encoding. */
   private int maxLength() {
     return limits.maxBytes() / 3 * 4 + (1 << 20);
   }
@@ -84,7 +84,7 @@ public final class JsonFormat implements Format {
     }
   }
 
-  /** Answers with an error, before any other response has been sent. */
+  /** Sends an error response. No other response may have been sent yet. */
   public static void fail(
       HttpServerResponse response, int status, EtcdError.Code code, String text) {
     // Some clients read "error", and other clients read "message".
@@ -94,7 +94,7 @@ public final class JsonFormat implements Format {
         object().put("error", text).put("message", text).put("code", code.number()));
   }
 
-  /** Answers with one line of JSON. */
+  /** Sends one line of JSON as the response. */
   public static void answer(HttpServerResponse response, int status, ObjectNode body) {
     response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE).end(body + "\n");
   }

@@ -29,12 +29,15 @@ public final class JsonMessages {
   /** Maximum length of a parser's error message, which may quote the request. */
   private static final int MAX_SHOWN = 200;
 
-  /** Jackson would otherwise keep the field names of all requests in a shared table. */
+  /**
+   * Field names are not canonicalized, because Jackson would keep the names from all requests in a
+   * shared table.
+   */
   public static final JsonFactory JSON =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
-              // Every second level of a nested transaction also adds an array.
+              // In a nested transaction, every second message level adds a JSON array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
                   .maxStringLength(Integer.MAX_VALUE)

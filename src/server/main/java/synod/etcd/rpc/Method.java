@@ -12,8 +12,8 @@ import synod.server.Requirement;
  * An RPC method that clients can call.
  *
  * @param example an empty request
- * @param needed gives the requirement for a request; for the empty request, it gives the minimum
- *     requirement of all requests
+ * @param needed returns the permission that a request requires; for the empty request, it returns
+ *     the minimum that every request requires
  * @param isStream whether the method streams its responses
  * @param service creates the request handler for one call
  */
@@ -69,7 +69,7 @@ public record Method<Q extends Message, A extends Message>(
         example, needed, false, answers -> new SingleRequest<>(service, answers));
   }
 
-  /** Like {@link #single}, for a service that sends several responses to its one request. */
+  /** Like {@link #single}, for a method that sends several responses to one request. */
   public static <Q extends Message, A extends Message> Method<Q, A> streamed(
       Q example,
       Requirement needed,

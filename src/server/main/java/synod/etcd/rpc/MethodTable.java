@@ -29,7 +29,7 @@ public final class MethodTable {
     }
   }
 
-  /** The type of the request, and whether responses are streamed, identify a method. */
+  /** Finds a method's gRPC name from its request type and from whether it streams responses. */
   private static String nameOf(Method<?, ?> method) {
     Descriptor request = method.example().getDescriptorForType();
     return request.getFile().getServices().stream()
@@ -71,7 +71,7 @@ public final class MethodTable {
     add(path, new Method<>(example, request -> needed, true, handler));
   }
 
-  /** Serves the method at an existing JSON path under a second path. */
+  /** Registers a second JSON path for the method at an existing path. */
   public void alias(String path, String existing) {
     byPath.put(path, byPath.get(existing));
   }

@@ -20,7 +20,9 @@ public final class OpenCalls {
   /** Time after which an incomplete request can be evicted to free memory for other requests. */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
-  /** Time after which a call is aborted if its client stops in mid-request or mid-response. */
+  /**
+   * Time after which a call is aborted if its client stalls in the middle of a request or response.
+   */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -85,7 +87,9 @@ public final class OpenCalls {
     return stream.isKnown() ? resources.requests() : unauthenticated;
   }
 
-  /** Aborts a stalled request in this call's memory pool. Returns false if there is none. */
+  /**
+   * Aborts one stalled request in the given call's memory pool. Returns false if none is stalled.
+   */
   boolean evictStalled(RpcCall<?, ?> call) {
     Optional<RpcCall<?, ?>> stalled =
         open.stream()

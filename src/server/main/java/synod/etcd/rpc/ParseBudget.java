@@ -21,8 +21,8 @@ final class ParseBudget {
   private int left;
 
   ParseBudget(Message example, RequestLimits limits) {
-    // An operation has two messages. Twice as many are allowed, so that the exact limit is checked
-    // later.
+    // Each operation consists of two messages. Allow twice that number here; the exact limit is
+    // checked later.
     left = 4 * (example instanceof TxnRequest ? limits : RequestLimits.DEFAULT).maxSteps();
     exceeded = example instanceof TxnRequest ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.TOO_LARGE;
   }
@@ -39,7 +39,7 @@ final class ParseBudget {
     }
   }
 
-  /** The bytes to reserve for receiving and parsing a request of this length. */
+  /** The number of bytes to reserve for receiving and parsing a request of the given length. */
   static long expected(Message example, int length) {
     return example instanceof TxnRequest ? 2L * length : length;
   }

@@ -19,14 +19,17 @@ public interface Requests<Q> {
    */
   CompletionStage<Void> take(Q request);
 
-  /** Whether the call may stay open indefinitely, so that its caller is checked periodically. */
+  /**
+   * Whether the call may stay open indefinitely. If so, the caller's permissions are rechecked
+   * periodically.
+   */
   default boolean isLasting() {
     return true;
   }
 
   /**
    * The work that continues after {@link #take} has completed. A cancelled call counts against the
-   * limits on memory until it is done.
+   * memory limits until this work is done.
    */
   default CompletionStage<?> background() {
     return DONE;

@@ -16,9 +16,9 @@ import synod.server.MemoryBudget;
 import synod.server.Receiver;
 
 /**
- * Writes the responses of one call, only as fast as its client reads them. Until a response is
- * written, it counts against its own memory reservation or, if it is small, against the limit in
- * {@link OpenCalls}. Confined to the event loop.
+ * Writes the responses of one call, only as fast as the client reads them. Until it is written, a
+ * large response counts against its own memory reservation, and a small response counts against the
+ * limit in {@link OpenCalls}. Confined to the event loop.
  */
 final class ResponseQueue {
   /** Maximum number of bytes passed to the connection in one write. */
@@ -34,7 +34,7 @@ final class ResponseQueue {
   private final boolean isStream;
   private final Deque<Outgoing> answers = new ArrayDeque<>();
 
-  /** Whether a push of the queued responses is already scheduled. */
+  /** Whether a write of the queued responses is already scheduled. */
   private boolean isPushing;
 
   private boolean hasBegun;
@@ -68,7 +68,7 @@ final class ResponseQueue {
       this.memory = memory;
     }
 
-    /** The bytes that count as unsent. */
+    /** The number of this response's bytes that count against the limit on unsent data. */
     private int counted;
 
     private void release() {
@@ -166,7 +166,7 @@ final class ResponseQueue {
     calls.addUnsent(bytes);
   }
 
-  /** Defers a stream's push, so that responses produced together are written together. */
+  /** Defers writing on a stream, so that responses produced together are written together. */
   private void pushSoon() {
     if (!isStream) {
       push();
@@ -184,7 +184,9 @@ final class ResponseQueue {
     }
   }
 
-  /** Writes responses until the connection's buffer is full, and resumes when it has drained. */
+  /**
+   * Writes responses until the connection's buffer is full, and resumes when it has space again.
+   */
   void push() {
     calls.limitUnsent();
     while (!call.isOver()) {
@@ -210,8 +212,8 @@ final class ResponseQueue {
   }
 
   /**
-   * Writes part of a large response, or several small responses together, because a write costs
-   * more than building a small response.
+   * Writes part of a large response, or several small responses at once. Small responses are
+   * combined because a write costs more than building one of them.
    */
   private void pass() {
     if (!hasBegun) {
@@ -230,7 +232,8 @@ final class ResponseQueue {
         break;
       }
       int length = Math.min(room, next.bytes.length - next.passed);
-      // Netty copies the bytes out of the heap anyway, and many calls may share them.
+      // Wrap instead of copying: Netty copies the bytes off the heap anyway, and many calls may
+      // share them.
       parts.add(Unpooled.wrappedBuffer(next.bytes, next.passed, length));
       room -= length;
       next.passed += length;
@@ -273,12 +276,15 @@ final class ResponseQueue {
     }
   }
 
-  /** Stops counting the writes in flight, which may fail only long after the call was aborted. */
+  /**
+   * Stops counting the writes in flight, because they may not fail until long after the call was
+   * aborted.
+   */
   void forgetUnsent() {
     countUnsent(-unsent);
   }
 
-  /** Makes the call end as soon as a push has emptied the queue. */
+  /** Marks the call to end as soon as all queued responses have been written. */
   void markComplete() {
     isComplete = true;
   }

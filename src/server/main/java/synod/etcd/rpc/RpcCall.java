@@ -93,7 +93,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
         });
   }
 
-  /** Authenticates the caller, and fails the call if no request of its method is allowed. */
+  /** Authenticates the caller, and fails the call if the caller may not use the method. */
   void begin() {
     stream.setRepeatable(true);
     try {
@@ -106,7 +106,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   // Requests
 
-  /** The stream is never paused in Vert.x, which would buffer its frames without accounting. */
+  /** Receives bytes. Never pauses the stream: Vert.x would buffer its frames unaccounted. */
   private void receive(Buffer bytes) {
     if (isOver || !(isFirst || method.isStream())) {
       discarded += bytes.length();
@@ -271,7 +271,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     if (failure != EtcdError.RECONNECT) {
       answers.push(); // Earlier responses may still be waiting for a deferred push.
     }
-    answers.finishMessage(); // The status must not truncate a message.
+    answers.finishMessage(); // Do not send the status in the middle of a message.
     if (!isOver) {
       EtcdError error = calls.access().reported(EtcdError.of(failure), caller, wire);
       boolean isResumable = method.isStream() && error == EtcdError.TOO_MANY_REQUESTS;
@@ -303,7 +303,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     }
   }
 
-  /** Whether the call has held unparsed bytes for this long without progress. */
+  /** Whether the call has held unparsed bytes without progress for the given time. */
   boolean hasStaleInput(Duration time) {
     return arrived.length() > 0
         && !memory.isWaiting()
@@ -311,9 +311,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   }
 
   /**
-   * Whether the client has stalled in mid-request or mid-response for this long. The client of a
-   * stream may stop reading indefinitely: its call is aborted only when other clients need the
-   * memory.
+   * Whether the client has stalled in a request or response for the given time. A streaming client
+   * may stop reading indefinitely; its call is aborted only when others need the memory.
    */
   boolean isStalled(Duration time) {
     boolean isUnread = answers.isUnread();

@@ -13,7 +13,7 @@ final class Shares<K> {
   private final Map<K, Integer> held = new LinkedHashMap<>();
   private int total;
 
-  /** Adds to a holder's share; a negative amount returns some of it. */
+  /** Adds to a holder's share. A negative amount reduces the share. */
   void add(K holder, int amount) {
     total += amount;
     held.merge(holder, amount, (before, more) -> before + more == 0 ? null : before + more);
@@ -23,7 +23,10 @@ final class Shares<K> {
     return total;
   }
 
-  /** The holder with the largest share, if that exceeds the other holder's by at least two. */
+  /**
+   * The holder with the largest share, provided that this share exceeds the given holder's by at
+   * least two.
+   */
   Optional<K> giverTo(K holder) {
     int least = held.getOrDefault(holder, 0) + 2;
     return largest(any -> true).filter(most -> held.get(most) >= least);

@@ -1,5 +1,5 @@
 /**
- * Calls over gRPC and JSON, with flow control.
+ * The RPC layer, which handles gRPC and JSON calls and their flow control.
  *
  * <p>Internal API: may change in any release.
  */

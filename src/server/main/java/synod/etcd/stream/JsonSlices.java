@@ -13,7 +13,7 @@ import synod.store.mvcc.KeyVersion;
 
 /** Encodes a message as {@link JsonMessages} does, in a single pass. */
 final class JsonSlices implements Slices<byte[]> {
-  /** Approximate length of the names and numbers in one element. */
+  /** Approximate length of the JSON field names and numbers in one element. */
   private static final int ELEMENT_BYTES = 200;
 
   private final Walk walk;
@@ -41,7 +41,7 @@ final class JsonSlices implements Slices<byte[]> {
         plannedBytes += ELEMENT_BYTES;
       }
     }
-    return 2 * plannedBytes; // The slice is copied out of its buffer.
+    return 2 * plannedBytes; // Doubled, because the slice is copied out of its buffer.
   }
 
   @Override
@@ -112,7 +112,8 @@ final class JsonSlices implements Slices<byte[]> {
   }
 
   /**
-   * Writes the fixed fields whose numbers come before the streamed fields, or the remaining ones.
+   * Writes the non-streamed fields: either those numbered below the streamed fields, or all the
+   * rest.
    */
   private static void writeFixed(StreamedMessage message, boolean before, JsonGenerator json)
       throws IOException {

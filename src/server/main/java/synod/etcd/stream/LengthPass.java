@@ -3,11 +3,11 @@ package synod.etcd.stream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Computes the protobuf length of a message and of the messages in it, from metadata alone. */
+/** Computes the protobuf length of a message and its nested messages, using only metadata. */
 final class LengthPass {
   private final Walk walk;
 
-  /** The lengths so far of the messages that enclose the current one. */
+  /** The partial lengths of the messages that enclose the current message. */
   private final Deque<Long> enclosing = new ArrayDeque<>(4);
 
   private long length;
@@ -16,7 +16,7 @@ final class LengthPass {
     walk = new Walk(message);
   }
 
-  /** Visits at most this many tokens, and returns whether the lengths are known. */
+  /** Visits at most the given number of tokens, and returns whether all lengths are now known. */
   boolean advance(long tokens) {
     for (long i = 0; i < tokens && !walk.isDone(); i++) {
       Walk.Token token = walk.next();

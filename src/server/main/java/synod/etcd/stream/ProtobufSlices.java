@@ -11,9 +11,9 @@ import synod.etcd.rpc.GrpcFormat;
 import synod.server.read.Slices;
 
 /**
- * Encodes a message for gRPC. The message's length precedes it, so a first pass computes the length
- * from metadata. The second pass reads each value once and copies it into a slice of the exact
- * size.
+ * Encodes a message for gRPC in two passes. The first pass computes the length prefix from
+ * metadata. The second pass reads each value once and copies it into a slice of exactly the
+ * required size.
  */
 final class ProtobufSlices implements Slices<byte[]> {
   static final int PREFIX_BYTES = 5;
@@ -21,7 +21,7 @@ final class ProtobufSlices implements Slices<byte[]> {
   /** The largest length that gRPC's prefix can express. */
   private static final long MAX_MESSAGE_BYTES = 0xffff_ffffL;
 
-  /** The number of tokens that are measured before other responses get the thread. */
+  /** The number of tokens to measure before yielding the thread to other responses. */
   private static final int MEASURED_PER_STEP = 16_384;
 
   private final StreamedMessage message;
@@ -56,7 +56,7 @@ final class ProtobufSlices implements Slices<byte[]> {
           EtcdError.Code.RESOURCE_EXHAUSTED,
           "a gRPC message can't have " + message.length() + " bytes; use a limit or RangeStream");
     }
-    // A slice is never empty: closing tokens have no bytes, and join the slice that is full.
+    // Avoid an empty last slice: closing tokens have no bytes, so add them even to a full slice.
     while (!walk.isDone() && (!isFull() || written + plannedBytes == total())) {
       planToken();
     }
@@ -83,7 +83,7 @@ final class ProtobufSlices implements Slices<byte[]> {
             ? PREFIX_BYTES + length
             : StreamedMessage.fieldLength(token.field().getNumber(), length);
     if (token.element() instanceof StreamedMessage opened) {
-      // Its streamed fields follow as tokens of their own.
+      // Count only the fixed fields here; the streamed fields follow as separate tokens.
       plannedBytes -= length - opened.fixed.getSerializedSize();
     }
   }

@@ -37,7 +37,10 @@ public final class StreamedMessage implements Element {
     this.fixed = fixed;
   }
 
-  /** A message with these fields, none of which may be added as a streamed field. */
+  /**
+   * Creates a message with the given fixed fields. None of them may also be added as a streamed
+   * field.
+   */
   public static StreamedMessage of(Message fixed) {
     return new StreamedMessage(fixed);
   }
@@ -69,14 +72,17 @@ public final class StreamedMessage implements Element {
     return this;
   }
 
-  /** The message as a response of this call, in the call's format. */
+  /** Encodes the message as response slices in the given encoding. */
   public Slices<byte[]> slices(Answers.Encoding encoding) {
     return encoding == Answers.Encoding.GRPC
         ? new ProtobufSlices(this)
         : new JsonSlices(this, encoding == Answers.Encoding.JSON_LINE);
   }
 
-  /** The message as an object, in one slice. Only for messages with a bounded number of keys. */
+  /**
+   * Builds the whole message as an object, in one slice. Use only for messages with a bounded
+   * number of keys.
+   */
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <M extends Message> Slices<M> whole(M example) {
     return Slices.single(
@@ -97,7 +103,7 @@ public final class StreamedMessage implements Element {
         });
   }
 
-  /** Measures the message in one go, unless its length is known. */
+  /** Returns the message's length, and computes it in a single step if it is not yet known. */
   @Override
   public long length() {
     if (length == UNMEASURED) {

@@ -14,14 +14,14 @@ interface ChangeSource {
   /**
    * Reads slices from one view of the replica, on reader threads.
    *
-   * @param isShort whether the read takes about as long as that of a single key
-   * @return completes when the receiver has taken the last slice or is over; fails if the replica
-   *     is currently unreadable
+   * @param isShort whether the read takes about as long as reading a single key
+   * @return a stage that completes when the receiver has taken the last slice or has stopped
+   *     waiting, and fails if the replica is currently unreadable
    */
   <T> CompletionStage<Void> send(
       boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver);
 
-  /** Like {@link #send}, for one result whose memory is not reserved. */
+  /** Like {@link #send}, but reads a single result without reserving memory for it. */
   default <T> CompletionStage<T> read(boolean isShort, Function<KeySpace, T> read) {
     Collector<T> result = new Collector<>("", () -> false);
     return send(isShort, keys -> Slices.single(0, () -> read.apply(keys)), result)
@@ -31,7 +31,7 @@ interface ChangeSource {
   /** Reads the current and compacted revisions. Fails like {@link #send}. */
   CompletionStage<Query.RevisionsAnswer> revisions();
 
-  /** Completes when the replica has reached this revision. */
+  /** Returns a stage that completes when the replica has reached the given revision. */
   CompletionStage<?> reached(long revision);
 
   void after(Duration delay, Runnable task);

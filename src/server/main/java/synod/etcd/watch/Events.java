@@ -9,8 +9,8 @@ import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.CommonFields;
 
 /**
- * The events for the watches that share a filter, in order. It contains either all of a revision's
- * matching events or none of them.
+ * An ordered list of events for the watches that share a filter. The list contains either all of a
+ * revision's matching events or none of them.
  */
 final class Events {
   /** The minimum heap size of an event. */
@@ -19,7 +19,7 @@ final class Events {
   private final List<Event> list = new ArrayList<>();
   private long bytes;
 
-  /** Computed when the events are first sent. No event is added after that. */
+  /** The events grouped by revision. Computed on the first send, after which no event is added. */
   private List<Events> byRevision;
 
   private CommonFields<WatchResponse> answer;
@@ -65,7 +65,7 @@ final class Events {
     return answer;
   }
 
-  /** The events at or after this revision. Requires at least one event. */
+  /** Returns the events at or after the given revision. Requires at least one event. */
   Events from(long revision) {
     if (revision <= firstRevision()) {
       return this;
@@ -75,12 +75,12 @@ final class Events {
     return later;
   }
 
-  /** Requires at least one event. */
+  /** The revision of the first event. Requires at least one event. */
   long firstRevision() {
     return list.get(0).getKv().getModRevision();
   }
 
-  /** Requires at least one event. */
+  /** The revision of the last event. Requires at least one event. */
   long lastRevision() {
     return list.get(list.size() - 1).getKv().getModRevision();
   }

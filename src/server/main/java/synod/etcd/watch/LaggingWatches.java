@@ -10,15 +10,15 @@ import synod.server.MemoryBudget;
 import synod.store.mvcc.Change;
 
 /**
- * Brings lagging watches up to date. They take turns reading one page of the history, and share the
- * result with lagging watches that have the same filter. These reads use the memory budget for
- * large responses. Confined to the event loop.
+ * Brings lagging watches up to date. The watches take turns reading one page of the history, and
+ * share the result with other lagging watches that have the same filter. These reads use the memory
+ * budget for large responses. Confined to the event loop.
  */
 final class LaggingWatches {
-  /** Maximum number of concurrent reads of short spans. */
+  /** Maximum number of concurrent short reads, which cover only a short {@link Span}. */
   private static final int MAX_LOAD = 128;
 
-  /** Any other read counts as this many, because its metadata alone can fill a page. */
+  /** A long read counts as this many short reads, because its metadata alone can fill a page. */
   private static final int SCAN_LOAD = MAX_LOAD / 2;
 
   private final Watches watches;
@@ -27,7 +27,7 @@ final class LaggingWatches {
   /** Lagging watches that wait for their turn to read one page of the history, oldest first. */
   private final Set<Watcher> behind = new LinkedHashSet<>();
 
-  /** The same watches by their filters. */
+  /** The waiting lagging watches, grouped by filter. */
   private final Map<WatchFilter, Set<Watcher>> byFilter = new HashMap<>();
 
   private int load;
@@ -58,7 +58,7 @@ final class LaggingWatches {
 
   private void startReads() {
     if (isStartingReads) {
-      return; // A read has failed at once.
+      return; // Reentrant call: a read failed immediately.
     }
     isStartingReads = true;
     while (load < MAX_LOAD && !behind.isEmpty()) {
@@ -149,9 +149,9 @@ final class LaggingWatches {
   }
 
   /**
-   * Passes the events that one watch has read to the lagging watches that need the same events.
-   * After a pause, all watches of a prefix lag, and if each read separately they would catch up
-   * more slowly than new changes arrive.
+   * Passes the events that one watch has read to the other lagging watches that need them. After a
+   * pause, all watches of a prefix lag. If each of them read separately, they could not keep up
+   * with new changes.
    *
    * @param events all events of the page's revisions that match the filter
    */

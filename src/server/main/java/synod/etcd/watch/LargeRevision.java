@@ -18,18 +18,18 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * One watch's changes in a revision of any size, encoded in bounded memory: either as one response
- * or as fragments. Used on reader threads, one at a time.
+ * The changes that match one watch in a revision of any size. They are encoded in bounded memory,
+ * either as one response or as fragments. Used by one reader thread at a time.
  */
 final class LargeRevision implements Iterable<Change> {
-  /** A batch ends with the change that takes its metadata to this size. */
+  /** A batch is full once the metadata of its changes reaches this size. */
   private static final int BATCH_BYTES = 32 << 10;
 
   private final KeySpace keys;
   private final Span span;
   private final WatchFilter filter;
 
-  /** The fields of the responses other than their events. */
+  /** All response fields except the events. */
   private final WatchResponse fields;
 
   /** Requires that the revision is stored and that at least one of its changes matches. */
@@ -83,7 +83,7 @@ final class LargeRevision implements Iterable<Change> {
     };
   }
 
-  /** One response with all events. */
+  /** Encodes all events as a single response. */
   Slices<byte[]> asOneResponse(Answers.Encoding encoding) {
     return StreamedMessage.of(fields)
         .with(WatchResponse.EVENTS_FIELD_NUMBER, this, this::event)
@@ -102,7 +102,7 @@ final class LargeRevision implements Iterable<Change> {
         : event;
   }
 
-  /** One response per slice. All but the last are marked as fragments. */
+  /** Returns one response per slice. All responses but the last are marked as fragments. */
   Slices<WatchResponse> asFragments() {
     Iterator<Change> changes = iterator();
     List<LoadedChange> planned = new ArrayList<>();

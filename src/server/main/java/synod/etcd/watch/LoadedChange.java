@@ -8,8 +8,8 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * A change with the values that watches need. Its events are built once and shared by all watches.
- * It is loaded on a reader thread, and then confined to the event loop.
+ * A change together with the values that watches need. Its events are built once and shared by all
+ * watches. An instance is loaded on a reader thread, and is then confined to the event loop.
  */
 final class LoadedChange {
   /** How much of a change a watch needs, from least to most. */
@@ -36,7 +36,7 @@ final class LoadedChange {
     return change.version();
   }
 
-  /** The size after loading. Reads no values. */
+  /** The size in bytes that the change will have once loaded. Reads no values. */
   long bytes() {
     long bytes = bytes(version(), need != Need.NOTHING);
     return hasPrevious() ? bytes + bytes(change.previous(), true) : bytes;
@@ -78,7 +78,7 @@ final class LoadedChange {
         .build();
   }
 
-  /** Returns the event for a watch; null if it needs more than was loaded. */
+  /** Returns the event for a watch, or null if the watch needs values that were not loaded. */
   Event event(Need wanted) {
     if (wanted.compareTo(need) > 0) {
       return null;

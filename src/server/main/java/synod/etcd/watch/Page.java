@@ -13,10 +13,10 @@ import synod.store.mvcc.KeySpace;
  * does not fit into a page of its own is a {@link LargeRevision}.
  */
 final class Page implements Slices<Page> {
-  /** Maximum size of a page. It is also the size from which etcd fragments responses. */
+  /** Maximum size of a page. This is also the size at which etcd starts to fragment responses. */
   static final int MAX_BYTES = 3 * 512 * 1024;
 
-  /** A page takes no further revision once it has this size, or one of the following counts. */
+  /** No more revisions are added to a page once it reaches this size or either count below. */
   private static final int FULL_BYTES = 1 << 20;
 
   private static final int FULL_CHANGES = 1_000;
@@ -121,7 +121,7 @@ final class Page implements Slices<Page> {
     return keys.revision();
   }
 
-  /** The last compacted revision. The page is empty unless it starts after that. */
+  /** The last compacted revision. The page is empty unless it starts at a later revision. */
   long compacted() {
     return keys.compacted();
   }

@@ -22,7 +22,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
   @Override
   public <T> CompletionStage<Void> send(
       boolean isShort, Function<KeySpace, Slices<T>> open, Receiver<T> receiver) {
-    // Watches share reads. Their permissions are checked when events are sent.
+    // Reads are shared between watches, so permissions are checked later, when events are sent.
     return resources
         .reader()
         .send(0, Principal.NODE, isShort ? SHORT : LONG, view -> open.apply(view.keys()), receiver);
@@ -42,7 +42,8 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   /**
    * Returns users and roles that are at least as recent as every change that has been read. The
-   * node's status alone would not do, because the learner updates it after publishing a view.
+   * node's status alone is not sufficient, because the learner updates the status after it
+   * publishes a view.
    */
   public AccessControl access() {
     AccessControl reported = resources.services().status().access();

@@ -3,11 +3,11 @@ package synod.etcd.watch;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * The positions within one revision outside of which no change matches a watch. Many watches can
- * thus find their changes in a large revision without each scanning all of it.
+ * A range of positions within one revision that contains all changes matching a watch. Spans let
+ * many watches find their changes in a large revision without each scanning the whole revision.
  *
- * @param first inclusive
- * @param last inclusive
+ * @param first the first position, inclusive
+ * @param last the last position, inclusive
  */
 record Span(long revision, int first, int last) {
   private static final int MAX_SHORT_POSITIONS = 16;

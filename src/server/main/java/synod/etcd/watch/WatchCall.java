@@ -22,7 +22,7 @@ import synod.server.MemoryBudget;
 
 /** A watch stream, which carries any number of one client's watches. Confined to the event loop. */
 public final class WatchCall implements Requests<WatchRequest> {
-  /** The watch ID of a response that concerns no watch, or all watches of the call. */
+  /** The watch ID used in a response that applies to no watch, or to all watches of the call. */
   static final long ALL = -1;
 
   private final Watches watches;
@@ -60,7 +60,10 @@ public final class WatchCall implements Requests<WatchRequest> {
     return answers.client();
   }
 
-  /** Whether the client reads too slowly. Its watches then keep only their positions. */
+  /**
+   * Whether the client is reading too slowly. If so, no events are queued for its watches, which
+   * only remember their positions.
+   */
   boolean isBackedUp() {
     return outbox.isBackedUp();
   }
@@ -94,13 +97,16 @@ public final class WatchCall implements Requests<WatchRequest> {
         return watches.reportProgress(this);
       }
       case REQUESTUNION_NOT_SET -> {
-        // A request type of a newer client. etcd ignores it too.
+        // Ignore unknown request types from newer clients, as etcd does.
       }
     }
     return DONE;
   }
 
-  /** Creates a watch. Like every request that has a response, it completes once that is written. */
+  /**
+   * Creates a watch. As for every request with a response, the returned stage completes once the
+   * response is written.
+   */
   private CompletionStage<Void> create(WatchCreateRequest request, long revision, long compacted) {
     if (answers.isOver()) {
       return DONE;
@@ -115,8 +121,8 @@ public final class WatchCall implements Requests<WatchRequest> {
     if (from > compacted && !watches.reserve(watcher)) {
       return refuse(EtcdError.TOO_MANY_REQUESTS.getMessage(), revision);
     }
-    // A disconnected client may resume from this revision, so it must not exceed the last revision
-    // that the client has seen. Revision 1 has no changes.
+    // A disconnected client may resume from the revision in this response, so that value must
+    // not exceed the last revision that the client has seen. Revision 1 has no changes.
     CompletionStage<Void> created =
         send(answer(id, Math.min(revision, Math.max(1, from - 1))).setCreated(true));
     if (from <= compacted) {
@@ -150,7 +156,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return error.asCancelReason();
   }
 
-  /** The error if the client may not currently read the range; null if it may. */
+  /** Returns an error if the client is not currently allowed to read the range, otherwise null. */
   private EtcdError whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
     return verdict == AccessControl.Verdict.ALLOWED ? null : EtcdError.of(verdict);
@@ -197,7 +203,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   // Responses
 
   /**
-   * Sends events to the watches for which the client is keeping up.
+   * Sends events to as many of the given watches as the client can keep up with.
    *
    * @param alike watches of this call that have the same filter
    * @param revision as for {@link #send}
@@ -238,7 +244,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return true;
   }
 
-  /** Sends events, which the outbox has admitted, to each of these watches. */
+  /** Sends events to each of the given watches. The outbox must have admitted the events. */
   private void sendSmall(List<Watcher> alike, Events events) {
     if (alike.isEmpty()) {
       return;
@@ -290,8 +296,9 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * @param revision the revision up to which the watch is complete once these events are sent
-   * @return completes when the events have been written to the connection or dropped
+   * @param revision the revision up to which the watch will have all changes once the events are
+   *     sent
+   * @return a stage that completes when the events have been written to the connection or dropped
    */
   private CompletionStage<Void> send(
       Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
@@ -305,7 +312,8 @@ public final class WatchCall implements Requests<WatchRequest> {
    * @param revision the revision up to which all events have been sent
    */
   void sendProgress(long id, long revision) {
-    // Deferred notifications could pile up. The watch that is being served lags anyway.
+    // Skip notifications while a large revision is being sent, because deferred ones could pile
+    // up. The watch that receives the large revision is lagging anyway.
     if (!outbox.isSendingLarge()) {
       send(answer(id, revision));
     }

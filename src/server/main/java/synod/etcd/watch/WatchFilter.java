@@ -24,12 +24,12 @@ record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previo
         request.getPrevKv());
   }
 
-  /** What the watch needs of the changes that match. */
+  /** How much of each matching change the watch needs. */
   LoadedChange.Need need() {
     return previous ? LoadedChange.Need.PREVIOUS : LoadedChange.Need.VALUE;
   }
 
-  /** What the watch needs of the change that made this version. */
+  /** How much the watch needs of the change that created the given version. */
   LoadedChange.Need need(KeyVersion version) {
     return (version.isDeleted() ? deletes : puts) && range.contains(version.key())
         ? need()

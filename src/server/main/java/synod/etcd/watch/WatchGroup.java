@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 final class WatchGroup {
   private final WatchFilter filter;
 
-  /** The number of groups that were created before this one. */
+  /** This group's sequence number: how many groups were created before it. */
   private final long number;
 
   private final Map<WatchCall, Set<Watcher>> ofCalls = new LinkedHashMap<>(2);

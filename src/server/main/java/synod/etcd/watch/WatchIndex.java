@@ -19,13 +19,13 @@ import synod.store.mvcc.KeyVersion;
 
 /**
  * The up-to-date watches, grouped by filter. Confined to the event loop, except that reader threads
- * may look up the groups for a change. Such a lookup may miss groups that are added meanwhile.
+ * may look up the groups for a change. Such a lookup may miss groups that are added concurrently.
  */
 final class WatchIndex {
   private final Set<Watcher> all = new LinkedHashSet<>();
   private final Map<WatchFilter, WatchGroup> groups = new HashMap<>();
 
-  /** The groups by the common prefix of their keys. */
+  /** The groups, indexed by the common prefix of their key range. */
   private final NavigableMap<byte[], List<WatchGroup>> byPrefix =
       new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
@@ -61,7 +61,7 @@ final class WatchIndex {
     return true;
   }
 
-  /** The groups that want the change that made this version. Thread-safe. */
+  /** Returns the groups that match the change that created the given version. Thread-safe. */
   List<WatchGroup> watching(KeyVersion version) {
     List<WatchGroup> found = new ArrayList<>(2);
     byte[] key = version.key();
@@ -83,7 +83,7 @@ final class WatchIndex {
     return found;
   }
 
-  /** Marks a change with the most that any watch needs of it. Thread-safe. */
+  /** Marks a change with the highest level of detail that any watch needs. Thread-safe. */
   LoadedChange select(Change change) {
     LoadedChange.Need most = LoadedChange.Need.NOTHING;
     for (WatchGroup group : watching(change.version())) {
@@ -114,7 +114,7 @@ final class WatchIndex {
     return created;
   }
 
-  /** The groups with this number or a higher one. */
+  /** Returns the groups whose sequence number is at least the given number. */
   List<WatchGroup> createdSince(long number) {
     return groups.values().stream().filter(group -> group.number() >= number).toList();
   }

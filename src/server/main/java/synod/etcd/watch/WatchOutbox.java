@@ -18,7 +18,7 @@ import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 
 /**
- * Sends the responses of one watch stream, and tracks how much of them its client has not read.
+ * Sends the responses of one watch stream, and tracks how many bytes the client has not read yet.
  * Confined to the event loop.
  *
  * <p>Invariant: no other response is sent between the first and the last slice of a {@link
@@ -41,7 +41,7 @@ final class WatchOutbox {
 
   private CompletionStage<Void> drained = Requests.DONE;
 
-  /** The responses that wait for the end of a large revision; null unless one is being sent. */
+  /** Responses deferred until a large revision has been sent; null if none is being sent. */
   private List<Runnable> deferred;
 
   private boolean isClosed;
@@ -50,7 +50,9 @@ final class WatchOutbox {
     this.answers = answers;
   }
 
-  /** Whether the stream takes no events now. Its watches then keep only their positions. */
+  /**
+   * Whether the stream cannot accept events now. If so, its watches only remember their positions.
+   */
   boolean isBackedUp() {
     return isSendingLarge()
         || ((backlog > MAX_BACKLOG_BYTES || waiting > SMALL)
@@ -75,9 +77,9 @@ final class WatchOutbox {
     return true;
   }
 
-  /** Sends admitted events to each of these watches. */
+  /** Sends events that {@link #admitSmall} has admitted to each of the given watches. */
   void sendSmall(List<WatchResponse> ids, Events events, LongFunction<ResponseHeader> headers) {
-    // Clients that keep up may rely on one response per revision, as etcd sends.
+    // Like etcd, send one response per revision; clients that keep up may rely on this.
     for (Events one : events.byRevision()) {
       long bytes = one.bytes() * ids.size();
       drained = answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);
@@ -85,10 +87,10 @@ final class WatchOutbox {
   }
 
   /**
-   * Sends events. Requires that the outbox is not backed up.
+   * Sends events. Must not be called while {@link #isBackedUp} is true.
    *
-   * @param reserved null for a small response
-   * @return completes when the response has been written or dropped
+   * @param reserved the memory reserved for the response; null for a small response
+   * @return a stage that completes when the response has been written or dropped
    */
   CompletionStage<Void> send(WatchResponse events, long bytes, MemoryBudget.Reservation reserved) {
     if (reserved == null) {
@@ -115,8 +117,9 @@ final class WatchOutbox {
   }
 
   /**
-   * Sends a large revision. Requires that the outbox is not backed up. If the revision is cut off,
-   * the stream fails with an error after which clients resume.
+   * Sends a large revision. Must not be called while {@link #isBackedUp} is true. If only part of
+   * the revision can be sent, the stream fails with an error that makes clients resume their
+   * watches.
    *
    * @return false if the revision could not be read
    */
@@ -156,7 +159,7 @@ final class WatchOutbox {
             });
   }
 
-  /** Records whether a slice has been passed on. */
+  /** A receiver that records whether any slice has been forwarded. */
   private static final class Delivery<T> implements Receiver<T> {
     private final Receiver<T> receiver;
     private boolean hasBegun;

@@ -16,10 +16,10 @@ final class Watcher {
   private final boolean allowsFragments;
   private final WatchFilter filter;
 
-  /** Invariant: every matching change below this revision has been sent. */
+  /** The next revision to send. Invariant: all earlier matching changes have been sent. */
   private long next;
 
-  /** Where the matching changes of a large revision are; null if unknown. */
+  /** The positions of the matching changes within a large revision; null if unknown. */
   private Span span;
 
   /** Whether events were sent since the last periodic progress check. */
@@ -72,7 +72,7 @@ final class Watcher {
     return next;
   }
 
-  /** Records that all changes below this revision have been sent. */
+  /** Records that all changes before the given revision have been sent. */
   void advance(long to) {
     next = Math.max(next, to);
   }
@@ -81,7 +81,7 @@ final class Watcher {
     this.span = span;
   }
 
-  /** Where the matching changes of revision {@link #next} are; null if unknown. */
+  /** The positions of the matching changes within revision {@link #next}; null if unknown. */
   Span span() {
     return span != null && span.revision() == next ? span : null;
   }
@@ -91,8 +91,9 @@ final class Watcher {
   }
 
   /**
-   * Whether progress at this revision may be reported. A client resumes after the reported
-   * revision, so it must not be below the watch's start or an event that was already sent.
+   * Whether a progress notification may report the given revision. A client resumes after the
+   * reported revision, so that revision must not precede the watch's start or any event already
+   * sent.
    */
   boolean allowsProgress(long revision) {
     return revision >= Math.max(start, next - 1);

@@ -16,9 +16,9 @@ import synod.server.RequestMemory;
 
 /**
  * Delivers key changes to all watches of a node. Up-to-date watches share one reader of the
- * history, which loads only the values that they need. A watch that lags, because it starts in the
- * past, its client reads slowly or it has reached a {@link LargeRevision}, is served by {@link
- * LaggingWatches} until it has caught up. Confined to the event loop.
+ * history, which loads only the values that they need. A watch lags if it starts in the past, if
+ * its client reads slowly, or if it has reached a {@link LargeRevision}. {@link LaggingWatches}
+ * serves such a watch until it has caught up. Confined to the event loop.
  */
 public final class Watches {
 
@@ -35,7 +35,10 @@ public final class Watches {
   /** Calls with a pending progress request, each with the revision that it waits for. */
   private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
 
-  /** Invariant: up-to-date watches have been sent all matching changes below this revision. */
+  /**
+   * The next revision to read. Invariant: all earlier matching changes have been sent to the
+   * up-to-date watches.
+   */
   private long next;
 
   private boolean isReading;
@@ -75,7 +78,7 @@ public final class Watches {
 
   /**
    * Reads the store's current and compacted revisions. Calls that arrive during a read share the
-   * next one, so that a burst of new watches does not overload the gateway.
+   * next read, so that a burst of new watches does not overload the gateway.
    */
   CompletionStage<Query.RevisionsAnswer> now() {
     CompletableFuture<Query.RevisionsAnswer> answer = new CompletableFuture<>();
@@ -107,7 +110,8 @@ public final class Watches {
   }
 
   /**
-   * Reserves memory for a watch until it is removed. Returns false if its client is at its limit.
+   * Reserves memory for a watch until the watch is removed. Returns false if the client has reached
+   * its limit.
    */
   boolean reserve(Watcher watcher) {
     return retained.hold(watcher.call().client(), watcher.bytes());
@@ -215,7 +219,7 @@ public final class Watches {
     return Requests.DONE;
   }
 
-  /** Moves past a large revision. The watches that it concerns read it as lagging watches. */
+  /** Skips a large revision. The affected watches become lagging watches and read it separately. */
   private CompletionStage<Void> passLarge(long large) {
     long firstUnseen = current.nextNumber();
     return source
@@ -238,7 +242,9 @@ public final class Watches {
   }
 
   /**
-   * @param from the first revision whose changes these watches have not been sent
+   * Marks the given watches as lagging.
+   *
+   * @param from the first revision whose changes have not been sent to these watches
    */
   private void fallBehind(List<Watcher> slow, long from) {
     for (Watcher watcher : slow) {
@@ -281,7 +287,7 @@ public final class Watches {
             .toList();
     for (WatchCall call : reached) {
       asked.remove(call);
-      // The client may have created more watches since it asked.
+      // The client may have created more watches since its progress request.
       if (isCurrent(call) && call.watchers().stream().allMatch(w -> w.allowsProgress(next - 1))) {
         call.sendProgress(WatchCall.ALL, next - 1);
       }

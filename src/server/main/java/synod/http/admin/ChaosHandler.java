@@ -15,7 +15,7 @@ import synod.node.service.NodeServices;
 
 /**
  * Controls the chaos scheduler of this node, or forwards the request to another node: {@code
- * /v1/chaos}. The other node's configuration determines whether it accepts the request.
+ * /v1/chaos}. The target node's configuration determines whether the request is accepted.
  */
 public final class ChaosHandler {
   private static final long REMOTE_TIMEOUT_MILLIS = 4000;
@@ -46,7 +46,7 @@ public final class ChaosHandler {
         request, Kill.class, kill -> execute(target, new ChaosOrder(Action.KILL, null, kill)));
   }
 
-  /** Executes the order on this node, or on the node that the request names. */
+  /** Executes the chaos command on this node, or on the node that the request names. */
   private CompletionStage<HttpResponse> execute(RequestTarget target, ChaosOrder order) {
     String node = target.text("node");
     if (node == null || node.equals(services.config().self().name())) {

@@ -33,11 +33,11 @@ public record ChaosOrder(Action action, Schedule schedule, Kill kill) {
   public record Kill(String role, String downtime) {}
 
   /**
-   * The reply of a node that received an order from another node.
+   * The reply of a node that received a chaos command from another node.
    *
-   * @param problem null if the order was executed
+   * @param problem null if the command was executed
    * @param detail describes the problem
-   * @param result null if the order was refused
+   * @param result null if the command was refused
    */
   record Answer(Problem.Type problem, String detail, JsonNode result) {}
 }

@@ -38,7 +38,8 @@ final class EventMetrics {
   private final DistributionSummary flushRecords;
 
   /**
-   * The counters of events that are only counted, by event class. Not modified after construction.
+   * Counters for the events that need only a count, by event class. Not modified after
+   * construction.
    */
   private final Map<Class<?>, Counter> plain = new HashMap<>();
 

@@ -90,7 +90,10 @@ public final class LeaderHandler {
     };
   }
 
-  /** Explains a failed transfer. Membership is only a hint, so the transfer is always attempted. */
+  /**
+   * Suggests why a leadership transfer failed. Akka's membership view is only a hint, so the
+   * transfer is always attempted first.
+   */
   private String hint(String node) {
     NodeStatus.View view = services.status().view();
     return view.unreachable().contains(node)

@@ -23,10 +23,7 @@ import synod.node.message.ChaosMessage;
 import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
-/**
- * Passes chaos orders to this node's chaos scheduler, whether they came over HTTP or from another
- * node.
- */
+/** Passes chaos commands from HTTP clients and from other nodes to this node's chaos scheduler. */
 public final class LocalChaos {
   private static final Logger LOG = LoggerFactory.getLogger(LocalChaos.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -39,7 +36,7 @@ public final class LocalChaos {
 
   record Done(String detail) {}
 
-  /** Executes an order from another node, unless this node does not allow chaos over HTTP. */
+  /** Executes a chaos command from another node, unless this node disallows chaos over HTTP. */
   public CompletionStage<byte[]> receive(byte[] order) {
     CompletionStage<?> result;
     try {

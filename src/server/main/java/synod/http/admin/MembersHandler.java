@@ -25,12 +25,14 @@ import synod.node.service.NodeServices;
 import synod.node.status.MemberStates;
 import synod.paxos.Role;
 
-/** The members of the cluster: {@code /v1/members}. The entity tag is the epoch. */
+/** Handles cluster membership requests: {@code /v1/members}. The ETag is the membership epoch. */
 public final class MembersHandler {
 
   private static final String WHO = "membership";
 
-  /** Leaves a margin above the one second that a node waits for the other nodes. */
+  /**
+   * The request timeout. It leaves a margin over the one second that a node waits for other nodes.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeServices services;
@@ -76,9 +78,9 @@ public final class MembersHandler {
 
   /**
    * @param disk the ID of the node's current disk
-   * @param votes whether its acceptor has a vote with that disk
-   * @param failed whether it has a vote, but its acceptor or learner has failed permanently
-   * @param slotsBehind how far it lags behind the most advanced member
+   * @param votes whether the node's acceptor has a vote with that disk
+   * @param failed whether the node has a vote, but its acceptor or learner has failed permanently
+   * @param slotsBehind the number of slots by which the node lags the most advanced member
    */
   record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
@@ -89,7 +91,8 @@ public final class MembersHandler {
   }
 
   /**
-   * Refuses to show outdated members: a command would take them as current and skip needed steps.
+   * Returns the members, or fails if this node's list is outdated. A client would treat an outdated
+   * list as current and skip necessary steps.
    */
   private HttpResponse present(MembersMessage.Seen seen) {
     if (seen.isOutdated(services.config())) {

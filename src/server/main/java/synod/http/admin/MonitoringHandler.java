@@ -24,7 +24,7 @@ import synod.server.SharedResources;
  * /metrics}.
  */
 public final class MonitoringHandler {
-  /** Approximate size of all metrics, as text and as bytes. */
+  /** Approximate memory needed to hold all metrics both as a string and as bytes. */
   private static final long METRICS_BYTES = 256 << 10;
 
   private final NodeServices services;

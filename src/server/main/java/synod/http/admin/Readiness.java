@@ -46,7 +46,7 @@ public final class Readiness {
     this.nanoTime = nanoTime;
   }
 
-  /** The reason why the node isn't ready; empty if it is. */
+  /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
     String known = Problems.whyNotReady(status.view());
     return known == null ? whyNotServed() : CompletableFuture.completedFuture(Optional.of(known));

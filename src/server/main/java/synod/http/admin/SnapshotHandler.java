@@ -53,15 +53,15 @@ public final class SnapshotHandler {
               if (answer.snapshot() == null) {
                 throw new Problem(Problem.Type.UNAVAILABLE, answer.problem());
               }
-              // The replica may have just learned that users are enabled.
+              // The replica may have just learned that authentication is enabled.
               request.checkAccess();
               return response(answer.snapshot());
             });
   }
 
   /**
-   * Waits until the replica has what the read must see. Unlike other stale reads, a stale backup
-   * does not wait for a restarted node to catch up, because its quorum may be lost permanently.
+   * Waits until the replica is recent enough for the read. Unlike other stale reads, a stale backup
+   * does not wait for a restarted node to catch up, because the quorum may be lost permanently.
    */
   private CompletionStage<?> awaitState(Operation read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale

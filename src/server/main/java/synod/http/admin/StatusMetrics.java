@@ -66,7 +66,7 @@ final class StatusMetrics {
     }
   }
 
-  /** Updates readiness and the gauges whose labels can change. */
+  /** Updates the readiness gauge and the gauges whose labels can change. */
   void refresh(boolean isReady) {
     ready = isReady;
     used.register(rows("part", status.diskUse().usedBytes(), Long::doubleValue), true);

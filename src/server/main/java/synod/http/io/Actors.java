@@ -18,7 +18,8 @@ public final class Actors {
 
   /**
    * @param who the actor's name in error messages
-   * @return fails with a {@link Problem} if there is no such actor or it doesn't answer in time
+   * @return a stage that fails with a {@link Problem} if the actor does not exist or does not reply
+   *     in time
    */
   public static <M, T> CompletionStage<T> ask(
       NodeServices services,

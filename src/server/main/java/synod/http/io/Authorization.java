@@ -17,7 +17,7 @@ import synod.server.Requirement;
 
 /**
  * Enforces the {@link Requirement} of each request to the HTTP API. Callers present a bearer token
- * (RFC 6750). Where no token is needed, requests from other web sites' pages are refused. Tokens
+ * (RFC 6750). If no token is required, requests from pages of other websites are refused. Tokens
  * never appear in responses or logs.
  */
 public final class Authorization {
@@ -42,9 +42,9 @@ public final class Authorization {
   }
 
   /**
-   * Identifies the sender, if that has not happened yet, and checks the requirement.
+   * Identifies the sender, unless already identified, and checks the requirement.
    *
-   * @throws Problem if the request does not meet it
+   * @throws Problem if the request does not meet the requirement
    */
   public void require(Requirement needed, HttpRequest request) {
     if (needed == Requirement.NONE) {
@@ -121,7 +121,10 @@ public final class Authorization {
             reason);
   }
 
-  /** The permissions of a caller who may read the status, for the live page. */
+  /**
+   * Returns the caller's permissions, for the live page. The caller must be allowed to read the
+   * status.
+   */
   public Set<Permission> permissions(HttpRequest request) {
     Set<Permission> permissions = EnumSet.noneOf(Permission.class);
     permissions.addAll(request.caller().permissions());
@@ -168,7 +171,7 @@ public final class Authorization {
         "chaos over HTTP is off; synod.chaos.http = on in the node's configuration allows it");
   }
 
-  /** The problem for a request that failed the permission check of users and roles. */
+  /** Returns the error response for a request that failed the role-based permission check. */
   public static Problem notPermitted(NotPermittedException refusal) {
     return switch (refusal.verdict()) {
       case NO_USER -> unauthorized(refusal.getMessage(), CHALLENGE);

@@ -30,7 +30,7 @@ public final class Bodies {
   /** Approximate memory for a parsed step of a transaction, in addition to its keys and value. */
   public static final int STEP_MEMORY = 256;
 
-  /** Smaller chunks are joined, since each array costs memory in addition to its bytes. */
+  /** Chunks below this size are merged, because each array has a memory overhead. */
   private static final int SMALL_CHUNK_BYTES = 512;
 
   /** Interval between checks for overdue bodies. The timer runs only while a body is pending. */
@@ -67,7 +67,10 @@ public final class Bodies {
     return Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES);
   }
 
-  /** Reads the body and passes it on. Its memory stays reserved until the response is complete. */
+  /**
+   * Reads the body and passes it to the given function. The body's memory stays reserved until the
+   * response is complete.
+   */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,
       int limit,
@@ -76,7 +79,7 @@ public final class Bodies {
     return read(request, limit, what, bytes -> bytes, bytes -> 0, use);
   }
 
-  /** Reads a small JSON document of this type, and passes it on. */
+  /** Reads a small JSON document of the given type, and passes it to the given function. */
   public <T> CompletionStage<HttpResponse> readJson(
       HttpRequest request, Class<T> type, Function<T, CompletionStage<HttpResponse>> use) {
     return read(
@@ -84,10 +87,10 @@ public final class Bodies {
   }
 
   /**
-   * Reads and parses the body, and passes the result on.
+   * Reads and parses the body, and passes the result to the given function.
    *
-   * @param overhead the bytes that the parsed request and its small replies need in addition to the
-   *     body's size; these bytes are also reserved
+   * @param overhead the bytes to reserve, in addition to the body's size, for the parsed request
+   *     and its small replies
    */
   public <T> CompletionStage<HttpResponse> read(
       HttpRequest request,
@@ -178,7 +181,7 @@ public final class Bodies {
       this.what = what;
     }
 
-    /** Makes the client of a large body wait until there is memory for all of it. */
+    /** If the body is large, pauses the client until there is memory for the whole body. */
     private void reserveIfLarge() {
       long length = source.announced();
       if (length > RequestMemory.LARGE_BYTES && length <= limit) {

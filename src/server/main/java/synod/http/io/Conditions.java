@@ -4,8 +4,9 @@ import java.util.Arrays;
 import synod.model.Command.Condition;
 
 /**
- * Revisions as entity tags, and the conditional headers of RFC 9110 §13 in the forms that fit
- * revisions: for writes {@code If-Match: "17"}, {@code If-Match: *} and {@code If-None-Match: *}.
+ * Maps revisions to ETags, and implements the conditional headers of RFC 9110 §13 in the forms that
+ * apply to revisions. Writes support {@code If-Match: "17"}, {@code If-Match: *} and {@code
+ * If-None-Match: *}.
  */
 public final class Conditions {
   private Conditions() {}
@@ -15,7 +16,9 @@ public final class Conditions {
   }
 
   /**
-   * @throws Problem for any other form of these headers
+   * Parses the conditional headers of a write.
+   *
+   * @throws Problem if a header has an unsupported form
    */
   public static Condition ofWrite(HttpRequest request) {
     String match = request.header("If-Match");
@@ -36,9 +39,9 @@ public final class Conditions {
   }
 
   /**
-   * The epoch whose members are to be replaced.
+   * Returns the membership epoch that the request expects to replace.
    *
-   * @throws Problem if the request doesn't specify it
+   * @throws Problem if the request does not specify an epoch
    */
   public static long epoch(HttpRequest request) {
     String tag = request.header("If-Match");
@@ -49,7 +52,7 @@ public final class Conditions {
     return revision(tag, 0);
   }
 
-  /** Whether the client already has this revision, according to {@code If-None-Match}. */
+  /** Whether the client already has the given revision, according to {@code If-None-Match}. */
   public static boolean holds(HttpRequest request, long modRevision) {
     String tags = request.header("If-None-Match");
     return tags != null && matches(tags, modRevision);

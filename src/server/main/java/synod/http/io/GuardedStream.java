@@ -4,10 +4,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends a stream when its caller loses permission to read it. The check runs after each piece is
+ * Ends a stream when the caller loses permission to read it. The check runs after each piece is
  * built, so that no data newer than the revocation is sent.
  *
- * @param hasLength whether the response declared its length; if so, the connection is closed
+ * @param hasLength whether the response declared its length; if so, ending it early closes the
+ *     connection
  */
 record GuardedStream(ResponseStream source, BooleanSupplier isAllowed, boolean hasLength)
     implements ResponseStream {

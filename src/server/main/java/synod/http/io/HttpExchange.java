@@ -37,7 +37,10 @@ public final class HttpExchange {
   private final HttpRequest request;
   private final RequestBody body;
 
-  /** Null after a disconnect, so that a busy handler does not keep the connection in memory. */
+  /**
+   * The Vert.x request. Set to null on disconnect, so that a busy handler does not retain the
+   * connection.
+   */
   private HttpServerRequest wire;
 
   private HttpServerResponse response;
@@ -45,7 +48,7 @@ public final class HttpExchange {
   /** Whether the handler is building the response or a piece of it. */
   private boolean isHandlerBusy;
 
-  /** Releases the memory that the request counts against. */
+  /** Releases the memory that is accounted to the request. */
   private Runnable releaseRequest = () -> {};
 
   /** Whether the connection is closed after this response. */
@@ -95,8 +98,8 @@ public final class HttpExchange {
   }
 
   /**
-   * Closes the connection. In HTTP/2 it resets only this stream, because other requests may share
-   * the connection.
+   * Aborts the exchange by closing the connection. In HTTP/2, only this stream is reset, because
+   * other requests may share the connection.
    */
   private void cutOff() {
     if (wire == null) {
@@ -151,7 +154,7 @@ public final class HttpExchange {
     await(handler.apply(request), this::send);
   }
 
-  /** Waits for the handler, and continues on the event loop. */
+  /** Waits for the handler's result, and then continues on the event loop. */
   private <T> void await(CompletionStage<T> work, Consumer<T> then) {
     isHandlerBusy = true;
     work.whenComplete(
@@ -176,7 +179,7 @@ public final class HttpExchange {
     }
   }
 
-  /** Sends the response, once. */
+  /** Sends the response. Must be called only once. */
   public void send(HttpResponse answer) {
     stream = answer.stream();
     afterStream = answer.afterStream();
@@ -196,7 +199,7 @@ public final class HttpExchange {
       }
       CompletionStage<ResponseStream.Piece> first = stream.next();
       if (!first.toCompletableFuture().isDone()) {
-        // The response holds no data yet, and the first piece may be waiting for this memory.
+        // Release the reservation: it is still unused, and the first piece may be waiting for it.
         release();
       }
       take(first);
@@ -239,7 +242,7 @@ public final class HttpExchange {
 
   private void nextPiece() {
     sent = 0;
-    // Without this hop, pieces that are ready immediately would recurse until the stack overflows.
+    // Defer the call, or pieces that are ready immediately would recurse and overflow the stack.
     loop.next(
         () -> {
           if (!ended) {
@@ -268,9 +271,9 @@ public final class HttpExchange {
   }
 
   /**
-   * Takes over the memory reserved for the next bytes, until they are sent or evicted. The first
-   * piece of a stream may come with the reservation of the whole response, or replace it with its
-   * own.
+   * Takes ownership of the memory reserved for the next bytes, until they are sent or evicted. The
+   * first piece of a stream may either use the reservation of the whole response or replace it with
+   * its own.
    */
   private void keep(MemoryBudget.Reservation next, Runnable evict) {
     if (next == null) {
@@ -287,7 +290,7 @@ public final class HttpExchange {
     }
   }
 
-  /** Evicts the piece from memory; it is read again once the client continues to read. */
+  /** Evicts the current piece from memory. It is rebuilt when the client resumes reading. */
   private void forget() {
     piece = null;
   }
@@ -295,7 +298,7 @@ public final class HttpExchange {
   /** Passes bytes to the socket until its buffer is full, and continues when it has space again. */
   private void push() {
     while (!ended) {
-      // Vert.x reports a full queue only after 16 parts, for which no memory would be reserved.
+      // Write one part at a time: Vert.x would queue 16 parts, for which no memory is reserved.
       if (!lastPart.isComplete()) {
         lastPart.onComplete(written -> push());
         return;

@@ -8,7 +8,10 @@ import synod.server.Caller;
 
 /** A request, as handlers see it. Confined to the event loop. */
 public final class HttpRequest {
-  /** The body of a request. It can be read only once, and reading must start on arrival. */
+  /**
+   * The body of a request. It can be read only once, and reading must start when the request
+   * arrives.
+   */
   interface Body {
     /** The length announced by the client; -1 if unknown. */
     long announced();
@@ -20,10 +23,10 @@ public final class HttpRequest {
 
     void read(Reader reader);
 
-    /** Makes the client wait with the rest of the body. Bytes in flight still arrive. */
+    /** Stops the client from sending more of the body. Bytes already in flight still arrive. */
     default void pause() {}
 
-    /** Lets the client continue after {@link #pause}. */
+    /** Lets the client continue sending after {@link #pause}. */
     default void resume() {}
   }
 
@@ -51,7 +54,7 @@ public final class HttpRequest {
 
   private volatile boolean waits;
 
-  /** Null until the credentials have been read. */
+  /** The sender of the request; null until the credentials have been read. */
   private Caller caller;
 
   /** Runs if the client disconnects before the response. */
@@ -93,7 +96,7 @@ public final class HttpRequest {
     return caller == null ? Principal.NOBODY : caller.principal();
   }
 
-  /** Null until the credentials have been read. */
+  /** Returns the sender of the request, or null if the credentials have not been read yet. */
   public Caller caller() {
     return caller;
   }
@@ -111,7 +114,7 @@ public final class HttpRequest {
     return getHeader(name).map(String::trim).orElse(null);
   }
 
-  /** Whether the method only reads. */
+  /** Whether the request's HTTP method is read-only. */
   public boolean isRead() {
     return method.equals("GET") || method.equals("HEAD");
   }
@@ -125,8 +128,8 @@ public final class HttpRequest {
   }
 
   /**
-   * Checks the caller's permissions again after a wait, during which a token may have been
-   * withdrawn. May be called from any thread.
+   * Rechecks the caller's permissions after a wait, during which a token may have been revoked. May
+   * be called from any thread.
    *
    * @throws Problem if the request is no longer allowed
    */
@@ -134,7 +137,7 @@ public final class HttpRequest {
     accessCheck.run();
   }
 
-  /** An estimate of the heap that the request and its handler take without the body, in bytes. */
+  /** The estimated heap size in bytes of the request and its handler, excluding the body. */
   long heapBytes() {
     // The target is kept as text, and as the keys that are decoded from it.
     long bytes = BASE_BYTES + 2L * target.length();
@@ -145,8 +148,8 @@ public final class HttpRequest {
   }
 
   /**
-   * Sets a task to run if the client disconnects before the end of the response, and replaces an
-   * earlier one. The task runs at once if the client has already disconnected.
+   * Sets the task to run if the client disconnects before the response ends, replacing any earlier
+   * task. The task runs immediately if the client has already disconnected.
    */
   public void onDisconnect(Runnable task) {
     whenDisconnected = task;
@@ -155,7 +158,9 @@ public final class HttpRequest {
     }
   }
 
-  /** Marks the request as only waiting, which allows its connection to be evicted. */
+  /**
+   * Sets whether the request is merely waiting. The connection of a waiting request may be evicted.
+   */
   public void setWaiting(boolean waiting) {
     waits = waiting;
   }

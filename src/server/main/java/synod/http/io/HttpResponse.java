@@ -68,13 +68,13 @@ public final class HttpResponse {
     return addHeader("Content-Type", contentType);
   }
 
-  /** Keeps memory reserved until the response has been sent; null for none. */
+  /** Keeps the given memory, which may be null, reserved until the response has been sent. */
   public HttpResponse holding(MemoryBudget.Reservation memory) {
     reservation = memory;
     return this;
   }
 
-  /** Makes the stream, if there is one, end as soon as the condition no longer holds. */
+  /** Ends the response's stream, if it has one, as soon as the given condition becomes false. */
   public HttpResponse guardedBy(BooleanSupplier isAllowed) {
     if (stream != null) {
       stream = new GuardedStream(stream, isAllowed, length != UNKNOWN);
@@ -82,7 +82,7 @@ public final class HttpResponse {
     return this;
   }
 
-  /** Returns this response as the result of a handler that does not need to wait. */
+  /** Returns this response as an already completed stage. */
   public CompletionStage<HttpResponse> now() {
     return CompletableFuture.completedFuture(this);
   }
@@ -113,7 +113,7 @@ public final class HttpResponse {
     return stream;
   }
 
-  /** Null if no memory is reserved. */
+  /** The memory reserved for this response; null if there is none. */
   public MemoryBudget.Reservation reservation() {
     return reservation;
   }
@@ -145,7 +145,7 @@ public final class HttpResponse {
     }
     return reservation.thenCompose(
         reserved ->
-            // A separate stage, so that the memory is also released if the supplier throws.
+            // Use a separate stage, so that the memory is released even if the supplier throws.
             reservation
                 .thenCompose(
                     same -> {

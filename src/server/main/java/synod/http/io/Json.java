@@ -28,7 +28,10 @@ public final class Json {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .build();
 
-  /** Tokens are limited, since two bytes can become an object. A typical step has about eight. */
+  /**
+   * Limit on JSON tokens per transaction step; a typical step has about eight. Tokens are limited
+   * because two bytes of input can allocate an object.
+   */
   private static final int TOKENS_PER_STEP = 16;
 
   private Json() {}
@@ -49,7 +52,7 @@ public final class Json {
     return read(request, json, as, RequestLimits.DEFAULT);
   }
 
-  /** Reads a document that may be as large as a transaction within these limits. */
+  /** Reads a document that may be as large as the largest transaction that the limits allow. */
   public static <T> T read(HttpRequest request, byte[] json, Class<T> as, RequestLimits limits) {
     String type = request.getHeader("Content-Type").orElse("");
     if (!type.split(";", 2)[0].strip().equalsIgnoreCase(HttpResponse.JSON)) {

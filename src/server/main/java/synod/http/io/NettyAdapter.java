@@ -12,11 +12,13 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
 
 /**
- * A Netty handler for two cases that Vert.x's API doesn't cover. First, a request with an
- * unsupported HTTP version is marked as invalid, and invalid requests are labelled HTTP/1.1, so
- * that Vert.x passes them on and the response has a valid version. Second, a client that closes its
- * sending side may still be waiting for its response, so the event is reported and the connection
- * stays open.
+ * A Netty handler for two cases that Vert.x's API does not cover.
+ *
+ * <p>First, a request with an unsupported HTTP version is marked as invalid. Invalid requests are
+ * labelled HTTP/1.1, so that Vert.x passes them on and the response has a valid version.
+ *
+ * <p>Second, a client that closes its sending side may still be waiting for its response. The
+ * handler reports the event and keeps the connection open.
  */
 public final class NettyAdapter extends ChannelInboundHandlerAdapter {
   /** The decoding failure of a request with an unsupported HTTP version. */
@@ -38,8 +40,8 @@ public final class NettyAdapter extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * If the connection is being upgraded to HTTP/2, closes it at a malformed chunk of the request
-   * that asked for the upgrade. Vert.x would report such a chunk as the regular end of the body.
+   * Closes a connection that is being upgraded to HTTP/2 if the upgrade request contains a
+   * malformed chunk. Vert.x would report such a chunk as the normal end of the body.
    */
   static void guardUpgrade(HttpConnection connection) {
     ChannelPipeline pipeline =

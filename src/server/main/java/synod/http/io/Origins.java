@@ -12,9 +12,10 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 
 /**
- * Cross-origin rules (CORS). The live page of one node may call the other nodes, so that it keeps
- * working when its own node fails. Pages of other web sites can't read responses or send requests
- * that need a preflight. If the node requires no tokens, all their requests are refused.
+ * Cross-origin rules (CORS). The live page of one node may call the other nodes, so that the page
+ * keeps working when its own node fails. Pages of other websites cannot read responses or send
+ * requests that need a preflight. If the node requires no tokens, all requests from such pages are
+ * refused.
  */
 public final class Origins {
   private static final String LOOPBACK = "127.0.0.1";
@@ -22,7 +23,10 @@ public final class Origins {
 
   private static final String NAMES = "synod.security.host-names";
 
-  /** An IPv4 address or an IPv6 address in brackets, which no web site can have as its name. */
+  /**
+   * Matches an IPv4 address or a bracketed IPv6 address, neither of which can be a website's domain
+   * name.
+   */
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
 
   private final NodeConfig config;
@@ -112,16 +116,16 @@ public final class Origins {
   }
 
   /**
-   * Refuses requests that another web site may have made a browser send: requests for an unknown
-   * host name (DNS rebinding), and requests from another site's pages. This is needed only if no
-   * token is required, since those pages have no token.
+   * Refuses requests that another website may have made a browser send: requests for an unknown
+   * host name (DNS rebinding), and requests from another site's pages. This check is needed only if
+   * no token is required, because such pages have no token.
    *
-   * @throws Problem that names the setting to change
+   * @throws Problem if the request is refused; the message names the setting to change
    */
   void refuseForeignPages(HttpRequest request) {
     String authority = request.getHeader("Host").orElse("");
     String host = authority.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
-    // Names without a dot can't be registered.
+    // A host name without a dot cannot be registered as a public domain.
     boolean isOurs =
         !host.contains(".")
             || ADDRESS.matcher(host).matches()

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Percent-encoding of bytes in URLs. Keys are bytes, not text: {@code %00}, {@code %2F} and {@code
- * %FF} are decoded as they are.
+ * Percent-encoding of bytes in URLs. Keys are bytes, not text, so {@code %00}, {@code %2F} and
+ * {@code %FF} are decoded to the raw bytes.
  */
 public final class PercentEncoding {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

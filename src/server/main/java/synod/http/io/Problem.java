@@ -54,7 +54,8 @@ public final class Problem extends RuntimeException {
   }
 
   /**
-   * Bounds the detail, which may quote the request, since no memory is reserved for the response.
+   * Maximum length of the detail text. The text may quote the request, and no memory is reserved
+   * for the response.
    */
   private static final int MAX_DETAIL_LENGTH = 2_000;
 

@@ -13,7 +13,7 @@ import synod.paxos.Role;
 public final class Problems {
   private Problems() {}
 
-  /** The problem for an outcome without an answer or result. */
+  /** Returns the error response for an outcome that has no answer or result. */
   public static Problem of(Outcome outcome) {
     if (outcome instanceof Outcome.Unknown unknown) {
       return new Problem(Problem.Type.OUTCOME_UNKNOWN, unknown.detail());
@@ -40,7 +40,7 @@ public final class Problems {
     return answer(outcome, type, Query.Range.PRESENT);
   }
 
-  /** Like {@link #answer(Outcome, Class)}, for a read at this revision. */
+  /** Like {@link #answer(Outcome, Class)}, for a read at the given revision. */
   public static <A extends Query.Answer> A answer(Outcome outcome, Class<A> type, long revision) {
     if (!(outcome instanceof Outcome.Answered answered)) {
       throw of(outcome);
@@ -67,12 +67,12 @@ public final class Problems {
         .with("revision", revision);
   }
 
-  /** The problem for a lease that does not exist or has expired. */
+  /** Returns the error response for a lease that does not exist or has expired. */
   public static Problem leaseNotFound() {
     return new Problem(Problem.Type.LEASE_NOT_FOUND, "there is no such lease, or it has ended");
   }
 
-  /** The problem for a result that changed nothing. */
+  /** Returns the error response for a command that failed without changing anything. */
   public static Problem of(Result result) {
     if (result instanceof Result.NotFound) {
       return new Problem(Problem.Type.KEY_NOT_FOUND, "there is nothing to delete");
@@ -141,7 +141,7 @@ public final class Problems {
         "the session used this sequence number for another command, whose result is unchanged");
   }
 
-  /** Why the node can't serve linearizable requests; null if it can. */
+  /** Returns the reason why the node cannot serve linearizable requests, or null if it can. */
   public static String whyNotReady(NodeStatus.View view) {
     if (view.ready()) {
       return null;

@@ -7,9 +7,9 @@ import io.vertx.core.http.HttpVersion;
 import synod.server.Backpressure;
 
 /**
- * Passes the body of a request from the connection to its reader. Once the body has ended or broken
- * off, it keeps no reference to the connection, because a handler may outlive that. Confined to the
- * event loop.
+ * Passes the body of a request from the connection to its reader. Once the body has ended or
+ * failed, this object drops its reference to the connection, because a handler may outlive the
+ * connection. Confined to the event loop.
  */
 final class RequestBody implements HttpRequest.Body {
   private final long announced;
@@ -17,10 +17,10 @@ final class RequestBody implements HttpRequest.Body {
   private final Runnable sendContinue;
   private final Runnable cutOff;
 
-  /** Null if the body isn't needed, in which case it is read and discarded, up to a limit. */
+  /** The consumer of the body. If null, the body is read and discarded, up to a limit. */
   private HttpRequest.Reader reader;
 
-  /** Null once the body has ended. */
+  /** Pauses and resumes the client; null once the body has ended. */
   private Backpressure backpressure;
 
   private boolean isPaused;
@@ -126,7 +126,7 @@ final class RequestBody implements HttpRequest.Body {
     }
   }
 
-  /** The body may end while it is paused, and the connection must then be read again. */
+  /** Resumes reading from the connection if the body ended while it was paused. */
   private void dropBackpressure() {
     if (isPaused) {
       resume();

@@ -21,8 +21,8 @@ public final class RequestOptions {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
-   * Default number of results that a session retains if its client acknowledges none. This allows
-   * the same number of concurrent writes.
+   * Default number of results that a session retains if its client acknowledges none. This is also
+   * the number of concurrent writes that the session allows.
    */
   static final int DEFAULT_OUTSTANDING = 16;
 
@@ -32,7 +32,7 @@ public final class RequestOptions {
     this.timing = timing;
   }
 
-  /** The query parameters of every read, together with the given parameters. */
+  /** Returns the query parameters that every read accepts, plus the given parameters. */
   public static Set<String> readAnd(String... more) {
     Set<String> all = new HashSet<>(List.of("consistency", "min-revision", "timeout"));
     all.addAll(List.of(more));

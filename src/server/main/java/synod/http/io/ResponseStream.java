@@ -16,14 +16,16 @@ public interface ResponseStream {
   record Piece(byte[] bytes, MemoryBudget.Reservation reservation) {}
 
   /**
-   * The next piece; null at the end. On failure the connection is aborted, so that the client can't
-   * mistake a partial response for a complete one. The implementation logs the cause.
+   * Returns the next piece, or null at the end. On failure, the implementation logs the cause, and
+   * the connection is aborted so that the client cannot mistake a partial response for a complete
+   * one.
    */
   CompletionStage<Piece> next();
 
   /**
-   * Builds the last piece again, for a slow client whose piece was evicted from memory. It may be
-   * longer than before, but begins with the same bytes. Only needed by streams that reserve memory.
+   * Rebuilds the last piece for a slow client, after the piece was evicted from memory. The new
+   * piece begins with the same bytes, but may be longer. Only streams that reserve memory need this
+   * method.
    */
   default CompletionStage<Piece> again() {
     throw new UnsupportedOperationException("only pieces with reserved memory can be built again");

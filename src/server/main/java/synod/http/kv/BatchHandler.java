@@ -79,10 +79,13 @@ public final class BatchHandler {
     maxTimeout = services.config().timing().requestTimeoutMax();
   }
 
-  /** The route has checked the permission to read; writes are checked here. */
+  /**
+   * Handles a batch. The route has already checked read permission; write permission is checked
+   * here.
+   */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
 
-    // The client sends more than 256 KiB only if a single request is larger.
+    // The client sends a batch larger than 256 KiB only if a single request exceeds that size.
     RequestLimits limits = shared.limits();
     int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
     return bodies.read(
@@ -188,7 +191,10 @@ public final class BatchHandler {
         .collect(Collectors.joining(","));
   }
 
-  /** Whether the answer may be large, or has to wait for a revision. */
+  /**
+   * Whether the operation must be deferred, because its result may be large or it waits for a
+   * revision.
+   */
   private boolean isForLater(Operation operation) {
     if (operation instanceof Operation.Write write) {
       return write.command() instanceof Command.Put put && put.wantPrevious()
@@ -208,7 +214,7 @@ public final class BatchHandler {
     return operation instanceof Operation.Read read ? read.query() : null;
   }
 
-  /** Gives a new session or lease the client's address. */
+  /** Adds the client's address to a command that opens a session or grants a lease. */
   private static Operation withClient(Operation.Write write, HttpRequest request) {
     if (write.command() instanceof Command.GrantLease grant) {
       return new Operation.Write(
@@ -220,9 +226,8 @@ public final class BatchHandler {
   }
 
   /**
-   * Whether the result is within the size that this request could produce. A reused sequence number
-   * returns the result of the earlier command, which may be large, and no memory is reserved for
-   * it.
+   * Whether the result is no larger than the given request could produce. A reused sequence number
+   * returns the result of the earlier command, which may be large and has no memory reserved.
    */
   private static boolean fits(Request request, Outcome outcome) {
     return !(outcome instanceof Outcome.Written written)
@@ -233,7 +238,7 @@ public final class BatchHandler {
     return Duration.ofMillis(Math.max(1, Math.min(request.timeoutMillis(), maxTimeout.toMillis())));
   }
 
-  /** Encodes a list of replies, prefixed with its length in four bytes. */
+  /** Encodes a list of replies, with a four-byte length prefix. */
   private static byte[] encode(List<Reply> replies) {
     byte[] list = ClientCodec.encodeReplies(replies);
     return ByteBuffer.allocate(Integer.BYTES + list.length).putInt(list.length).put(list).array();
@@ -247,8 +252,8 @@ public final class BatchHandler {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
       authorization.refused(request, cause.getMessage());
-      // The users changed while this read was waiting. A retryable error makes the client log in
-      // again, so that its watches survive.
+      // Users or roles changed while the read was waiting. A retryable error makes the client log
+      // in again, so that its watches survive.
       boolean mayRetry =
           refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
       return new Outcome.Refused(
@@ -299,7 +304,7 @@ public final class BatchHandler {
     }
 
     private CompletionStage<HttpResponse> answer(Request each) {
-      // All timeouts start together. If they added up, the body's memory could be held for hours.
+      // All timeouts start together. Consecutive timeouts could hold the body's memory for hours.
       long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();

@@ -117,8 +117,7 @@ public final class KeyHandler {
             writes
                 .submit(request, command, session, timeout, Result.Applied.class)
                 .thenApply(done -> written(done, prev));
-    // Memory for the previous value is reserved first, so that the response can't fail for lack of
-    // it.
+    // Reserve memory for the previous value first, so that the response cannot run out of memory.
     return prev ? writes.reserving(request, bodies.largestValue(), timeout, write) : write.get();
   }
 

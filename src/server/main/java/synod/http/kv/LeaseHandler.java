@@ -22,7 +22,7 @@ import synod.node.service.ClientGateway;
 /** Manages leases, whose keys are deleted unless a client renews them: {@code /v1/leases}. */
 public final class LeaseHandler {
 
-  /** Memory for one lease of a list and its JSON. */
+  /** Memory needed per lease in a list, including its JSON. */
   private static final int ENTRY_MEMORY = 512;
 
   private final Reads reads;
@@ -71,7 +71,7 @@ public final class LeaseHandler {
             });
   }
 
-  /** Deletes a lease and its keys, and reports the store's revision after that. */
+  /** Deletes a lease and its keys, and reports the store's revision after the deletion. */
   public CompletionStage<HttpResponse> revoke(HttpRequest request, RequestTarget target) {
     return write(request, target, new Command.RevokeLease(id(target)), Result.LeaseRevoked.class)
         .thenApply(

@@ -36,7 +36,7 @@ public final class ListHandler {
 
   private static final byte[] NO_BOUND = {0};
 
-  /** Memory for a page of entries and its response in base64. */
+  /** Memory needed for a page of entries and for the base64-encoded response. */
   static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
 
   private final SharedResources shared;
@@ -140,7 +140,10 @@ public final class ListHandler {
         .addHeader("Synod-Store-Revision", range.readAt());
   }
 
-  /** Requires a prefix or range, even an empty one, to prevent deleting all keys by accident. */
+  /**
+   * Deletes a range of keys. The prefix or range must be given explicitly, even if it is empty, to
+   * prevent deleting all keys by accident.
+   */
   public CompletionStage<HttpResponse> delete(HttpRequest request, RequestTarget target) {
     if (!target.has("prefix") && !target.has("from") && !target.has("to")) {
       throw Problem.invalid("query parameter prefix is missing: it selects the keys to delete");

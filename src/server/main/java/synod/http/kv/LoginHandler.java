@@ -30,7 +30,9 @@ public final class LoginHandler {
     this.options = options;
   }
 
-  /** Starts with a linearizable read, so that the login sees the current users and passwords. */
+  /**
+   * Logs a user in. Starts with a linearizable read, so that the current users and passwords apply.
+   */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Authorization.Credentials shown = authorization.credentials(request);
     Operation read = new Operation.LinearizableRead(new Query.Revisions());

@@ -28,9 +28,9 @@ import synod.store.ReadView;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * Executes reads for HTTP clients. A read that waits for a revision does so outside the gateway,
- * and ends when its client disconnects. A read whose response may be large reserves memory, but
- * only after the leader has answered, so that no memory is held while other nodes are unresponsive.
+ * Executes reads for HTTP clients. A read that needs a future revision waits outside the gateway,
+ * and ends when its client disconnects. A read with a potentially large response reserves memory
+ * only after the leader has replied, so that no memory is held while other nodes are unresponsive.
  * Confined to the event loop.
  */
 public final class Reads {
@@ -79,7 +79,8 @@ public final class Reads {
   }
 
   /**
-   * Reads a single key if its value is small. The caller has reserved the memory for that.
+   * Reads a single key if its value is small. The caller has already reserved memory for a small
+   * value.
    *
    * @return empty if the value is large, in which case it has not been read
    */
@@ -128,7 +129,7 @@ public final class Reads {
     return found.hasNext() ? found.next().valueBytes() : 0;
   }
 
-  /** Waits until the latest view has everything that the read must see. */
+  /** Waits until the latest view is recent enough for the read. */
   private CompletionStage<Outcome> awaitView(
       HttpRequest request, Principal client, Operation.Read read, Duration timeout) {
     if (!(read instanceof Operation.StaleRead stale)
@@ -189,7 +190,7 @@ public final class Reads {
   /**
    * Builds a response that may be large.
    *
-   * @param read its query runs once the replica has applied everything that the read must see
+   * @param read the read, whose query runs once the replica is recent enough
    * @param bytes the memory needed for the response and for the data that it is built from
    */
   CompletionStage<HttpResponse> large(
@@ -207,7 +208,10 @@ public final class Reads {
                     : answer.apply(outcome));
   }
 
-  /** Like {@link #large}, for a read that only needs the replica to have applied this revision. */
+  /**
+   * Like {@link #large}, for a read that only requires the replica to have applied the given
+   * revision.
+   */
   private CompletionStage<HttpResponse> from(
       HttpRequest request,
       Query query,

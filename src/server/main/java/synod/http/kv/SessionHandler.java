@@ -23,7 +23,7 @@ public final class SessionHandler {
 
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(10);
 
-  /** Memory for one session of a list and its JSON. */
+  /** Memory needed per session in a list, including its JSON. */
   private static final int ENTRY_MEMORY = 1024;
 
   /**

@@ -19,7 +19,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private final HttpResponse head;
   private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
-  /** The piece that the exchange gets next, or is waiting for. */
+  /** The next piece to hand to the HTTP exchange, which may already be waiting for it. */
   private CompletableFuture<Piece> coming = new CompletableFuture<>();
 
   /** Completes when the exchange asks for another piece. */
@@ -31,7 +31,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private long progressAt;
 
   /**
-   * @param head the status and the headers, complete by the time of the first slice
+   * @param head the status and headers, which must be complete before the first slice arrives
    */
   SlicedResponse(HttpRequest request, HttpResponse head) {
     client = request.client();

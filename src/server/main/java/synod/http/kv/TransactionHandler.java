@@ -49,7 +49,9 @@ public final class TransactionHandler {
         transaction -> transact(request, transaction, session, timeout));
   }
 
-  /** The caller's permission to read is checked when the transaction is applied. */
+  /**
+   * Runs the transaction. The caller's read permission is checked when the transaction is applied.
+   */
   private CompletionStage<HttpResponse> transact(
       HttpRequest request, Transaction transaction, Request.Stamp session, Duration timeout) {
     Command command = new Command.Transact(transaction);

@@ -16,7 +16,7 @@ import synod.store.mvcc.KeyVersion;
 
 /** The body of the response to {@code POST /v1/txn}, with everything that the steps read. */
 final class TransactionSlices implements Slices<byte[]> {
-  /** Approximate length of the names and numbers in an entry, or in the result of a step. */
+  /** Approximate length of the JSON field names and numbers in an entry or a step result. */
   private static final int ENTRY_BYTES = 200;
 
   private final KeySpace keys;

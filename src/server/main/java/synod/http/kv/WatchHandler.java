@@ -23,12 +23,12 @@ import synod.server.SharedResources;
  * client gets every change from its start revision on, exactly once and in order. An event's ID is
  * its revision, which a disconnected client can use to resume on any node.
  *
- * <p>The changes come from {@link Watches}, like those of etcd's Watch service. Confined to the
- * event loop.
+ * <p>The changes come from {@link Watches}, which also backs the etcd Watch service. Confined to
+ * the event loop.
  */
 public final class WatchHandler {
   /**
-   * Memory for the small events that wait for a client. {@link Watches} counts the watch itself.
+   * Memory for the small events queued for a client. {@link Watches} accounts for the watch itself.
    */
   private static final int QUEUE_BYTES = 8 << 10;
 
@@ -46,7 +46,7 @@ public final class WatchHandler {
   public WatchHandler(SharedResources shared) {
     this.shared = shared;
     maxProtected = ClientLimits.of(shared.services().config()).httpConnections() / 4;
-    // Half the interval, so that every keep-alive has a recent revision to report.
+    // Use half the keep-alive interval, so that every keep-alive reports a recent revision.
     Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
     watches = new Watches(new ReplicaChanges(shared), shared.watches(), progressInterval);
   }

@@ -46,8 +46,8 @@ import synod.store.mvcc.KeyVersion;
  * One HTTP client's watch. It acts as a client of etcd's Watch service, and converts the responses
  * to server-sent events. Confined to the event loop.
  *
- * <p>A slow client loses its memory, but no events. If queued responses are evicted, the watch is
- * cancelled, and is created again once the client continues to read.
+ * <p>A slow client never misses events. If its queued responses are evicted, the watch is
+ * cancelled, and is recreated when the client resumes reading.
  */
 final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
@@ -60,19 +60,19 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   private final long keepAliveTimer;
   private final Deque<Queued> queue = new ArrayDeque<>();
 
-  /** Null before the first piece, and after an eviction. */
+  /** The underlying etcd watch; null before the first piece and after an eviction. */
   private WatchCall call;
 
-  /** Invariant: all matching changes up to this revision have been returned as pieces. */
+  /** The revision up to which all matching changes have been returned as pieces. */
   private long position;
 
   /** The last event ID sent to the client; -1 before the first piece. */
   private long lastId = -1;
 
-  /** The number of events of the revision after {@link #position} that were returned as pieces. */
+  /** The number of events already returned from the revision that follows {@link #position}. */
   private int begun;
 
-  /** The number of those events that the current watch will deliver again. */
+  /** The number of already returned events that the current watch will deliver again. */
   private int repeated;
 
   /** The last piece that had events. */
@@ -145,7 +145,7 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     wakeUp.complete(null);
   }
 
-  /** A progress event, or a comment if the client already knows its position. */
+  /** Returns a progress event, or an SSE comment if the client already knows its position. */
   private byte[] progress() {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     if (lastId < 0) {
@@ -222,7 +222,9 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     return new Piece(text, memory);
   }
 
-  /** Only the last event of a revision has an ID, so that a client resumes whole revisions. */
+  /**
+   * Encodes events. Only a revision's last event has an ID, so clients resume at whole revisions.
+   */
   private static byte[] text(List<KeyChange> changes, boolean endsRevision) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     for (int i = 0; i < changes.size(); i++) {
@@ -244,8 +246,8 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   }
 
   /**
-   * Fails if the changes were compacted or can't be read. The client gets the reason when it
-   * reconnects.
+   * Rebuilds the last piece. Fails if the changes were compacted or cannot be read; the client
+   * learns the reason when it reconnects.
    */
   @Override
   public CompletionStage<Piece> again() {

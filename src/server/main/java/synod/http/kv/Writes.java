@@ -23,8 +23,8 @@ public final class Writes {
   private final MemoryBudget previous;
 
   /**
-   * @param previous the memory for the values that writes return. It is separate from the memory
-   *     for reads, because these values can't be evicted and read again
+   * @param previous the memory budget for the previous values that writes return. It is separate
+   *     from the budget for reads, because these values cannot be evicted and read again
    */
   public Writes(ClientGateway gateway, MemoryBudget previous) {
     this.gateway = gateway;
@@ -73,7 +73,10 @@ public final class Writes {
     return new Written<>(success.cast(written.result()), written.slot());
   }
 
-  /** Builds a response once there is memory for this many bytes of values that a write returns. */
+  /**
+   * Builds a response once the given number of bytes is reserved for the values that a write
+   * returns.
+   */
   CompletionStage<HttpResponse> reserving(
       HttpRequest request,
       long bytes,

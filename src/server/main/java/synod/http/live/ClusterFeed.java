@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 
 /**
  * The recent events of all nodes, in one numbered stream for any number of readers. Nothing is
- * queued per reader: a reader takes the available events when it is ready, so a slow reader costs
- * nothing, and it learns how many events it missed. Urgent events are delivered immediately. Other
+ * queued per reader, so a slow reader costs nothing. Each reader takes the available events when it
+ * is ready, and learns how many events it missed. Urgent events are delivered immediately. Other
  * events are delivered with the next urgent event, or after a delay. Thread-safe.
  */
 final class ClusterFeed {
@@ -45,7 +45,10 @@ final class ClusterFeed {
   private final long paceNanos;
   private final Deque<Entry> entries = new ArrayDeque<>();
 
-  /** Rare events that were dropped from {@link #entries}, and so are older than all its events. */
+  /**
+   * Rare events that are retained after being dropped from {@link #entries}. They are older than
+   * all events in that queue.
+   */
   private final Deque<Entry> rare = new ArrayDeque<>();
 
   private final Map<String, Long> numbers = new HashMap<>();
@@ -69,7 +72,9 @@ final class ClusterFeed {
     return name;
   }
 
-  /** Starts a new stream, because there is a gap between the earlier events and the next events. */
+  /**
+   * Starts a new stream. Called when there is a gap between the earlier events and the next events.
+   */
   synchronized void restart() {
     name = newName();
     entries.clear();
@@ -79,7 +84,9 @@ final class ClusterFeed {
     next = 1;
   }
 
-  /** A restarted node numbers its events from 1 again. */
+  /**
+   * Forgets a node's last event number, because a restarted node numbers its events from 1 again.
+   */
   synchronized void forgetNumbers(String node) {
     numbers.remove(node);
   }
@@ -130,11 +137,11 @@ final class ClusterFeed {
   }
 
   /**
-   * Reads the matching events from this number on, waiting until there are any. Returns an empty
-   * chunk if none arrive for a while.
+   * Reads the matching events, starting at the given event number, and waits if there are none yet.
+   * Returns an empty chunk if none arrive for a while.
    *
-   * @return completes with null once the stream has ended; a caller that stops waiting must
-   *     complete the future itself
+   * @return a future that completes with null once the stream has ended; a caller that stops
+   *     waiting must complete the future itself
    */
   synchronized CompletionStage<Chunk> read(long from, Predicate<StreamEvent> filter) {
     CompletableFuture<Chunk> chunk = new CompletableFuture<>();
@@ -152,7 +159,7 @@ final class ClusterFeed {
     return chunk;
   }
 
-  /** Delivers an empty chunk to readers that have waited for this long. */
+  /** Delivers an empty chunk to the readers that have waited for the given time. */
   synchronized void release(long nanos) {
     waiting.removeIf(
         reader ->

@@ -21,16 +21,16 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 
 /**
- * A live view of the whole cluster for this node's readers. It reports this node's events to the
- * other nodes, and merges the reports of all nodes. While there are no readers, nothing is
- * collected, sent or kept, except the latest rare events.
+ * A live view of the whole cluster for this node's event readers. The view reports this node's
+ * events to the other nodes, and merges the reports of all nodes. While there are no readers,
+ * nothing is collected, sent or kept, except the latest rare events.
  */
 public final class ClusterView implements LiveView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
 
   /**
-   * How long events are still collected after the last reader has left, so that it can reconnect
-   * and resume.
+   * How long events are still collected after the last reader disconnects, so that the reader can
+   * reconnect and resume.
    */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -43,8 +43,8 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private static final long RATES_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * Minimum interval between deliveries of events that don't report a failure: one delivery costs
-   * as much as many events.
+   * Minimum interval between deliveries of events that do not report a failure. Events are batched
+   * because each delivery has a high fixed cost.
    */
   private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -89,7 +89,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
     return feed;
   }
 
-  /** Counts an answered request for a key. */
+  /** Records the latency of a completed key request. */
   public void answered(long nanos) {
     collector.answered(nanos);
   }
@@ -118,7 +118,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   /**
    * Sends a request to another node.
    *
-   * @return fails if there is no answer within {@code millis}
+   * @return a stage that fails if there is no reply within {@code millis}
    */
   public CompletionStage<byte[]> ask(String node, byte[] request, long millis) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -232,7 +232,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   private StreamEvent status() {
     ObjectNode status = Json.mapper().valueToTree(StatusJson.of(services, List.of()));
-    // Clients request the constant parts once, from /v1/status.
+    // Omit these fields; clients request them once from /v1/status.
     status.remove(List.of("config", "recentSlots"));
     ObjectNode json = EventJson.head("status", name());
     json.set("status", status);

@@ -14,14 +14,20 @@ import synod.paxos.ProtocolEvent;
 /**
  * Collects this node's events for readers. Rare events are kept even while there are no readers,
  * and are sent first to a new reader. Per-slot events are all counted, but only a sample is sent
- * when there are many. Called on the threads of the node's actors, which it delays only for an
- * append to a bounded queue.
+ * when there are many. The node's actors call this class on their own threads, and are delayed only
+ * by an append to a bounded queue.
  */
 final class EventCollector implements AutoCloseable {
-  /** Up to this many slots between two drains are all reported; a person can follow that many. */
+  /**
+   * If at most this many slots occur between two calls of {@link #drain}, all are reported. A
+   * person can follow that many.
+   */
   private static final int FEW_SLOTS = 12;
 
-  /** Approximate number of slots sampled between two drains under higher load. */
+  /**
+   * Approximate number of slots to report per call of {@link #drain} when there are more than
+   * {@link #FEW_SLOTS}.
+   */
   private static final int SAMPLED_SLOTS = 2;
 
   /** Maximum number of pending events. Further events are only counted. */
@@ -32,7 +38,7 @@ final class EventCollector implements AutoCloseable {
 
   private static final int RARE_KEPT = 100;
 
-  /** A power of two that is far above the slot rate of any store. */
+  /** Upper bound on the sampling interval: a power of two far above the slot rate of any store. */
   private static final long MAX_SAMPLING = 1 << 20;
 
   private final LatencyCounts chosen = new LatencyCounts();
@@ -46,15 +52,15 @@ final class EventCollector implements AutoCloseable {
   private volatile boolean watched;
   private long number;
 
-  // Slots accepted, chosen and applied: since the last drain, and since the last rates event
+  // Counts of accepted, chosen and applied slots, since the last drain() and the last rates()
 
   private long[] slotsNow = new long[3];
   private final long[] slots = new long[3];
   private long leftOut;
 
   /**
-   * Slots divisible by this number are reported; a power of two, so that nodes with different rates
-   * pick common slots.
+   * Only slots divisible by this number are reported. It is a power of two, so that nodes with
+   * different rates sample some of the same slots.
    */
   private long sampling = 1;
 
@@ -77,7 +83,7 @@ final class EventCollector implements AutoCloseable {
     }
   }
 
-  /** Counts an answered request for a key. */
+  /** Records the latency of a completed key request. */
   void answered(long nanos) {
     if (watched) {
       requests.add(nanos / 1000);
@@ -107,7 +113,7 @@ final class EventCollector implements AutoCloseable {
   }
 
   /**
-   * The counts since the last call.
+   * Returns an event with the counts accumulated since the last call.
    *
    * @param millis time since the last call
    */
@@ -180,7 +186,7 @@ final class EventCollector implements AutoCloseable {
     }
   }
 
-  /** Whether one of these slots is divisible by {@link #sampling}. */
+  /** Whether any slot in the given range is divisible by {@link #sampling}. */
   private synchronized boolean isSampled(long from, long upTo) {
     return upTo / sampling > (from - 1) / sampling;
   }

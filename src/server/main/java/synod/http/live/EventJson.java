@@ -19,7 +19,9 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** A node's events in the JSON of {@code /v1/events}; docs/http.md lists their fields. */
+/**
+ * Converts a node's events to the JSON format of {@code /v1/events}; docs/http.md lists the fields.
+ */
 final class EventJson {
   /** Maximum number of commands shown per log entry. */
   private static final int COMMANDS_SHOWN = 8;

@@ -89,8 +89,8 @@ public final class EventsHandler {
     }
 
     /**
-     * The number after the last event that the client received; 0 if that event isn't part of this
-     * stream.
+     * Returns the number that follows the last event the client received, or 0 if that event is not
+     * part of this stream.
      */
     private long resumed() {
       if (!last.startsWith(name + "-")) {
@@ -115,7 +115,7 @@ public final class EventsHandler {
       chunk.events().forEach(entry -> entry.event().appendTo(text, id(entry.id())));
       isNew = false;
       from = chunk.from();
-      // Also serves as a keep-alive: a client that resumes has received everything up to this ID.
+      // The ID line doubles as a keep-alive. The client has received everything up to this ID.
       text.writeBytes(("id: " + id(from - 1) + "\n\n").getBytes(UTF_8));
       return new Piece(text.toByteArray(), null);
     }

@@ -13,8 +13,8 @@ import synod.http.io.Origins;
 import synod.http.io.Problem;
 
 /**
- * Serves the live page's files from the class path. Its Content-Security-Policy allows only scripts
- * from these files, nothing loaded from elsewhere, and connections only to the nodes of this
+ * Serves the live page's files from the class path. The page's Content-Security-Policy allows only
+ * scripts from these files, no external resources, and connections only to the nodes of this
  * cluster.
  */
 public final class PageHandler {
@@ -22,7 +22,7 @@ public final class PageHandler {
   private static final String CSS = "text/css; charset=UTF-8";
   private static final String JAVASCRIPT = "application/javascript; charset=UTF-8";
 
-  /** The only files served, whatever else is on the class path. */
+  /** The only files that are served, regardless of what else is on the class path. */
   private static final Map<String, String> FILES =
       Map.ofEntries(
           Map.entry("index.html", "text/html; charset=UTF-8"),

@@ -8,8 +8,8 @@ import synod.node.status.NodeEvents;
 import synod.paxos.ProtocolEvent;
 
 /**
- * The last slots that this node's proposer saw chosen, with the acceptors that voted. Updated by
- * the proposer's events, read by any thread.
+ * The most recent slots that this node's proposer saw chosen, with the acceptors that voted for
+ * them. Updated from the proposer's events, and readable from any thread.
  */
 public final class RecentSlots implements AutoCloseable {
   private static final int KEPT = 16;
@@ -37,7 +37,7 @@ public final class RecentSlots implements AutoCloseable {
     }
   }
 
-  /** Oldest first. */
+  /** Returns the recent slots, oldest first. */
   public synchronized List<SlotJson> latest() {
     return slots.stream().map(SlotJson::of).toList();
   }

@@ -65,7 +65,7 @@ public record StatusJson(
   record Cluster(String name, String id, String membership) {}
 
   /**
-   * @param incarnation as text, since it may have more digits than JSON numbers preserve
+   * @param incarnation a string, because the value may have more digits than JSON numbers preserve
    */
   record BallotJson(long epoch, long round, String proposer, String incarnation) {
     static BallotJson of(Ballot ballot) {
@@ -90,8 +90,8 @@ public record StatusJson(
    *
    * @param program the highest version that this node's program supports
    * @param cluster the version that the cluster uses
-   * @param announced the versions that the nodes support, by name; requested by the leader's node
-   *     while the cluster's version is lower than its own, otherwise empty
+   * @param announced the version that each node supports, by node name. Empty unless this node is
+   *     the leader and supports a higher version than the cluster uses
    */
   record Version(int program, int cluster, SortedMap<String, Integer> announced) {}
 
@@ -130,8 +130,9 @@ public record StatusJson(
   }
 
   /**
-   * @param backAt when a stopped role restarts, in ISO 8601; null if it isn't stopped
-   * @param backInMillis time until then; null if it isn't stopped
+   * @param backAt the time at which a stopped role restarts, in ISO 8601; null if the role is not
+   *     stopped
+   * @param backInMillis the time until the restart; null if the role is not stopped
    */
   record RoleJson(
       String state, String backAt, Long backInMillis, long stops, long failures, String detail) {
@@ -215,7 +216,7 @@ public record StatusJson(
         configuration(config, services.members().get()));
   }
 
-  /** Which role has failed permanently, and why; null if none has. */
+  /** Describes which role has failed permanently and why, or returns null if no role has. */
   public static String notLive(NodeStatus.View view) {
     return view.roles().entrySet().stream()
         .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)

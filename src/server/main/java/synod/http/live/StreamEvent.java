@@ -41,12 +41,12 @@ record StreamEvent(
         json.get("node").asText(), 0, json.get("kind").asText(), 0, 0, Set.of(), Json.bytes(json));
   }
 
-  /** Whether it is rare enough to be kept for longer. */
+  /** Whether this kind of event is rare, and is therefore retained longer than frequent events. */
   boolean isRare() {
     return isUrgent() && !kind.equals("status");
   }
 
-  /** Whether it is delivered at once, because it may report a failure. */
+  /** Whether this event is delivered immediately, because it may report a failure. */
   boolean isUrgent() {
     return !FREQUENT.contains(kind);
   }
@@ -56,7 +56,7 @@ record StreamEvent(
     return 64 + json.length + keys.stream().mapToInt(key -> 3 * key.length()).sum();
   }
 
-  /** Appends this as a server-sent event. */
+  /** Appends this event in the server-sent events format. */
   void appendTo(ByteArrayOutputStream to, String id) {
     EventStreams.append(to, id, kind, json);
   }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** One JSON document that is written in slices. Between slices it retains only small buffers. */
+/** One JSON document that is written in slices. Only small buffers are retained between slices. */
 public final class SlicedJson {
   private final JsonGenerator generator;
   private ByteArrayOutputStream slice;
@@ -37,7 +37,7 @@ public final class SlicedJson {
     }
   }
 
-  /** The length of this many bytes in base64. */
+  /** Returns the length of the base64 encoding of the given number of bytes. */
   public static long base64Length(long bytes) {
     return (bytes + 2) / 3 * 4;
   }
@@ -45,7 +45,7 @@ public final class SlicedJson {
   /**
    * Returns the bytes of the next part.
    *
-   * @param expectedBytes an estimate of their number
+   * @param expectedBytes the estimated size of the part
    */
   public byte[] slice(long expectedBytes, boolean isLast, Part part) {
     slice = new ByteArrayOutputStream(Math.toIntExact(expectedBytes));

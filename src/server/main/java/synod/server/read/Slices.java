@@ -10,13 +10,13 @@ import java.util.function.Supplier;
  * @param <T> the type of a slice
  */
 public interface Slices<T> {
-  /** A slice ends with the first entry that takes it to this size. */
+  /** A slice is full once its entries reach this size. */
   int TARGET_BYTES = 256 << 10;
 
   /** Maximum number of entries in a slice. */
   int MAX_ENTRIES = 512;
 
-  /** Returned by {@link #plan} to let other responses use the thread before it continues. */
+  /** Returned by {@link #plan} to yield the thread to other responses before planning continues. */
   long UNPLANNED = -1;
 
   /**
@@ -32,7 +32,7 @@ public interface Slices<T> {
   /** Reads the planned slice. */
   T read();
 
-  /** A response of one slice that needs this much memory. */
+  /** Creates a single-slice response that needs the given amount of memory. */
   static <T> Slices<T> single(long bytes, Supplier<T> read) {
     return new Slices<>() {
       @Override

@@ -1,6 +1,6 @@
 package synod.server.read;
 
-/** A response could not get a view, or lost it. The client may repeat a read. */
+/** Thrown when a response cannot obtain a read view, or loses it. The client may retry a read. */
 public final class ViewLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,5 @@
 /**
- * The types with which the client APIs describe a response that is read from a view in slices.
+ * Types that the client APIs use to describe a response that is read from a view in slices.
  *
  * <p>Internal API: may change in any release.
  */
