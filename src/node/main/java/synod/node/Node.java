@@ -61,14 +61,13 @@ import synod.wire.NodeLoop;
 import synod.wire.PeerChannels;
 
 /**
- * A running node. All of its actors live in one actor system of its own; several nodes may run in
- * one process.
+ * A running node. Each node has its own actor system, so several nodes may run in one process.
  *
  * <p>Thread-safe.
  */
 public final class Node {
 
-  /** Time that the actor system has to terminate after the node's roles have ended. */
+  /** Time allowed for the actor system to terminate after the node's roles have stopped. */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -101,7 +100,8 @@ public final class Node {
 
   /**
    * Opens the data directory and starts the actors. Blocks while the disk is read. The node serves
-   * when its cluster has formed and a leader is known: see {@link NodeStatus.View#ready()}.
+   * requests once its cluster has formed and a leader is known: see {@link
+   * NodeStatus.View#ready()}.
    *
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    * @param listener receives every event from startup; see {@link NodeEvents}
@@ -113,8 +113,8 @@ public final class Node {
   }
 
   /**
-   * @param formatVersion the highest version that this node supports; tests pass one above {@link
-   *     FormatVersion#LATEST} to act as a newer program
+   * @param formatVersion the highest format version that this node supports; tests pass {@link
+   *     FormatVersion#LATEST} + 1 to simulate a newer release
    */
   static Node start(
       NodeConfig config, Config akka, Consumer<NodeEvent> listener, int formatVersion) {
@@ -163,7 +163,7 @@ public final class Node {
     }
   }
 
-  /** Reports the load and the stalls of the disk and the event loop in events and the status. */
+  /** Publishes the load and any stalls of the disk and the event loop as events and status. */
   private void observe(DiskStorage storage, NodeLoop loop) {
     loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));
     storage.onWrite(
@@ -191,7 +191,7 @@ public final class Node {
   }
 
   private static void showStorage(NodeContext node, DiskStorage storage) {
-    // Set now so that the first response has it; NodeGuardian refreshes it every second.
+    // Set the disk usage before the first response; NodeGuardian refreshes it every second.
     node.status().diskUse(storage.diskUse());
     // Response headers and watches need the revision even before the learner has started.
     long revision = StoredPosition.read(storage.state()).revision();
@@ -244,9 +244,7 @@ public final class Node {
     return akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
   }
 
-  /**
-   * Listens for channels from other nodes, which learn the port from this node's first messages.
-   */
+  /** Listens for peer connections. Peers learn the port from this node's first messages. */
   private PeerChannels openChannels(NodeLoop loop) {
     NodeConfig config = node.config();
     InetSocketAddress address =
@@ -280,9 +278,10 @@ public final class Node {
   }
 
   /**
-   * Completes when the roles, their blocking work and the actor system have ended. The actor system
-   * gets {@link #TERMINATION_TIMEOUT} after the roles: Akka waits without limit for its connections
-   * to close, and with TLS they sometimes don't.
+   * Completes when the roles, their blocking work and the actor system have stopped. Once the roles
+   * have stopped, the actor system has {@link #TERMINATION_TIMEOUT} to terminate. The timeout is
+   * needed because Akka waits indefinitely for its connections to close, and TLS connections
+   * sometimes never do.
    */
   private CompletionStage<Done> ended(CompletionStage<Done> rolesEnded) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -305,9 +304,10 @@ public final class Node {
   }
 
   /**
-   * On a clean shutdown the node first announces that it is stopping and hands leadership over,
-   * while it still serves requests for long enough that clients can switch to other nodes. Then its
-   * HTTP port is closed, and requests in flight are finished, those of Java clients last.
+   * Registers the steps of a graceful shutdown. The node first announces that it is stopping and
+   * transfers leadership, but keeps serving requests long enough for clients to switch to other
+   * nodes. It then closes its HTTP port and finishes the requests in flight. Requests from Java
+   * clients are finished last.
    */
   private void addShutdownTasks() {
     String goingAway = CoordinatedShutdown.PhaseBeforeServiceUnbind();

@@ -39,9 +39,9 @@ import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
- * The root of a node's actors: starts the roles that the configuration names, formation,
- * membership, housekeeping and chaos, and monitors disk usage. A role that has stopped permanently
- * is not restarted; if that is the learner, the proposer is stopped too.
+ * The root of a node's actors. It starts the configured roles and the formation, membership,
+ * housekeeping and chaos actors, and monitors disk usage. A role that has stopped permanently is
+ * not restarted. If the learner stops permanently, the proposer is stopped too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
@@ -58,14 +58,16 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     CHECK_SPACE
   }
 
-  /** What the guardian has created for use outside the actors. */
+  /** The objects that the guardian creates for use by non-actor code. */
   record Started(ActorRef<ChaosMessage> chaos, Peers peers, CompletionStage<Done> rolesEnded) {}
 
   private final NodeContext node;
   private final LocalRoles roles;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();
 
-  /** Completes when all roles and their blocking work have ended, so that storage is unused. */
+  /**
+   * Completes when all roles and their blocking work have ended and storage is no longer in use.
+   */
   private final CompletableFuture<Done> rolesEnded = new CompletableFuture<>();
 
   private NodeGuardian(ActorContext<Command> context, NodeContext node, LocalRoles roles) {
@@ -151,7 +153,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       node.storage().learnerLog().abandon();
     }
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
-      // A leader needs its node's learner to supply chosen values to the others.
+      // A leader needs the local learner to supply chosen values to the other nodes.
       getContext().stop(roles.proposer().actor());
       String why = node.status().view().roles().get(Role.LEARNER).detail();
       roles

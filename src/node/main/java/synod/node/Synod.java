@@ -20,8 +20,9 @@ import synod.paxos.Role;
 import synod.storage.DataDirectory;
 
 /**
- * A replica of the store in this JVM, alone or inside an application. It has an actor system of its
- * own, independent of the application's configuration. Several may run in one JVM.
+ * A replica of the store in this JVM, standalone or embedded in an application. It has its own
+ * actor system, independent of the application's configuration. Several replicas may run in one
+ * JVM.
  *
  * <pre>{@code
  * try (Synod replica = Synod.start("n1", ConfigFactory.load())) {
@@ -42,15 +43,15 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * Starts a replica; it serves when its cluster has formed and a leader is known. Blocks while the
-   * disk is read.
+   * Starts a replica, which serves requests once its cluster has formed and a leader is known.
+   * Blocks while the disk is read.
    *
    * @param name the node's name in {@code synod.cluster}
-   * @param settings the settings below {@code synod} are used, the rest is ignored; missing ones
-   *     have the defaults of Synod's own application.conf
-   * @param endpoints the replica's interfaces in addition to the one for Java clients; may be none
-   * @throws ConfigurationException if the settings are invalid; it lists every problem
-   * @throws StartException if an address can't be listened on
+   * @param settings the configuration. Only settings under {@code synod} are used; missing settings
+   *     take their defaults from Synod's own application.conf
+   * @param endpoints the APIs to serve in addition to the API for Java clients; may be empty
+   * @throws ConfigurationException if the settings are invalid; the exception lists every problem
+   * @throws StartException if an address can't be bound
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    */
   public static Synod start(String name, Config settings, Endpoint... endpoints) {
@@ -92,8 +93,8 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * Returns a client that calls this replica's gateway directly, without a network. It is closed by
-   * its {@code close} method or together with the replica.
+   * Returns a client that calls this replica's gateway directly, bypassing the network. The client
+   * is closed by its {@code close} method or when the replica stops.
    */
   public SynodClient client() {
     return new SynodClient(new LocalWorker(services()));
@@ -102,7 +103,7 @@ public final class Synod implements AutoCloseable {
   /**
    * Waits until the replica is ready; a replica without a gateway is ready immediately.
    *
-   * @return false if the replica ended first or the thread was interrupted
+   * @return false if the replica stopped first or the thread was interrupted
    */
   public boolean awaitReady() {
     boolean servesClients = services().config().has(Role.GATEWAY);
@@ -124,14 +125,14 @@ public final class Synod implements AutoCloseable {
     node.disturb(faults);
   }
 
-  /** Waits until the replica has ended and its data directory is closed. */
+  /** Waits until the replica has stopped and its data directory is closed. */
   public void awaitEnd() {
     node.whenTerminated().toCompletableFuture().join();
   }
 
   /**
-   * Begins a clean shutdown: the replica hands leadership over, finishes its requests and ends.
-   * Doesn't wait.
+   * Starts a graceful shutdown and returns immediately. The replica transfers leadership, finishes
+   * the requests in flight and stops.
    */
   public void stop() {
     node.stop();

@@ -25,7 +25,7 @@ import synod.storage.snapshot.IncomingSnapshot;
  * cluster and configuration. Only its owner has access to it.
  *
  * <pre>
- * LOCK         locked by the process that uses the directory; holds its id
+ * LOCK         locked by the process that uses the directory; holds its process id
  * identity     the node and cluster that the data belongs to ({@link Identity})
  * acceptor/    the log: votes, chosen values and the proposer's round ({@link AcceptorStorage})
  * state/       the learner's state ({@link StateStorage})
@@ -59,10 +59,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates the parent of the nodes' data directories. Directories above it are not created,
-   * because they may be a mount point.
+   * Creates the parent of the nodes' data directories. Higher-level directories are not created,
+   * because a missing one may be a mount point.
    *
-   * @throws StorageRefusedException if it cannot be created
+   * @throws StorageRefusedException if the parent cannot be created
    */
   public static void makeParent(Path dataDirectory) {
     Path parent = dataDirectory.getParent();
@@ -78,10 +78,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a data directory, or creates it in a parent directory that exists. On return the identity
+   * Opens a data directory, or creates it in an existing parent directory. On return the identity
    * record is durable.
    *
-   * @param fingerprint of the configuration that a cluster's nodes share; one line of text
+   * @param fingerprint the hash of the configuration that all nodes share; one line of text
    * @throws StorageRefusedException if the directory is in use, belongs to another node, is
    *     damaged, cannot be read and written, or has an unsupported format; in the last case it is
    *     not modified
@@ -123,7 +123,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFiles.restrictToOwner(path);
     } catch (IOException e) {
-      // A volume may belong to another user and be writable through its group.
+      // A volume may be owned by another user but be group-writable.
       LOG.warn(
           "other users may have access to data directory {}; chmod 700 failed: {}",
           path,
@@ -217,8 +217,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the state of a stopped node for reading. After a crash it lacks the entries since its
-   * last flush, which are in the log. The directory is locked until the result is closed.
+   * Opens the state of a stopped node for reading. After a crash, the entries since the last flush
+   * are only in the log and are missing from the state. The directory is locked until the result is
+   * closed.
    *
    * @throws StorageRefusedException if the node is running, or there is no readable state
    */

@@ -168,7 +168,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
                   long kept;
                   synchronized (incoming) {
                     if (offset > incoming.kept(snapshot)) {
-                      // The earlier parts were discarded after this one was requested.
+                      // The earlier parts were discarded after the current part was requested.
                       throw new SnapshotException(snapshot + " has to be fetched again");
                     }
                     kept = incoming.keep(snapshot, offset, bytes);

@@ -27,7 +27,7 @@ import synod.store.backend.OrderedStore;
 
 /** A node's data directory, opened for this process. */
 public final class DiskStorage implements NodeStorage {
-  /** How long a snapshot that a peer is fetching is kept after each of its requests. */
+  /** How long a snapshot is retained after each request from a peer that is fetching it. */
   private static final Duration HOLD = Duration.ofSeconds(30);
 
   private final DataDirectory directory;
@@ -35,8 +35,8 @@ public final class DiskStorage implements NodeStorage {
   private final DiskSnapshots snapshots;
 
   /**
-   * Replaced when a snapshot is installed, and after a commit was left incomplete. Used only by the
-   * learner. Null while its files cannot be opened.
+   * The learner's state; null while its files cannot be opened. It is replaced when a snapshot is
+   * installed and after an incomplete commit. Used only by the learner.
    */
   private StateStorage state;
 
@@ -117,7 +117,7 @@ public final class DiskStorage implements NodeStorage {
   }
 
   /**
-   * @param listener called on the writing thread each time that the log was synced; must not block
+   * @param listener called on the writer thread after each sync of the log; must not block
    */
   public void onWrite(AcceptorLogWriter.Listener listener) {
     onWrite = listener;

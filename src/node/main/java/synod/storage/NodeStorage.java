@@ -16,11 +16,11 @@ public interface NodeStorage {
   /** Whether this node has joined its cluster, and whether its acceptor may vote. */
   Formation.Report standing();
 
-  /** Durable on return. Blocks. */
+  /** Updates this node's standing, which is durable on return. Blocks. */
   void advance(Formation.Report standing);
 
   /**
-   * The id of the acceptor's disk. An acceptor that has lost its data gets a new one, with which it
+   * The id of the acceptor's disk. An acceptor that has lost its data gets a new id, under which it
    * can be admitted again.
    */
   String disk();
@@ -34,7 +34,7 @@ public interface NodeStorage {
   /** The highest round that this node's proposer has used. */
   long round();
 
-  /** The latest {@link DurableRecord.Marked} by acceptor. */
+  /** The latest {@link DurableRecord.Marked} record of each acceptor. */
   Map<String, DiskHistory> histories();
 
   /**

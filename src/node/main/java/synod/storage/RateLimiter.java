@@ -7,7 +7,7 @@ final class RateLimiter {
 
   private final long bytesPerSecond;
 
-  /** When the next bytes are due. */
+  /** The time at which the next bytes may be processed. */
   private long dueAt = Long.MIN_VALUE / 2;
 
   RateLimiter(long bytesPerSecond) {

@@ -51,13 +51,13 @@ public final class Restore {
   }
 
   /**
-   * Restores into a data directory that is missing or empty, or in which a restore was interrupted.
-   * Durable on return. Blocks; needs as much space in the directory as the file has.
+   * Restores a backup into a data directory that is missing or empty, or in which a restore was
+   * interrupted. The data is durable on return. Blocks, and needs free space equal to the size of
+   * the backup.
    *
-   * @param fingerprint of the configuration that a cluster's nodes share; one line of text
+   * @param fingerprint the hash of the configuration that all nodes share; one line of text
    * @throws SnapshotException if the backup can't be used
-   * @throws StorageRefusedException if the directory holds something, is in use, or can't be
-   *     written
+   * @throws StorageRefusedException if the directory contains data, is in use, or can't be written
    */
   public static void into(
       Path data, String cluster, String node, String fingerprint, SnapshotFile backup) {

@@ -14,8 +14,8 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * A connection that a peer opened. Until its hello arrives, strict size and time limits apply,
- * because without TLS anyone can connect.
+ * A connection that a peer opened. Until the peer's {@link Hello} arrives, strict size and time
+ * limits apply, because without TLS anyone can connect.
  */
 final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
@@ -73,10 +73,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   }
 
   /**
-   * Redelivers the last heartbeat while a large frame is arriving. The leader's newer heartbeats
-   * are queued after that frame, and it must not be deposed for sending a large value. Duplicates
-   * are safe because the protocol tolerates them. Redelivery is time-limited, since the sender may
-   * have stepped down.
+   * Redelivers the last heartbeat while a large frame is arriving. Newer heartbeats are queued
+   * behind that frame, and the leader must not be deposed for sending a large value. The protocol
+   * tolerates the duplicates. Redelivery is time-limited, since the sender may have stepped down.
    */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {

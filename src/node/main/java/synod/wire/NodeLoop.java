@@ -28,12 +28,12 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   private static final long NO_QUIET_PERIOD = 0;
   private static final long STOP_SECONDS = 2;
 
-  /** Connections that this turn has written to. */
+  /** Connections that were written to during the current loop iteration. */
   private final Set<Channel> written = new LinkedHashSet<>();
 
   private volatile LongConsumer onLongTurn = nanos -> {};
 
-  /** When this turn finished its I/O and started running tasks. */
+  /** When the current loop iteration finished its I/O and started running tasks. */
   private long turnBegan = System.nanoTime();
 
   public NodeLoop(String name) {

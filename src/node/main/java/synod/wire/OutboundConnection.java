@@ -28,7 +28,10 @@ final class OutboundConnection {
   private static final int CONNECT_MILLIS = 1_000;
   private static final long RETRY_MILLIS = 250;
 
-  /** A longer delay after a refusal, which persists until the peer's state changes. */
+  /**
+   * The retry delay after a refusal. It is longer than the normal delay because a refusal persists
+   * until the peer's state changes.
+   */
   private static final long REFUSED_RETRY_MILLIS = 2_000;
 
   private static final long PING_MILLIS = 500;
@@ -126,7 +129,7 @@ final class OutboundConnection {
             done -> {
               if (!done.isSuccess()) {
                 if (isRefused(done.cause()) && port == address.getPort()) {
-                  // Nothing listens there; the node's next process will announce its port.
+                  // The port is closed; the peer will announce its new port after it restarts.
                   port = 0;
                 }
                 retry(RETRY_MILLIS);
@@ -150,7 +153,7 @@ final class OutboundConnection {
             TimeUnit.MILLISECONDS);
   }
 
-  /** The opening side of a connection. */
+  /** Handles the client side of the connection. */
   private final class Handler extends SimpleChannelInboundHandler<byte[]> {
     private ScheduledFuture<?> pings;
     private long retryMillis = RETRY_MILLIS;

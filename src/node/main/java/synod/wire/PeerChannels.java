@@ -33,20 +33,23 @@ import synod.paxos.Role;
  * other peer. Thread-safe.
  */
 public final class PeerChannels {
-  /** Maximum size of a message: a full batch, and then the largest command that any node admits. */
+  /** Maximum size of a message: a full batch plus the largest command that any node admits. */
   private static final int MAX_MESSAGE_BYTES = 2 * RequestLimits.HIGHEST.maxBytes();
 
   /** Maximum size of a frame from a node that has identified itself. */
   static final int MAX_FRAME_BYTES = MAX_MESSAGE_BYTES + (1 << 20);
 
   /**
-   * Queued bytes above which messages to a peer are dropped, until the queue has halved. It leaves
-   * room for votes and heartbeats after a gateway's four batches of 1.5 MiB, or after two answers
-   * to a learner that catches up.
+   * The queue size in bytes above which messages to a peer are dropped, until the queue has shrunk
+   * by half. The limit leaves room for votes and heartbeats in addition to a gateway's four batches
+   * of 1.5 MiB, or to two catch-up responses for a learner.
    */
   private static final int MAX_WAITING_BYTES = 8 << 20;
 
-  /** Maximum number of connections without a hello. Beyond it, the oldest connection is closed. */
+  /**
+   * Maximum number of connections that have not sent a {@link Hello} yet. Above this limit, the
+   * oldest is closed.
+   */
   private static final int MAX_UNKNOWN = 64;
 
   /** This node's side of the connections. */
@@ -70,7 +73,10 @@ public final class PeerChannels {
   /** Inbound connections by peer name. Confined to the loop's thread. */
   private final Map<String, Channel> inbound = new HashMap<>();
 
-  /** Connections without a hello yet, oldest first. Confined to the loop's thread. */
+  /**
+   * Connections that have not sent a {@link Hello} yet, oldest first. Confined to the loop's
+   * thread.
+   */
   private final Set<Channel> unknown = new LinkedHashSet<>();
 
   /**
@@ -142,9 +148,9 @@ public final class PeerChannels {
   }
 
   /**
-   * Sets the port at which another node listens.
+   * Sets the port on which another node listens.
    *
-   * @param port 0 if it announced none
+   * @param port 0 if the node has not announced a port
    */
   public void listens(String node, int port) {
     OutboundConnection link = links.get(node);

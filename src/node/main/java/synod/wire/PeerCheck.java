@@ -19,7 +19,7 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    // Reported after the handshake.
+    // This event is forwarded only after the handshake.
   }
 
   @Override

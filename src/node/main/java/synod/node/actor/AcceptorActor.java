@@ -57,7 +57,7 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
     acceptor.setLowSpace(node.status().view().lowSpace());
   }
 
-  /** Answers a prepare or accept request; on a storage thread if the answer needs the log. */
+  /** Answers a prepare or accept request, on a storage thread if the log has to be read. */
   @Override
   public List<Effect> receive(String from, Message message, long now) {
     return work.doOrDefer(

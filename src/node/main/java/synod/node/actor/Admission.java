@@ -13,8 +13,9 @@ import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
 
 /**
- * Refuses writes that exceed this node's settings or the smallest member's heap. These checks come
- * before the log, because their result may differ between nodes. They do not block.
+ * Rejects writes that exceed this node's configured limits or would not fit in the smallest
+ * member's heap. The checks run before a write enters the log, because their result may differ
+ * between nodes. They do not block.
  */
 final class Admission {
   private final NodeContext node;
@@ -25,7 +26,7 @@ final class Admission {
     heaps = node.status().load().heaps();
   }
 
-  /** Returns the refusal of an operation; empty if it is admitted. */
+  /** Returns the outcome that rejects an operation, or empty if the operation is admitted. */
   Optional<Outcome> refusal(Operation operation) {
     if (!(operation instanceof Operation.Write write)) {
       return Optional.empty();
@@ -62,7 +63,7 @@ final class Admission {
     }
   }
 
-  /** The keys that any branch puts. */
+  /** Returns the keys written by puts in any branch of the transaction. */
   private static Stream<byte[]> putKeys(Transaction transaction) {
     return Stream.concat(transaction.success().stream(), transaction.failure().stream())
         .flatMap(

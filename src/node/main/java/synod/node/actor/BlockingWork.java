@@ -17,7 +17,7 @@ final class BlockingWork {
 
   private final List<Supplier<List<Effect>>> deferred = new ArrayList<>();
 
-  /** Whether this runs on a thread that may block, so that nothing has to be deferred. */
+  /** Whether the current thread may block, in which case no work has to be deferred. */
   private boolean mayBlock;
 
   /**
@@ -35,8 +35,8 @@ final class BlockingWork {
   /**
    * Runs the work now, or defers it.
    *
-   * @param blocks whether the work may block; evaluated only if that matters
-   * @return the work's effects, or an empty list if it was deferred
+   * @param blocks whether the work may block; evaluated only when needed
+   * @return the work's effects, or an empty list if the work was deferred
    */
   List<Effect> doOrDefer(BooleanSupplier blocks, Supplier<List<Effect>> work) {
     if (mayBlock || (deferred.isEmpty() && !blocks.getAsBoolean())) {

@@ -21,11 +21,11 @@ import synod.paxos.Role;
 /**
  * The chaos scheduler: stops this node's roles by making them fail, at random times or on request.
  *
- * <p>The same seed and settings stop the same roles after the same times: each role has a random
- * sequence of its own, and the times between its stops are drawn from an exponential distribution.
+ * <p>The same seed and settings produce the same schedule. Each role has its own random sequence,
+ * and the intervals between its stops are drawn from an exponential distribution.
  */
 public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
-  /** The time has come to stop a role. */
+  /** Timer message: a role is due to be stopped. */
   private record Due(Role role) implements ChaosMessage {}
 
   private final NodeContext node;
@@ -114,7 +114,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   }
 
   private Behavior<ChaosMessage> onDue(Due due) {
-    // Drawn even if the role is down, so that the random sequence does not depend on timing.
+    // Draw a downtime even if the role is down, so the random sequence is independent of timing.
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
     if (node.status().view().isUp(due.role())) {

@@ -12,7 +12,7 @@ import synod.store.StateDigest;
  * digest is computed at a time; requests that arrive meanwhile share the next one.
  */
 final class Digests {
-  /** About a millisecond's work. */
+  /** Bytes hashed per step, which takes about a millisecond. */
   private static final long STEP_BYTES = 1L << 20;
 
   private final List<ActorRef<LearnerMessage.StateDigest>> waiting = new ArrayList<>();
@@ -28,7 +28,7 @@ final class Digests {
     waiting.add(asker);
   }
 
-  /** Whether a {@link #step} has something to do. */
+  /** Whether {@link #step} has work to do. */
   boolean isWanted() {
     return current != null || !waiting.isEmpty();
   }
@@ -52,7 +52,7 @@ final class Digests {
             });
   }
 
-  /** The state is about to be replaced or closed: the current digest starts again. */
+  /** Restarts the current digest because the state is about to be replaced or closed. */
   void interrupt() {
     if (current != null) {
       current.close();

@@ -23,7 +23,7 @@ final class EffectExecutor {
   private final RoleHandler<?> handler;
   private final LongConsumer onWritten;
 
-  /** Writes in flight, with the effects that they release. */
+  /** Writes in flight, with the effects that are waiting for them. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   /**
@@ -51,7 +51,7 @@ final class EffectExecutor {
     }
   }
 
-  /** Executes the effects that were waiting for the writes up to this id. */
+  /** Executes the effects that were waiting for writes with an id of at most {@code upTo}. */
   void release(long upTo) {
     handler.persisted(upTo);
     while (!writing.isEmpty() && writing.peek().id() <= upTo) {
@@ -70,7 +70,7 @@ final class EffectExecutor {
   private void persist(Effect.Persist persist) {
     if (persist.records().isEmpty() && writing.isEmpty()) {
       // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
-      // ended before it started.
+      // ended before this incarnation started.
       handler.persisted(persist.id());
       persist.release().forEach(this::execute);
       return;

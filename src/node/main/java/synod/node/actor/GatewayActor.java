@@ -55,25 +55,25 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   /** Whether a read has been added or a view published since the reads were last checked. */
   private boolean mayAnswer;
 
-  /** The senders of open requests, by the core's handle. */
+  /** The senders of pending requests, keyed by the handle that the core uses for each request. */
   private final Map<Long, Caller> callers = new HashMap<>();
 
   /** The effects that the core has produced for the current message. */
   private List<Effect> effects = new ArrayList<>();
 
   /**
-   * The actors to notify when no request is in flight. While there are any, new requests are
-   * refused.
+   * The actors to notify once no request is in flight. New requests are refused while this list is
+   * not empty.
    */
   private final List<ActorRef<Done>> awaitingDrain = new ArrayList<>();
 
   /** Replies that are sent together after the current message has been handled. */
   private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
 
-  /** The number of refusals among those replies. */
+  /** The number of refusals in {@link #replies}, by reason. */
   private final Map<Outcome.Reason, Integer> refused = new EnumMap<>(Outcome.Reason.class);
 
-  /** The number of writes with an unknown outcome among those replies. */
+  /** The number of writes with an unknown outcome in {@link #replies}. */
   private int unknown;
 
   private record Caller(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
@@ -180,8 +180,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   /**
-   * Returns why this node's learner is stopped, if it is. No request can be answered then, so
-   * clients should try another node immediately.
+   * Returns the reason why the local learner is stopped, or empty if it is not. No request can be
+   * answered without the learner, so clients should try another node immediately.
    */
   private Optional<String> stoppedLearner() {
     NodeStatus.RoleView learner = node.status().view().roles().get(Role.LEARNER);
@@ -217,7 +217,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     return gateway.wakeUpAt();
   }
 
-  /** Sends the batched replies, and publishes the counts of unserved and open requests. */
+  /** Sends the batched replies, and publishes the numbers of failed and pending requests. */
   @Override
   public void settle() {
     if (unknown > 0 || !refused.isEmpty()) {

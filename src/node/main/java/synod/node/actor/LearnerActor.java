@@ -41,9 +41,9 @@ import synod.store.log.EntryCodec;
 
 /**
  * The Paxos learner: applies the values that the {@link Learner} core delivers to the state
- * machine, which publishes views for readers. Most entries need only memory. Work that may need the
- * disk, including all snapshot work, is deferred to a storage thread together with everything after
- * it.
+ * machine, which publishes views for readers. Entries are always applied on a storage thread. Other
+ * work that may need the disk, including all snapshot work, runs there too. Later work is queued
+ * behind deferred work to preserve the order.
  */
 public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
@@ -118,7 +118,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.makeStateAvailable(machine));
   }
 
-  /** Opens the state machine, replays the log into it, and creates a core that continues there. */
+  /** Opens the state machine, replays the log, and creates a core that resumes at the next slot. */
   private void begin() {
     machine = StateLoader.open(node, participation);
     log.replay(machine.applied(), this::replay);
@@ -191,7 +191,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       } else if (effect instanceof Effect.Send send
           && send.message() instanceof Message.Durable
           && participation.isNamesake()) {
-        continue; // acceptors would attribute it to the other disk
+        continue; // acceptors would attribute the message to the other disk
       } else {
         others.addAll(work.doOrDefer(BlockingWork.NEVER, () -> List.of(effect)));
       }
@@ -226,7 +226,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   private void scrub(int steps) {
-    writeIfDue(); // An idle store applies no entry that would trigger it.
+    writeIfDue(); // needed because an idle store applies no entries
     Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
@@ -247,7 +247,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
     }
-    // Responses take their revision from the status, which must not be older than any result.
+    // Update the status first: responses take their revision from it, so it must cover all results.
     settle();
     if (!ours.isEmpty()) {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
@@ -267,8 +267,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   /**
-   * Flushes first: the new members' decisions depend on the earlier log, even if all nodes lose
-   * power.
+   * Enters the new epoch after flushing. The new members' decisions depend on the earlier log,
+   * which must therefore survive even if all nodes lose power.
    */
   private void enterEpoch() {
     node.storage().state().flush();
@@ -292,7 +292,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
           machine.apply(
               slot, values, isWanted, 2 * node.config().budget(HeapBudget.PREVIOUS_VALUES));
       if (machine.version() > version) {
-        // The version that this node reports must not go back after a crash.
+        // The version that this node reports must not decrease after a crash.
         node.storage().state().flush();
       }
       return results;
@@ -316,19 +316,19 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   // Snapshots
 
   /**
-   * Trims the log up to the oldest snapshot: a node that fetches that snapshot needs the entries
-   * after it. The state was flushed before that snapshot was taken, so replay needs no earlier
-   * ones.
+   * Trims the log up to the oldest snapshot. A node that fetches that snapshot needs only the
+   * entries after it. Replay needs no earlier entries either, because the state was flushed before
+   * the snapshot was taken.
    */
   private List<Effect> taken(Snapshot snapshot) {
     log.release(Math.min(snapshots.oldestSlot(), machine.applied()) + 1, !participation.isVoter());
     return learner.checkpointed(snapshot);
   }
 
-  /** Replaces the replica with a verified snapshot, unless it is no longer needed. */
+  /** Replaces the replica with a verified snapshot, unless the snapshot is no longer needed. */
   private List<Effect> install(Snapshot snapshot, long now) {
     if (!learner.isFetching(snapshot)) {
-      return List.of(); // it was verified for an earlier incarnation
+      return List.of(); // the snapshot was verified for an earlier incarnation
     }
     if (snapshot.slot() <= machine.applied()) {
       return learner.snapshotFailed(snapshot, "the log caught up first", now);
@@ -359,7 +359,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   @Override
   public List<Effect> tick(long now) {
     log.tick();
-    // A tick may deliver values, which must not overtake those of deferred messages.
+    // A tick may deliver values, which must be applied after the values of deferred messages.
     return work.doOrDefer(BlockingWork.NEVER, () -> execute(learner.tick(now)));
   }
 

@@ -48,7 +48,7 @@ final class LearnerSnapshots {
     take(reply -> {});
   }
 
-  /** Like {@link #take()}, and reports the result. */
+  /** Like {@link #take()}, but also reports the result. */
   void take(Consumer<LearnerMessage.SnapshotReply> answer) {
     store.take(
         snapshot -> {
@@ -76,9 +76,9 @@ final class LearnerSnapshots {
   }
 
   /**
-   * Takes a snapshot if the log since the last one has a gap. Other nodes may need state that only
-   * this node holds, in the worst case to reach its epoch, and no further entry may arrive to
-   * trigger a snapshot.
+   * Takes a snapshot if the log has a gap after the previous snapshot. Other nodes may need state
+   * that only this node holds, in the worst case just to reach the current epoch. An idle cluster
+   * may never produce another entry to trigger the snapshot.
    */
   void makeStateAvailable(KvStateMachine machine) {
     long newest = store.newest().map(Snapshot::slot).orElse(0L);
@@ -88,8 +88,9 @@ final class LearnerSnapshots {
   }
 
   /**
-   * If the log is trimmed, a new node starts from a snapshot. A fresh snapshot spares it the
-   * entries since the previous one, which take longer to apply than a snapshot takes to copy.
+   * Takes a fresh snapshot for a new node, which starts from a snapshot if the log has been
+   * trimmed. Copying a fresh snapshot is faster than applying the entries since the previous
+   * snapshot.
    */
   void prepareForNewNode() {
     if (log.range().from() > 1 && !store.isTaking()) {

@@ -9,13 +9,13 @@ import synod.paxos.learner.Learner;
 import synod.store.KvStateMachine;
 
 /**
- * Publishes in the node's status the learner's progress, the state of its replica, and whether it
- * hears a leader.
+ * Updates the node's status with the learner's progress, the state of its replica, and whether it
+ * is in contact with a leader.
  */
 final class LearnerStatus {
   /**
-   * A leader that is silent for this many election timeouts has lost its quorum or this node, since
-   * a dead leader would have been replaced by then.
+   * Number of election timeouts after which a silent leader is assumed to have lost its quorum or
+   * its connection to this node. A crashed leader would have been replaced by then.
    */
   private static final int LEADER_SILENCE = 2;
 
@@ -30,7 +30,7 @@ final class LearnerStatus {
     this.node = node;
   }
 
-  /** The leader of the highest known ballot has announced which slots are chosen. */
+  /** Records that the leader of the highest known ballot has announced which slots are chosen. */
   void leaderHeard(long now) {
     leaderHeardAt = now;
     leaderHeard = true;
@@ -94,7 +94,7 @@ final class LearnerStatus {
     return node.config().timing().electionTimeoutMax().toNanos();
   }
 
-  /** The learner has ended, and hears no leader any more. */
+  /** Records that the learner has stopped and is no longer in contact with a leader. */
   void ended() {
     node.status()
         .update(

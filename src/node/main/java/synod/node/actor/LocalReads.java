@@ -15,9 +15,9 @@ import synod.node.runtime.ReaderThreads;
 import synod.store.ReadView;
 
 /**
- * The gateway's reads of this node's replica. A read waits until the published view has what it
- * must see, and is then answered from that view on a reader thread. The learner takes no part, so
- * neither waits for the other. Confined to the gateway actor.
+ * Executes the gateway's reads on the local replica. A read waits until the published view is
+ * recent enough, and is then answered from that view on a reader thread. The learner is not
+ * involved, so reads and the learner never block each other. Confined to the gateway actor.
  */
 final class LocalReads {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReads.class);
@@ -26,7 +26,7 @@ final class LocalReads {
   private final LocalRoles roles;
   private final ReaderThreads threads;
 
-  /** Reads of slots or revisions that aren't published yet, by the gateway's id. */
+  /** Reads that wait for a slot or revision to be published, keyed by the gateway's read id. */
   private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
 
   LocalReads(NodeContext node, LocalRoles roles, ReaderThreads threads) {
@@ -47,7 +47,7 @@ final class LocalReads {
   void answerReached(Consumer<GatewayMessage> now) {
     if (!waiting.isEmpty() && !answerFromLatest(now)) {
       roles.awaitView();
-      answerFromLatest(now); // A view may have been published just before.
+      answerFromLatest(now); // a view may have been published before awaitView()
     }
   }
 
@@ -96,7 +96,10 @@ final class LocalReads {
     }
   }
 
-  /** Lets a read that has failed wait for a later view, in case the state was being replaced. */
+  /**
+   * Queues a failed read for a later view, since the state may have been in the middle of being
+   * replaced.
+   */
   void retry(GatewayMessage.ReadFailed failed) {
     Gateway.LocalRead read = failed.read();
     add(

@@ -48,8 +48,8 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
    * Returns the supervised actor. It is restarted after a failure, unless it can no longer record
    * its round, in which case it could reuse a ballot.
    *
-   * @param logTime the log time at this node's replica, from which the timestamps of new entries
-   *     continue
+   * @param logTime the log time of the local replica; timestamps of new entries continue from that
+   *     time
    */
   public static Behavior<ProposerMessage> create(RoleEnvironment env, Supplier<LogTime> logTime) {
     Behavior<ProposerMessage> actor =
@@ -125,7 +125,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   @Override
   public List<Effect> tick(long now) {
     List<Effect> effects = proposer.tick(now);
-    // Updated here so that it also changes while the leader is idle.
+    // Update the acceptors' progress here so that it stays current while the leader is idle.
     node.status().load().contacts(proposer.contacts(now));
     return effects;
   }

@@ -66,7 +66,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private enum Stage {
     /** Stopped by chaos. */
     DOWN,
-    /** Waits until it is known whether this node has joined its cluster, and may vote. */
+    /** Waiting to learn whether this node has joined its cluster and may vote. */
     UNSETTLED,
     /** Waits for the reads and writes of earlier incarnations to end. */
     RECOVERING,
@@ -74,7 +74,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     UP,
     /** Runs blocking work on a storage thread; later messages wait. */
     BLOCKING,
-    /** Has lost its data and does not participate. */
+    /** The role has lost its data and does not participate. */
     FORGOTTEN
   }
 
@@ -83,7 +83,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   /**
    * All reads and writes of earlier incarnations have ended.
    *
-   * @param failure the failure of their last blocking work, if they ended before seeing it
+   * @param failure an unhandled failure of an earlier incarnation's last blocking work
    */
   private record Recovered(long incarnation, Throwable failure) {}
 
@@ -150,7 +150,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
       begin();
     }
     if (lifecycle.storageFailure() != null) {
-      // The message may have arrived between two incarnations, and been lost.
+      // Resend StorageLost: the original may have been lost between two incarnations.
       context.getSelf().tell(new RoleMessage.StorageLost(lifecycle.storageFailure()));
     }
   }
@@ -223,7 +223,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     }
   }
 
-  // While the role is down, messages from other actors are dropped
+  // While the role is down, messages from other actors are dropped.
 
   private void onDown(Object message) {
     if (message instanceof ProposerMessage.HandOver leaving) {
@@ -293,7 +293,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     if (created.failure() != null) {
       throw BlockingWork.cause(created.failure());
     }
-    @SuppressWarnings("unchecked") // It comes from this actor's own factory.
+    @SuppressWarnings("unchecked") // the handler comes from this actor's own factory
     RoleHandler<M> recovered = (RoleHandler<M>) created.handler();
     handler = recovered;
     var self = getContext().getSelf();
@@ -373,15 +373,15 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     }
   }
 
-  /** Schedules what the handler wants next: a flush, a timeout, or blocking work. */
+  /** Schedules the handler's next step: a flush, a timeout, or blocking work. */
   private void settle() {
     if (!waiting.isEmpty()) {
-      return; // so that the blocking work of all waiting messages runs as one batch
+      return; // handle the waiting messages first, so their blocking work forms one batch
     }
-    // Settle before starting more blocking work, because under load there is always more.
+    // Settle before starting more blocking work, which under load never runs out.
     handler.settle();
     if (!flushQueued && handler.wantsFlush()) {
-      // Queued after all messages that have arrived by now, so that the flush covers them.
+      // Queue the flush after all messages received so far, so that it covers them.
       flushQueued = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }

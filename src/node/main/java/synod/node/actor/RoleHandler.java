@@ -53,7 +53,7 @@ interface RoleHandler<M> {
     return List.of();
   }
 
-  /** The time at which {@link #tick} is next due. */
+  /** The time at which {@link #tick} should next be called. */
   default long wakeUpAt() {
     return Long.MAX_VALUE;
   }
@@ -67,7 +67,8 @@ interface RoleHandler<M> {
   default void settle() {}
 
   /**
-   * Ends this incarnation. If blocking work is running, this is called on its thread afterwards.
+   * Ends this incarnation. If blocking work is running, the call is made on the storage thread
+   * after the work has finished.
    */
   default void close() {}
 }

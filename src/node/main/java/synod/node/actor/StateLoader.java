@@ -38,7 +38,7 @@ final class StateLoader {
 
   private static KvStateMachine load(NodeContext node) {
     long heap = node.config().admission().heap();
-    // A node that is a little too small may use both budgets, so that keys can still be deleted.
+    // Allow both budgets, so that a node with a slightly undersized heap can still delete keys.
     long room = HeapBudget.KEY_INDEX.of(heap) + HeapBudget.KEY_INDEX_COPY.of(heap);
     try {
       return new KvStateMachine(node.storage().state(), node.formatVersion(), node.views(), room);

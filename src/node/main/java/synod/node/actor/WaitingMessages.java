@@ -7,14 +7,15 @@ import synod.node.message.RoleMessage;
 import synod.paxos.Message;
 
 /**
- * The messages that have arrived while a role does blocking work, in order. Not thread-safe.
+ * An ordered queue of the messages that arrive while a role does blocking work. Not thread-safe.
  *
- * <p>Invariant: however long a learner is blocked, the values that wait for it exceed the limit by
- * at most one message, and repeated fetches get one answer. The other messages of these kinds are
- * dropped, as the network might drop them; the learner fetches the values when it catches up.
+ * <p>Invariant: however long a learner is blocked, the size of the queued values exceeds the limit
+ * by at most one message, and repeated fetch requests get a single answer. Excess values and
+ * duplicate fetch requests are dropped, just as the network might drop them. The learner fetches
+ * the dropped values when it catches up.
  */
 final class WaitingMessages {
-  /** The limit is this fraction of {@link HeapBudget#REPLICATION}. */
+  /** The size limit for queued values is {@link HeapBudget#REPLICATION} divided by this number. */
   private static final int BUDGET_SHARES = 6;
 
   /** Estimated heap size of an entry, without its value. */
@@ -40,7 +41,7 @@ final class WaitingMessages {
       if (sent.message() instanceof Message.FetchChosen) {
         queue.removeIf(earlier -> isFetchChosen(earlier, sent.peer()));
       } else if (sent.message() instanceof Message.FetchSnapshot && queue.contains(sent)) {
-        return; // A peer may ask for several different parts at a time.
+        return; // drop only duplicates: a peer may request several different parts at once
       }
     }
     valueBytes += bytes;

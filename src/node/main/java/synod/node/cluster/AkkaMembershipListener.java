@@ -20,8 +20,8 @@ import synod.node.status.NodeStatus;
 import synod.node.status.Reachability;
 
 /**
- * Publishes the Akka cluster's membership in the node's status. It is information for the operator:
- * nothing in the protocol depends on it.
+ * Publishes the Akka cluster's membership in the node's status. The membership is only
+ * informational: nothing in the protocol depends on it.
  */
 public final class AkkaMembershipListener {
   /** The maximum age of the published membership. */
@@ -50,9 +50,9 @@ public final class AkkaMembershipListener {
   }
 
   /**
-   * Downs unreachable former members, which would keep new nodes from fully joining. Akka bans a
-   * downed process permanently, so this is done only by a node that hears the current leader and
-   * therefore knows the current members.
+   * Marks unreachable former members as down, because they would keep new nodes from fully joining.
+   * Akka bans a downed process permanently, so a node does this only if it is in contact with the
+   * current leader and therefore knows the current members.
    */
   private static void forgetFormerMembers(NodeContext node, Members members, Cluster cluster) {
     NodeStatus.View view = node.status().view();

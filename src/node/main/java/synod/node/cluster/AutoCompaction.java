@@ -6,9 +6,10 @@ import java.util.Deque;
 import synod.node.config.NodeConfig.Retention;
 
 /**
- * Decides when the history is compacted by its retention, on etcd's schedule, or to free a full key
- * index. Every node follows the schedule, so that a new leader continues it. After a restart, a
- * node keeps the history for a whole retention period. Not thread-safe.
+ * Decides when to compact the history, either to enforce the retention setting (on etcd's schedule)
+ * or to free space in a full key index. Every node tracks the schedule, so that a new leader can
+ * continue it. After a restart, a node keeps the history for a whole retention period. Not
+ * thread-safe.
  */
 final class AutoCompaction {
   private static final long REVISION_INTERVAL = Duration.ofMinutes(5).toNanos();
@@ -18,7 +19,10 @@ final class AutoCompaction {
 
   private final Retention retention;
 
-  /** Oldest first, a tenth of an interval apart. At most one is older than the retention. */
+  /**
+   * Revision samples, oldest first, taken ten times per interval. At most one sample is older than
+   * the retention period.
+   */
   private final Deque<Sample> samples = new ArrayDeque<>();
 
   private long dueAt;
@@ -31,8 +35,8 @@ final class AutoCompaction {
   }
 
   /**
-   * Returns the revision up to which changes should be compacted, which may have happened already.
-   * Must be called about once a second.
+   * Returns the revision up to which the history should be compacted. The history may already be
+   * compacted that far. Must be called about once a second.
    */
   long target(long revision, long compacted, boolean isIndexFull, long now) {
     if (isPeriodic()) {
@@ -41,8 +45,8 @@ final class AutoCompaction {
       dueAt = now + REVISION_INTERVAL;
       target = revision - retention.revisions() - 1;
     }
-    // A compaction through etcd's API leaves the changes of the latest revision. If that revision
-    // deleted all keys, no write could follow it while they fill the index.
+    // A compaction through etcd's API keeps the changes of the latest revision. If that revision
+    // deleted all keys, its changes could fill the index and block every further write.
     boolean frees = isIndexFull && (retention.yieldsWhenFull() || compacted >= revision - 1);
     long result = frees ? Math.max(target, previousRevision) : target;
     previousRevision = revision;

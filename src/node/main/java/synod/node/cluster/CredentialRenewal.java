@@ -25,14 +25,14 @@ public final class CredentialRenewal {
   private static final Duration EVERY = Duration.ofSeconds(10);
   private static final Duration REMIND_EVERY = Duration.ofDays(1);
 
-  /** Reloads files and returns whether they have changed. */
+  /** Reloads a set of files and returns whether they have changed. */
   private interface Files {
     boolean renew() throws IOException;
   }
 
   private final NodeConfig.Security security;
 
-  /** Why each file couldn't be used when it was last tried. */
+  /** The error from the last attempt to load each file. */
   private final Map<Object, String> problems = new HashMap<>();
 
   private Instant remindedAt = Instant.MIN;

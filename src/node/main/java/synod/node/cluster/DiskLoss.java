@@ -19,7 +19,7 @@ record DiskLoss(NodeConfig config, String clusterId, boolean isRolledBack) {
                 + "): this acceptor has lost its data");
   }
 
-  /** The description, followed by the operator's options. */
+  /** Returns the description of the data loss, followed by the operator's options. */
   String withAdvice() {
     return description()
         + ". Put "

@@ -35,9 +35,9 @@ import synod.paxos.acceptor.Formation.Standing;
 
 /**
  * Forms a new cluster or finds the existing one ({@link Formation}), and decides whether this
- * node's acceptor may vote, which requires that no later state of its disk is known ({@link
- * DiskMarks}). Polls the other acceptors until both are decided, and always answers their polls.
- * Blocks while it writes the node's identity.
+ * node's acceptor may vote. The acceptor may vote only if no node knows of a later state of its
+ * disk ({@link DiskMarks}). The actor polls the other acceptors until both questions are decided,
+ * and always answers their polls. It blocks while it writes the node's identity.
  */
 public final class FormationActor extends AbstractBehavior<FormationActor.Command> {
   /** The name of this actor below the guardian. */
@@ -47,7 +47,10 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
 
-  /** The poll interval once this node votes, while other nodes lack the latest mark on its disk. */
+  /**
+   * The poll interval used when this node already votes but other nodes have not yet recorded its
+   * latest disk mark.
+   */
   private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1);
 
   /** Number of polls between log messages that report what this node is waiting for. */
@@ -56,9 +59,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   interface Command {}
 
   /**
-   * @param nonce returned with the answer, so that answers to an earlier process don't count
+   * @param nonce echoed in the answer, so that answers meant for an earlier process are ignored
    * @param clusterId null while the sender does not know its cluster
-   * @param disks the marks on acceptors' disks that the sender knows
+   * @param disks the acceptors' disk marks that the sender knows
    */
   public record Ask(
       String fingerprint, String from, long nonce, String clusterId, Map<String, DiskHistory> disks)
@@ -106,7 +109,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   private DiskMarks marks;
 
-  /** The acceptor's promise and last slot at this actor's latest mark; null before its first. */
+  /**
+   * The acceptor's promise and last slot when the disk was last marked; null before the first mark.
+   */
   private List<Object> marked;
 
   private FormationActor(
@@ -167,7 +172,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   /**
-   * A node that joins a running cluster has lost nothing, even if its file names it as an acceptor.
+   * Returns the founding acceptors. A node that joins a running cluster has lost no data, even if
+   * its cluster file lists it as an acceptor.
    */
   private SortedSet<String> founders() {
     SortedSet<String> founders = new TreeSet<>(members.quorums().acceptors());
@@ -334,7 +340,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (standing == Standing.MEMBER && marks.isSetBack()) {
       return Optional.of(as(Standing.FORGOTTEN));
     } else if (standing != Standing.MEMBER && standing.isSettled() && participation.isVoter()) {
-      return Optional.of(as(Standing.MEMBER)); // admitted with its current disk
+      return Optional.of(as(Standing.MEMBER)); // the node was admitted with its current disk
     }
     return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
   }
@@ -346,7 +352,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   // Marks on this acceptor's disk
 
-  /** Marks the disk again if the acceptor has promised or accepted since. */
+  /** Writes a new disk mark if the acceptor has promised or accepted since the last mark. */
   private Behavior<Command> onMark() {
     if (marked != null && isVoter() && !marked.equals(acceptorState())) {
       mark();

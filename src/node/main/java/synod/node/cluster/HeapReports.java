@@ -18,7 +18,10 @@ import synod.node.status.MemberHeaps;
 final class HeapReports {
   private static final Logger LOG = LoggerFactory.getLogger(HeapReports.class);
 
-  /** The sender's heap, and what it expects the other members to hold. All sizes are in bytes. */
+  /**
+   * The sender's heap size, and the sizes that it expects the other members to support. All sizes
+   * are in bytes.
+   */
   public record Report(
       String fingerprint, String from, long heap, long indexBytes, int maxRequestBytes)
       implements HousekeepingActor.Message, CborSerializable {}

@@ -44,7 +44,7 @@ import synod.paxos.Role;
  *       writes.
  *   <li>Every node reclaims the disk space of removed data. A node that is short of space notifies
  *       the other nodes, so that their gateways can refuse puts.
- *   <li>Nodes with a gateway inform nodes without one whether users are enabled.
+ *   <li>Nodes with a gateway inform nodes without one whether authentication is enabled.
  * </ul>
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
@@ -53,24 +53,27 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** The interval between checks for work. */
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Steps of the scrub in an interval; together they read about 1 MiB. */
+  /** Number of scrub steps per interval; together they read about 1 MiB. */
   private static final int SCRUB_STEPS = 8;
 
   /** A command that isn't answered after this long may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The id of the read that shows that the replica is up to date. */
+  /** The request id of the read that confirms that the replica is up to date. */
   private static final long CATCH_UP = -1;
 
   interface Message {}
 
-  /** Asks for the format version that the receiver's program supports. */
+  /** Asks for the highest format version that the receiver supports. */
   record AskVersion(String fingerprint, String from) implements Message, CborSerializable {}
 
   record Version(String fingerprint, String from, int version)
       implements Message, CborSerializable {}
 
-  /** The sender's data exceeds its quota, or its disk is nearly full. Repeated while that lasts. */
+  /**
+   * Reports that the sender has exceeded its quota or that its disk is nearly full. The message is
+   * repeated while the condition lasts.
+   */
   public record ShortOfSpace(String fingerprint, String from, boolean overQuota, boolean nearlyFull)
       implements Message, CborSerializable {}
 
@@ -78,7 +81,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   public record AskUsersState(String fingerprint, String from)
       implements Message, CborSerializable {}
 
-  /** Whether users are enabled, for a node that cannot read: it has no gateway, or was removed. */
+  /**
+   * Reports whether authentication is enabled to a node that cannot read this setting itself,
+   * because it has no gateway or was removed.
+   */
   public record UsersState(String fingerprint, long revision, boolean enabled)
       implements Message, CborSerializable {}
 
@@ -88,7 +94,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private enum Internal implements Message {
     LOOK,
-    /** Leases need a new log entry, unless another entry has been applied meanwhile. */
+    /** A log entry is due so that leases can expire, unless one has been applied meanwhile. */
     TICK,
 
     /** The gateway has restarted and lost any command in flight. */
@@ -110,7 +116,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private long lastId;
 
-  /** The highest revision of users and roles that another node has reported. */
+  /** The highest auth revision (of users and roles) that another node has reported. */
   private long usersRevision;
 
   /** The time until which a command of this actor may be in flight. */
@@ -118,7 +124,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private long reportAt;
 
-  /** The revision of the latest report, so that an idle store stays idle. */
+  /** The revision of the last state report. Tracked so that an idle store sends no new reports. */
   private long reported = -1;
 
   private HousekeepingActor(
@@ -244,8 +250,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   /**
-   * Whether this node does the cluster-wide tasks: the leader's node does, or if it runs no
-   * gateway, the first one that does.
+   * Whether this node runs the cluster-wide tasks. They run on the leader's node or, if that node
+   * has no gateway, on the first node that has a gateway.
    */
   private boolean isCoordinator() {
     NodeStatus.View view = node.status().view();
@@ -281,9 +287,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .ifPresent(this::send);
   }
 
-  // Whether users are enabled
+  // Authentication state
 
-  /** Catches up with a linearizable read, and informs the nodes that cannot read. */
+  /**
+   * Catches up with a linearizable read, and sends the authentication state to nodes that cannot
+   * read it.
+   */
   private void shareAccess() {
     if (isRemoved() && !node.status().knowsAccess()) {
       peers.sendToOthers(new AskUsersState(node.config().fingerprint(), node.name()));
@@ -313,7 +322,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return participation.members().node(node.name()).isEmpty();
   }
 
-  /** A new member also asks while it replays earlier epochs, but it must catch up instead. */
+  /**
+   * Answers only former members. A new member also asks while it replays earlier epochs, but must
+   * catch up instead.
+   */
   private Behavior<Message> onAskUsersState(AskUsersState ask) {
     if (ask.fingerprint().equals(node.config().fingerprint())
         && node.config().has(Role.GATEWAY)

@@ -44,7 +44,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
       deadline = askAt + move.timeout().toNanos();
     }
 
-    /** Repeats the request if it is due; ends the transfer if it succeeded or timed out. */
+    /** Resends the takeover request when due, and ends the transfer on success or timeout. */
     boolean isOver() {
       NodeStatus.View view = node.status().view();
       long now = node.now();

@@ -28,7 +28,7 @@ final class MemberPolls {
   /** How long to wait for nodes that may be down. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The timeout for nodes that Akka considers unreachable, which may have just returned. */
+  /** The timeout for nodes that Akka considers unreachable but that may have just come back. */
   private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMillis(100);
 
   private record Poll(
@@ -44,7 +44,7 @@ final class MemberPolls {
   private final PeerActors peers;
   private final List<Poll> open = new ArrayList<>();
 
-  /** The actors that wait for the latest shared poll; empty once it is over. */
+  /** The actors that wait for the latest shared poll; empty once the poll has finished. */
   private List<ActorRef<Seen>> sharing = List.of();
 
   /** The members that the shared poll asks. */
@@ -77,7 +77,7 @@ final class MemberPolls {
     }
   }
 
-  /** Polls all members. Concurrent requests share one poll, so that many cost no more than one. */
+  /** Polls all members. Concurrent requests share one poll, so extra requests add no cost. */
   void startOrJoin(ActorRef<Seen> replyTo) {
     if (sharing.isEmpty() || sharedMembers != participation.members()) {
       List<ActorRef<Seen>> callers = new ArrayList<>();
@@ -139,7 +139,7 @@ final class MemberPolls {
     return new Report(
         node.storage().disk(),
         members.epoch(),
-        // The learner enters an epoch at once, but updates the status only after its current batch.
+        // The learner enters an epoch immediately, but updates the status only after its batch.
         Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
         participation.isVoter(),

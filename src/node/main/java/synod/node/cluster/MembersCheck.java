@@ -21,14 +21,16 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
-/** Derives the members that a change asks for, and checks whether they can form a cluster. */
+/**
+ * Computes the members that would result from a change, and checks that they can form a cluster.
+ */
 public final class MembersCheck {
   /** Maximum number of former members to remember, so that they learn of their removal. */
   private static final int MAX_FORMER = 8;
 
   private MembersCheck() {}
 
-  /** Returns the problems of the node list itself, regardless of the cluster's state. */
+  /** Validates the node list on its own, ignoring the cluster's state, and returns the problems. */
   public static List<String> problems(List<NodeConfig.Node> nodes) {
     List<String> problems = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -43,7 +45,7 @@ public final class MembersCheck {
         problems.add("\"" + node.host() + "\" is not a valid host");
       }
       Map<String, Integer> ports = new LinkedHashMap<>(Map.of("Akka", node.akkaPort()));
-      // Nodes that were started by etcd's flags know the ports for clients only of themselves.
+      // A node that was started with etcd's flags knows only its own client ports.
       if (node.httpPort() != 0) {
         ports.put("HTTP", node.httpPort());
         if (!node.hasOnePort()) {
@@ -120,8 +122,9 @@ public final class MembersCheck {
   }
 
   /**
-   * Returns why these members should not take over now, or an empty string. Without a working
-   * quorum they would stall permanently, since only they can change the members again.
+   * Returns the reason why the proposed members should not take over now, or an empty string.
+   * Without a working quorum the cluster would stall permanently, since only the new members can
+   * change the membership again.
    *
    * @param highest the highest slot known to be chosen
    */
@@ -132,8 +135,8 @@ public final class MembersCheck {
     for (String acceptor : next.quorums().acceptors()) {
       Report report = seen.reports().get(acceptor);
       String why = whyUnfit(report, next.disks().get(acceptor), highest);
-      // It answered at its old address. A sole acceptor can undo the change without being
-      // reachable.
+      // The acceptor answered at its old address, so its new address is unverified. A sole
+      // acceptor is exempt because it can undo the change without being reachable.
       if (why.isEmpty() && needed > 1 && moves(acceptor, seen.members(), next)) {
         why = "isn't known to be at its new address";
       }
@@ -167,7 +170,7 @@ public final class MembersCheck {
     return behind > PaxosSettings.CAUGHT_UP_SLOTS ? "is " + behind + " slots behind" : "";
   }
 
-  /** Whether other nodes will look for a node at another address. */
+  /** Whether the change gives the named node a different address. */
   private static boolean moves(String name, Members present, Members next) {
     NodeConfig.Node after = next.node(name).orElseThrow();
     return present
@@ -176,7 +179,7 @@ public final class MembersCheck {
         .isPresent();
   }
 
-  /** Whether an acceptor has its vote already, with the same disk. */
+  /** Whether an acceptor is already a voter with the same disk. */
   private static boolean hasVote(String acceptor, Report report, Members next, Members present) {
     String disk = present.disks().get(acceptor);
     return present.quorums().acceptors().contains(acceptor)

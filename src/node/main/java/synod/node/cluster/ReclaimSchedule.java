@@ -11,10 +11,10 @@ final class ReclaimSchedule {
   /** The pause between steps, so that the disk has time for other work. */
   static final Duration INTERVAL = Duration.ofSeconds(3);
 
-  /** Less space is not worth reclaiming, unless the disk is nearly full. */
+  /** Minimum amount of space worth reclaiming, unless the disk is nearly full. */
   static final long MIN_BYTES = 16 << 20;
 
-  /** The number of snapshots that replace all earlier ones. */
+  /** The number of new snapshots needed to replace all earlier snapshots. */
   private static final int SNAPSHOTS = 2;
 
   enum Step {
@@ -30,14 +30,14 @@ final class ReclaimSchedule {
   private long nextAt = Long.MIN_VALUE / 2;
 
   /**
-   * Must be called periodically. A merge is due when the data has shrunk to less than half, so that
-   * it never rewrites more than it frees.
+   * Returns the next step; must be called periodically. A merge is due when the data has shrunk to
+   * less than half of its peak size, so a merge never rewrites more than it frees.
    *
    * @param dataBytes the size of the keys, values and history
    * @param sweeping whether compacted changes remain to be deleted
    * @param snapshotBytes the disk space that only snapshots use
    * @param nearlyFull whether the disk is nearly full
-   * @param now in nanoseconds
+   * @param now the current time in nanoseconds
    */
   Step next(long dataBytes, boolean sweeping, long snapshotBytes, boolean nearlyFull, long now) {
     peakBytes = Math.max(peakBytes, dataBytes);

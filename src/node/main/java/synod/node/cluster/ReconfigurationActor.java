@@ -82,8 +82,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private long lastId;
 
   /**
-   * Why the last change wasn't made. Logged once, since commands that wait for a new node keep
-   * retrying.
+   * The reason why the last change was rejected. Each reason is logged only once, because commands
+   * that wait for a new node keep retrying.
    */
   private String lastDetail = "";
 
@@ -154,7 +154,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   }
 
   private Behavior<MembersMessage> onSurvey() {
-    // Until the cluster has formed, no disk has a vote.
+    // Until the cluster has formed, no acceptor is a voter.
     if (node.status().view().membership() != NodeStatus.Membership.FORMING) {
       polls.start(participation.members().nodes(), this::show);
     }
@@ -204,7 +204,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
     long deadline = node.now() + change.timeout().toNanos();
 
-    // Read now, like the reports, since waiting for a dead node would make them look outdated.
+    // Read the chosen slot before polling. After waiting for a dead node, a newer value would make
+    // the other nodes' reports look outdated.
     long chosen = node.status().view().progress().chosenSlot();
     polls.start(change.nodes(), seen -> propose(change, seen, chosen, deadline));
     return advance();
@@ -284,7 +285,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
           UNKNOWN,
           "epoch " + epoch + " has begun, but no leader of it is heard" + KEEP_RUNNING);
     } else if (members.epoch() >= epoch && members.node(node.name()).isEmpty()) {
-      // Leaders do not contact a removed node, so it has to ask.
+      // Leaders do not contact a removed node, so a removed node has to poll the new members.
       polls.start(members.nodes(), seen -> checkReportsForLeader(done, seen));
     } else {
       return false;

@@ -19,9 +19,9 @@ import synod.node.message.RelayMessage;
 import synod.node.runtime.PeerActors;
 
 /**
- * Sends this node's status reports to the nodes where a client watches the cluster, batched over a
- * short time, and forwards requests from one node to another. Uses the nodes' own connections, with
- * their certificates. Idle while nobody watches; lost messages aren't repeated.
+ * Sends this node's status reports, in short batches, to the nodes through which clients watch the
+ * cluster. Also forwards requests between nodes. It uses the existing peer connections and their
+ * certificates. The actor is idle while no client is watching, and does not resend lost messages.
  */
 public final class RelayActor extends AbstractBehavior<RelayMessage> {
   public static final String NAME = "relay";
@@ -29,10 +29,13 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   /** The interval between reports, and thus the delay before watchers see an event. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(200);
 
-  /** A watching node renews its subscription this often; it expires after three times as long. */
+  /**
+   * How often a watching node renews its subscription. A subscription expires after three
+   * intervals.
+   */
   private static final Duration RENEWAL = Duration.ofSeconds(1);
 
-  /** After this time without news a node sends an empty report, as a keep-alive. */
+  /** Idle time after which a node sends an empty report as a keep-alive. */
   private static final Duration KEEP_ALIVE = Duration.ofMillis(600);
 
   private static final byte[] NOTHING = {};

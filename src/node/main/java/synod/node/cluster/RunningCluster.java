@@ -22,8 +22,8 @@ import synod.node.message.CborSerializable;
 import synod.node.message.MembersMessage;
 
 /**
- * A cluster as its members describe it to a node that was added to it and starts for the first
- * time.
+ * The description of a running cluster that its members give to a newly added node at its first
+ * start.
  *
  * @param joins the value of {@code synod.cluster.joins} for a new node
  */
@@ -36,7 +36,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * @param akkaPort its port for other members
+   * @param akkaPort the member's peer port
    */
   public record Member(String name, String host, int akkaPort, boolean hasVote) {}
 
@@ -55,14 +55,14 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
   }
 
   /**
-   * Asks members in turn until one gives an acceptable answer. Blocks, and occupies the new node's
+   * Asks members in turn until one gives an acceptable answer. Blocks, and binds the new node's
    * Akka port meanwhile.
    *
    * @param config the new node's configuration
-   * @param akka its actor system's complete configuration, from {@link ConfigReader}
-   * @param addresses of members, each as {@code HOST:PORT}
-   * @return the last answer if no acceptable one arrived in time; empty if no member answered
-   * @throws StartException if the port can't be listened on
+   * @param akka the complete configuration of its actor system, from {@link ConfigReader}
+   * @param addresses the members' addresses, each as {@code HOST:PORT}
+   * @return the acceptable answer, or the last answer on timeout; empty if no member answered
+   * @throws StartException if the port can't be bound
    */
   public static Optional<RunningCluster> find(
       NodeConfig config,

@@ -29,8 +29,9 @@ final class Shortages {
   }
 
   /**
-   * The nodes for which puts are refused: any node that exceeds its quota, and nodes with a nearly
-   * full disk if the acceptors with room are not a quorum. The remaining space is for deletes.
+   * Returns the nodes that cause puts to be refused. These are all nodes that exceed their quota
+   * and, if the acceptors with free space do not form a quorum, the nodes with a nearly full disk.
+   * The remaining space is reserved for deletes.
    */
   SortedSet<String> refusingPuts(Quorums quorums, long now) {
     overQuota.values().removeIf(expiry -> expiry - now <= 0);

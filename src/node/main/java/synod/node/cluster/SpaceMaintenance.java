@@ -16,8 +16,8 @@ import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
 
 /**
- * Limits disk use: has puts refused while space is short, reclaims the space of removed data, and
- * decides when to compact the history. Not thread-safe.
+ * Limits disk usage: makes the gateway refuse puts while space is low, reclaims the space of
+ * deleted data, and decides when to compact the history. Not thread-safe.
  */
 final class SpaceMaintenance {
   private final NodeContext node;
@@ -30,7 +30,7 @@ final class SpaceMaintenance {
   /** The revision up to which {@link #autoCompaction} wants the history compacted. */
   private long compactionDue;
 
-  /** Whether this replica's data has exceeded the quota, and is not yet a tenth below it. */
+  /** Whether this replica's data has exceeded the quota and not yet dropped to 10% below it. */
   private boolean overQuota;
 
   SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner, Supplier<Quorums> quorums) {
@@ -51,7 +51,7 @@ final class SpaceMaintenance {
     return overQuota || nearlyFull ? Optional.of(report) : Optional.empty();
   }
 
-  /** Records a report and updates the status, by which the gateway refuses puts. */
+  /** Records a report and updates the status that the gateway checks before it accepts puts. */
   void reported(ShortOfSpace report) {
     shortages.report(report.from(), report.overQuota(), report.nearlyFull(), node.now());
     SortedSet<String> names = shortages.refusingPuts(quorums.get(), node.now());
@@ -62,9 +62,9 @@ final class SpaceMaintenance {
   }
 
   /**
-   * Has the learner merge its files or take a snapshot, if that is due.
+   * Asks the learner to merge its files or take a snapshot, if either is due.
    *
-   * @return whether it was due; the next snapshot then needs a new entry in the log
+   * @return whether a step was due; if so, the next snapshot needs a new log entry
    */
   boolean reclaimIfDue(ReplicaView replica) {
     DiskUse use = node.status().diskUse();
@@ -80,7 +80,7 @@ final class SpaceMaintenance {
     return true;
   }
 
-  /** Advances the schedule of compactions, which runs on every node. */
+  /** Advances the compaction schedule, which every node tracks. */
   void followRetention(ReplicaView replica) {
     boolean isIndexFull = node.status().load().heaps().isIndexFull();
     compactionDue =
@@ -88,7 +88,7 @@ final class SpaceMaintenance {
             node.status().view().revision(), replica.compacted(), isIndexFull, node.now());
   }
 
-  /** Returns the command that compacts the history, if it is too long or space is needed. */
+  /** Returns a compaction command if the history is too long or space is needed. */
   Optional<Command> compaction(ReplicaView replica) {
     if (compactionDue > replica.compacted()) {
       return Optional.of(new Command.Compact(compactionDue));
@@ -109,7 +109,7 @@ final class SpaceMaintenance {
     return sweep(replica);
   }
 
-  /** Returns a command whose entry deletes more of the compacted changes, if any remain. */
+  /** Returns a command that deletes more of the compacted changes, if any remain. */
   Optional<Command> sweep(ReplicaView replica) {
     return replica.sweeping() ? Optional.of(new Command.Tick()) : Optional.empty();
   }

@@ -20,7 +20,7 @@ final class VersionPoll {
     this.node = node;
   }
 
-  /** Publishes the answers in the node's status, and forgets them. */
+  /** Publishes the answers in the node's status, and then clears them. */
   void finish() {
     if (!versions.equals(node.status().replica().announced())) {
       node.status().updateReplica(view -> view.withAnnounced(versions));
@@ -28,7 +28,7 @@ final class VersionPoll {
     versions.clear();
   }
 
-  /** Records a node's answer. Returns the command to raise the version if all nodes allow it. */
+  /** Records a node's answer. Returns a command to raise the version if all nodes support it. */
   Optional<Command> heard(String from, int version, List<NodeConfig.Node> members) {
     versions.put(from, version);
     int common =

@@ -15,16 +15,14 @@ import org.slf4j.LoggerFactory;
 public final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
 
-  /** Longer than the 10 s for which the JVM caches a failed DNS lookup. */
+  /** How long to wait for DNS. Exceeds the 10 s for which the JVM caches a failed lookup. */
   private static final Duration DNS_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration DNS_POLL = Duration.ofMillis(500);
 
   private Addresses() {}
 
-  /**
-   * Fails before anything is started if a port is in use, usually because the node already runs.
-   */
+  /** Fails early if a port is in use, which usually means that the node is already running. */
   public static void check(NodeConfig.Node self, boolean servesHttp) {
     awaitName(self);
     whyTaken(self.host(), self.akkaPort())

@@ -49,10 +49,10 @@ public final class ConfigReader {
   /** Maximum size of a message, excluding the fragment that it carries. */
   private static final long FRAME_OVERHEAD = 16 << 10;
 
-  /** A single value could exceed a smaller quota. */
+  /** The minimum quota. A single value could exceed anything smaller. */
   private static final long MIN_QUOTA_BYTES = 1 << 20;
 
-  /** Process supervisors don't wait much longer than this for a process to exit. */
+  /** The maximum drain time. Process supervisors don't wait much longer for a process to exit. */
   private static final Duration DRAIN_TIME_MAX = Duration.ofMinutes(1);
 
   private static final Pattern ANYTHING = Pattern.compile(".+");
@@ -187,7 +187,7 @@ public final class ConfigReader {
     return cluster.nodes().get(index);
   }
 
-  /** Applies the {@code synod.listen} overrides to {@code self}. Returns null if it is null. */
+  /** Applies the {@code synod.listen} overrides to {@code self}; returns null for a null node. */
   private NodeConfig.Node listening(NodeConfig.Node self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";

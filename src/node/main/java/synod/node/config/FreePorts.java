@@ -7,16 +7,16 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Finds free ports for nodes that run on this machine. Thread-safe. */
 public final class FreePorts {
   /**
-   * The range lies below the ephemeral ports, so that an outgoing connection cannot take a port
-   * before its node binds it.
+   * The start of the port range. The range lies below the ephemeral ports, so that an outgoing
+   * connection cannot take a port before a node binds it.
    */
   private static final int FROM = 20_000;
 
   private static final int TO = 32_000;
 
   /**
-   * Counts up from a random start, so that this process repeats a port only after wrapping around,
-   * and concurrent processes rarely collide.
+   * The next port to try. It counts up from a random start, so that this process repeats a port
+   * only after wrapping around, and concurrent processes rarely collide.
    */
   private static int next = ThreadLocalRandom.current().nextInt(FROM, TO);
 

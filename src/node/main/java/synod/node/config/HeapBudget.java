@@ -3,18 +3,19 @@ package synod.node.config;
 import java.util.function.LongPredicate;
 
 /**
- * The shares into which a node divides its heap. Everything that grows with the load or with the
- * stored data is limited by one of them. They add up to at most the heap, whatever its size.
+ * The budgets into which a node divides its heap. Everything that grows with the load or with the
+ * stored data is limited by one budget. For any heap size, the sum of the budgets does not exceed
+ * the heap.
  *
- * <p>Each budget has a fixed part, which it gets with the minimum heap, and a percentage of any
- * further heap. What remains is left to the garbage collector. HeapBudgetTest compares the table in
- * docs/operations.md with this one.
+ * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
+ * of any additional heap. The remainder is left to the garbage collector. HeapBudgetTest checks
+ * that the table in docs/operations.md matches these values.
  */
 public enum HeapBudget {
-  /** The idle node. */
+  /** The baseline memory of an idle node. */
   NODE(17, 0),
 
-  /** Log entries and messages on their way between the roles, on this node and to others. */
+  /** Log entries and messages in transit between roles, both locally and to other nodes. */
   REPLICATION(51, 4),
 
   /** The index of the keys, and the leases. */
@@ -38,7 +39,7 @@ public enum HeapBudget {
   /** Requests of authenticated clients, until they are answered. */
   REQUESTS(16, 6),
 
-  /** Requests without credentials at etcd's port. */
+  /** Unauthenticated requests on the etcd port. */
   UNAUTHENTICATED(3, 0),
 
   /** Large responses, until the client has read them. */
@@ -56,7 +57,7 @@ public enum HeapBudget {
   /** The smallest supported value of {@code -Xmx}. */
   public static final long MINIMUM_HEAP = 192L << 20;
 
-  /** The part of {@link #MINIMUM_HEAP} that every collector makes available for objects. */
+  /** The part of {@link #MINIMUM_HEAP} that is usable for objects with any garbage collector. */
   static final long MINIMUM_USABLE = 184L << 20;
 
   private final long fixed;
@@ -85,13 +86,12 @@ public enum HeapBudget {
 
   /** The size in bytes of the largest request that a node with this heap can admit or replicate. */
   public static long largestRequest(long heap) {
-    // A request is held as it arrived and as a command, and a client gets only a part of the
-    // budget.
-    // Its log entry can be in a gateway's, a proposer's, an acceptor's and a learner's buffers.
+    // A request is held in memory twice, raw and as a command, and one client may use only part of
+    // the budget. The request's log entry can be buffered by each of the four roles.
     return Math.min(REQUESTS.of(heap) / 3, REPLICATION.of(heap) / 6);
   }
 
-  /** Describes, for an operator, the smallest heap that is sufficient and how to set it. */
+  /** Returns advice for the operator: the smallest sufficient heap size and how to set it. */
   public static String advice(long heap, LongPredicate isSufficient) {
     long needed = MINIMUM_HEAP;
     // The serial collector makes a little less than the whole heap available.

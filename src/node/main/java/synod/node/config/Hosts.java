@@ -4,23 +4,23 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /**
- * Formats hosts. An IPv6 address has no brackets on its own, as {@code java.net} expects, and has
- * brackets when a port follows.
+ * Formats host names and addresses. A standalone IPv6 address has no brackets, as {@code java.net}
+ * expects; brackets are added when a port follows.
  */
 public final class Hosts {
   private Hosts() {}
 
-  /** The host without brackets: {@code ::1} and {@code [::1]} mean the same. */
+  /** Returns the host without brackets; {@code ::1} and {@code [::1]} are equivalent. */
   public static String bare(String host) {
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
-  /** The form used in URLs, in Akka's addresses, and wherever a port follows. */
+  /** Returns the host in the form used in URLs, in Akka addresses, and before a port. */
   public static String bracketed(String host) {
     return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
   }
 
-  /** {@code HOST:PORT}. */
+  /** Formats an address as {@code HOST:PORT}. */
   public static String withPort(String host, int port) {
     return bracketed(host) + ":" + port;
   }

@@ -22,15 +22,15 @@ import synod.store.Epoch;
  * The members of the cluster in one epoch, with their roles and addresses.
  *
  * <p>In epoch 0 the members come from {@code cluster.conf}. In later epochs the log defines them,
- * and a node's file only helps it find peers while its own state is outdated.
+ * and a node uses its cluster file only to find peers while its own state is outdated.
  *
  * @param epoch the epoch's number
  * @param from the first slot that these members decide
  * @param nodes the current members
  * @param former the most recently removed members. They still get replies, so that they learn of
  *     their removal
- * @param strangers nodes that appear only in this node's file. After a long outage, they may be the
- *     only nodes from which it can learn the current members
+ * @param strangers nodes that appear only in this node's cluster file. After a long outage, they
+ *     may be the only nodes from which this node can learn the current members
  * @param disks the ids of the acceptors' disks. A different disk under the same node name cannot
  *     vote. Founding acceptors may have no entry; for them, {@link synod.paxos.acceptor.Formation}
  *     decides whether a disk can vote
@@ -54,8 +54,8 @@ public record Members(
   }
 
   /**
-   * Returns the founding members. A node that joins later does not know the real founders, so its
-   * result has no proposers and it cannot lead.
+   * Returns the founding members. A node that joins later does not know the real founders, so on
+   * such a node the result contains no proposers, which keeps the node from becoming leader.
    */
   public static Members of(NodeConfig config) {
     Members first = of(config, 0, 1);
@@ -222,8 +222,8 @@ public record Members(
   }
 
   /**
-   * Returns the name under which an acceptor's marks are stored: its disk id if known, so that a
-   * replacement disk does not inherit them.
+   * Returns the name under which an acceptor's disk marks are stored. This is the disk id if it is
+   * known, so that a replacement disk does not inherit the marks.
    */
   public String markedAs(String acceptor) {
     return disks.getOrDefault(acceptor, acceptor);

@@ -57,7 +57,7 @@ public record NodeConfig(
   /** Timeout of each shutdown step that waits for a role. */
   public static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The version of the nodes' messages and files. */
+  /** The format version of the nodes' messages and files. */
   private static final int FORMAT = 2;
 
   /**
@@ -156,7 +156,7 @@ public record NodeConfig(
       long snapshotFetchRate) {}
 
   /**
-   * The limits by which this node admits requests. They never affect how an entry is applied.
+   * The limits that this node uses to admit requests. They never affect how an entry is applied.
    *
    * @param heap the bytes of heap that the node divides into its {@link HeapBudget}s
    * @param requests the configured limits, lowered to what the heap can hold
@@ -199,13 +199,13 @@ public record NodeConfig(
       boolean chaosOverHttp,
       Set<String> hostNames,
       Duration userTokenTtl) {
-    /** Security without TLS between nodes. */
+    /** Creates security settings without peer TLS. */
     public Security(
         Optional<ClientTls> clientTls, Optional<AccessTokens> tokens, boolean chaosOverHttp) {
       this(Optional.empty(), clientTls, tokens, chaosOverHttp, Set.of(), Duration.ofMinutes(5));
     }
 
-    /** When the first of the node's certificates expires; empty without TLS. */
+    /** The earliest expiry time of the node's certificates; empty without TLS. */
     public Optional<Instant> certificateExpiry() {
       return firstToExpire().map(OwnCertificate::expires);
     }
@@ -234,10 +234,11 @@ public record NodeConfig(
   }
 
   /**
-   * How much history the scheduled compactions keep. At most one amount is not zero.
+   * How much history the scheduled compactions keep. At most one of {@code time} and {@code
+   * revisions} is nonzero.
    *
-   * @param yieldsWhenFull whether the history is also compacted while the quota or the key index is
-   *     full
+   * @param yieldsWhenFull whether the history is also compacted while the quota is exceeded or the
+   *     key index is full
    */
   public record Retention(Duration time, long revisions, boolean yieldsWhenFull) {
     /** The default configuration. */

@@ -16,7 +16,7 @@ public record Ports(int akka, int http, int etcd) {
     this(akka, http, 0);
   }
 
-  /** Consecutive ports for this many nodes. */
+  /** Returns consecutive ports for the given number of nodes. */
   public static List<Ports> from(int akka, int http, int nodes) {
     return IntStream.range(0, nodes).mapToObj(i -> new Ports(akka + i, http + i)).toList();
   }

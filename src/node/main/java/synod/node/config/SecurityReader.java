@@ -40,7 +40,7 @@ final class SecurityReader {
 
   private final Settings settings;
 
-  /** Null if the configuration has no such node. */
+  /** This node; null if the configuration does not list it. */
   private final NodeConfig.Node self;
 
   SecurityReader(Settings settings, NodeConfig.Node self) {

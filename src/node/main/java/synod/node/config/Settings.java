@@ -27,7 +27,7 @@ final class Settings {
 
   private final Config config;
 
-  /** The prefix of every path in messages; empty or ends with a dot. */
+  /** The prefix of every path in error messages. It is empty or ends with a dot. */
   private final String prefix;
 
   private final List<String> problems;
@@ -44,7 +44,7 @@ final class Settings {
     this.problems = problems;
   }
 
-  /** All problems, in the order of reading. */
+  /** Returns all problems in the order in which they were found. */
   List<String> problems() {
     return problems;
   }
@@ -92,7 +92,7 @@ final class Settings {
     return number;
   }
 
-  /** {@code on} or {@code off}. */
+  /** Reads a flag whose value is {@code on} or {@code off}. */
   boolean flag(String path) {
     return read(path, Config::getBoolean, false, "on or off");
   }
@@ -101,7 +101,7 @@ final class Settings {
     return (int) number(path, min, max);
   }
 
-  /** A size in bytes. */
+  /** Reads a size in bytes. */
   long bytes(String path, long min, long max) {
     long bytes =
         read(path, (from, at) -> from.getMemorySize(at).toBytes(), min, "a size, as in 128 KiB");
@@ -111,7 +111,7 @@ final class Settings {
     return bytes;
   }
 
-  /** A size in bytes, or 0 for {@code off}. */
+  /** Reads a size in bytes; returns 0 for {@code off}. */
   long bytesOrOff(String path, long min, long max) {
     String text = read(path, Config::getString, "off", "a size, as in 2 GiB, or off");
     return text.equals("off") ? 0 : bytes(path, min, max);
@@ -247,7 +247,9 @@ final class Settings {
     }
   }
 
-  /** The file and line of the value, in parentheses after a space; empty if there is no value. */
+  /**
+   * Returns the value's file and line as a suffix for error messages; empty if there is no value.
+   */
   private String where(String path) {
     return value(path).map(value -> " (" + place(value.origin()) + ")").orElse("");
   }

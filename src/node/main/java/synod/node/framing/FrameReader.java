@@ -73,7 +73,7 @@ public abstract class FrameReader extends GraphStage<FlowShape<ByteString, Envel
     private long maxLength;
     private long maxUnfinished;
 
-    /** The frame that is being read; grows as its content arrives. Null between two frames. */
+    /** The frame being read, which grows as its content arrives; null between frames. */
     private byte[] frame;
 
     private int length;

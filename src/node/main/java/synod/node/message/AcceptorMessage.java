@@ -2,6 +2,6 @@ package synod.node.message;
 
 /** The protocol of the acceptor actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface AcceptorMessage permits RoleMessage, AcceptorMessage.SpaceChanged {
-  /** The disk is nearly full, or has free space again. */
+  /** Reports that the disk has become nearly full or has free space again. */
   record SpaceChanged(boolean low) implements AcceptorMessage {}
 }

@@ -9,16 +9,16 @@ import synod.paxos.Role;
 /** A message to a node's chaos scheduler. */
 public interface ChaosMessage {
   /**
-   * Stop a role of this node now.
+   * Stops a role of this node immediately.
    *
-   * @param downtime how long it stays down; null to draw it from the configured range
+   * @param downtime how long the role stays down; null for a random time in the configured range
    */
   record Kill(Role role, Duration downtime, ActorRef<Answer> replyTo) implements ChaosMessage {}
 
   /**
-   * Replace the running schedule.
+   * Replaces the current chaos schedule.
    *
-   * @param roles the roles to stop at random; none switches chaos off
+   * @param roles the roles to stop at random; empty to disable chaos
    */
   record Configure(
       Set<Role> roles,
@@ -28,11 +28,12 @@ public interface ChaosMessage {
       ActorRef<Answer> replyTo)
       implements ChaosMessage {}
 
-  /** Asks for the running schedule. */
+  /** Asks for the current chaos schedule. */
   record Describe(ActorRef<NodeConfig.Chaos> replyTo) implements ChaosMessage {}
 
   /**
-   * @param accepted false if nothing was done: the node doesn't run the role, or it is down already
+   * @param accepted false if nothing was done because the node doesn't run the role or the role is
+   *     already down
    * @param detail one sentence for the operator
    */
   record Answer(boolean accepted, String detail) {}

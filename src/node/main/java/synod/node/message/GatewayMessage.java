@@ -35,7 +35,10 @@ public sealed interface GatewayMessage
     }
   }
 
-  /** The node is stopping. The gateway refuses new requests and replies when none is in flight. */
+  /**
+   * Announces that the node is stopping. The gateway refuses new requests and replies once no
+   * request is in flight.
+   */
   record Drain(ActorRef<Done> replyTo) implements GatewayMessage {}
 
   /** The answers to a {@link Gateway.LocalRead}, all from one view. */
@@ -45,7 +48,7 @@ public sealed interface GatewayMessage
   /** No view will ever be able to answer a {@link Gateway.LocalRead}. */
   record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
 
-  /** The view after this slot could not be read. */
+  /** Reports that a read failed on the view at {@code appliedSlot}. */
   record ReadFailed(Gateway.LocalRead read, long appliedSlot) implements GatewayMessage {}
 
   /** The learner has published a view while reads were waiting for one. */

@@ -7,14 +7,14 @@ import synod.paxos.Ballot;
 /** A message to the actor that transfers leadership to a chosen node. */
 public sealed interface LeaderMessage {
   /**
-   * Transfer leadership to a node, which must run a proposer.
+   * Transfers leadership to a node, which must run a proposer.
    *
-   * @param to the node's name, which may be this one's
+   * @param to the name of the target node, which may be the local node
    * @param timeout how long to wait for the transfer
    */
   record Move(String to, Duration timeout, ActorRef<Moved> replyTo) implements LeaderMessage {}
 
-  /** Time to check whether the transfers are complete. */
+  /** Timer message that triggers a check for completed transfers. */
   enum Timer implements LeaderMessage {
     LOOK
   }
@@ -23,14 +23,14 @@ public sealed interface LeaderMessage {
   enum Result {
     MOVED,
     LED_ALREADY,
-    /** This node hears no leader with a quorum, so there is no leadership to transfer. */
+    /** This node knows of no active leader with a quorum, so there is nothing to transfer. */
     NO_LEADER,
-    /** The node didn't take over in time. It still may, if the last request reaches it. */
+    /** The target did not take over in time. It may still do so if the last request reaches it. */
     NOT_IN_TIME
   }
 
   /**
-   * @param leader the highest ballot of a leader that this node has heard of
+   * @param leader the highest leader ballot known to this node
    */
   record Moved(Result result, Ballot leader) {}
 }

@@ -23,16 +23,17 @@ public sealed interface LearnerMessage
   record SnapshotReply(Snapshot snapshot, String problem) {}
 
   /**
-   * A quota is exhausted. The learner takes a snapshot so that the log can be trimmed.
+   * Asks the learner to take a snapshot so that the log can be trimmed, because a quota is
+   * exhausted.
    *
-   * @param merges whether it also merges its tables to free the space of deleted data
+   * @param merges whether the learner also merges its tables to free the space of deleted data
    */
   record ReclaimSpace(boolean merges) implements LearnerMessage {}
 
   /** A snapshot that this node took is durable. */
   record SnapshotTaken(Snapshot snapshot) implements LearnerMessage {}
 
-  /** The snapshot being fetched is durable up to this byte. */
+  /** Reports that the snapshot being fetched is durable up to the offset {@code upTo}. */
   record SnapshotKept(Snapshot snapshot, long upTo) implements LearnerMessage {}
 
   /** The fetched snapshot was verified and may be installed. */

@@ -3,18 +3,18 @@ package synod.node.message;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The live view of the cluster: a node's reports to its watchers, and the reports that it receives
- * from other nodes. Only the server module knows the format of the bytes. Called by the {@link
- * synod.node.cluster.RelayActor} alone, one call at a time; every method returns at once.
+ * The live view of the cluster. It produces this node's reports for watchers and consumes the
+ * reports of other nodes. Only the server module knows the format of the bytes. Only the {@link
+ * synod.node.cluster.RelayActor} calls these methods, one call at a time, and no method blocks.
  */
 public interface LiveView {
-  /** Limit on the size of a report, a request or an answer, so that none has to be split. */
+  /** Maximum size of a report, request or answer, chosen so that none has to be split. */
   int MAX_BYTES = 96 << 10;
 
   /**
-   * Reports whether anybody watches this node.
+   * Notifies the view whether any client is watching this node.
    *
-   * @param here whether somebody watches the cluster at this node
+   * @param here whether a client is watching the cluster through this node
    */
   void watched(boolean anywhere, boolean here);
 
@@ -22,7 +22,7 @@ public interface LiveView {
    * Asks for this node's current progress, which the next report must contain. All nodes are asked
    * at the same time, so that their progress can be compared.
    *
-   * @param moment identifies this moment, the same for all nodes
+   * @param moment identifies the sampling time; the same on all nodes
    */
   void askedForProgress(long moment);
 
@@ -37,18 +37,18 @@ public interface LiveView {
   byte[] past();
 
   /**
-   * Handles a report or {@link #past} of a node, which may be this one; an empty report is a
-   * keep-alive.
+   * Handles a report or the {@link #past} of any node, including the local node. An empty report is
+   * a keep-alive.
    */
   void received(String from, byte[] report);
 
-  /** Called after every round of reports while somebody watches here. */
+  /** Called after every round of reports while a client is watching through this node. */
   void tick();
 
   /**
-   * Carries out another node's request.
+   * Executes another node's request.
    *
-   * @return the answer; if it fails, the other node gets no answer
+   * @return the answer; if the stage completes exceptionally, the other node gets no answer
    */
   CompletionStage<byte[]> answer(byte[] request);
 }

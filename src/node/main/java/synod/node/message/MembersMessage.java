@@ -32,18 +32,18 @@ public sealed interface MembersMessage {
   /**
    * A node's progress and health.
    *
-   * @param disk the id of its acceptor's disk
-   * @param epoch the latest epoch that it has reached
-   * @param applied the last slot that it has applied
-   * @param isSound whether it runs an acceptor and a learner, and neither has failed
-   * @param hasVote whether its acceptor has a vote in that epoch
-   * @param leaderEpoch the epoch of the latest leader that it knows
+   * @param disk the id of the acceptor's disk
+   * @param epoch the latest epoch that the node has reached
+   * @param applied the last slot that the node has applied
+   * @param isSound whether the node runs an acceptor and a learner, and neither has failed
+   * @param hasVote whether the acceptor is a voter in that epoch
+   * @param leaderEpoch the epoch of the latest leader that the node knows
    */
   record Report(
       String disk, long epoch, long applied, boolean isSound, boolean hasVote, long leaderEpoch) {}
 
   /**
-   * Replace all members.
+   * Replaces the whole membership.
    *
    * @param from the epoch whose members are to be replaced; in any other epoch nothing changes
    * @param phase1 the size of a phase-1 quorum. For both phases, 0 keeps the current size if the
@@ -63,17 +63,15 @@ public sealed interface MembersMessage {
 
   /** The outcome of a change. */
   enum Result {
-    /**
-     * A leader of the new epoch is heard: machines that are no longer named may be switched off.
-     */
+    /** The new epoch has an active leader, so the removed machines can be shut down. */
     DONE,
-    /** These members cannot form a cluster. */
+    /** The proposed members cannot form a cluster. */
     INVALID,
     /** A concurrent change has replaced the members. */
     OTHER_EPOCH,
     /** The change would be unsafe or pointless now. Nothing has changed. */
     REFUSED,
-    /** The change may have taken effect, or may still. All machines must keep running. */
+    /** The change may have taken effect, or may do so later. All machines must keep running. */
     UNKNOWN
   }
 

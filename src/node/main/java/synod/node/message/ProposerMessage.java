@@ -7,14 +7,15 @@ import akka.actor.typed.ActorRef;
 public sealed interface ProposerMessage
     permits RoleMessage, ProposerMessage.HandOver, ProposerMessage.LearnerWentBack {
   /**
-   * Asks the proposer to transfer its leadership, if it leads, because the node is stopping. It
-   * replies when another proposer has taken over or the transfer has failed.
+   * Asks the proposer to transfer leadership, if it is the leader, because the node is stopping.
+   * The proposer replies when another proposer has taken over or the transfer has failed.
    */
   record HandOver(ActorRef<Done> replyTo) implements ProposerMessage {}
 
   /**
-   * The learner has restarted without its latest commits. The proposer assumes that this node knows
-   * those slots, and it may be the only node that can still establish that they are chosen.
+   * Reports that the learner has restarted and lost its latest commits. The proposer must be
+   * notified because it assumes that this node knows the lost slots, and this may be the only node
+   * that can still establish that they are chosen.
    */
   record LearnerWentBack() implements ProposerMessage {}
 }

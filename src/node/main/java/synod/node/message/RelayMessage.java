@@ -12,13 +12,13 @@ public sealed interface RelayMessage {
   record WatchingHere(boolean watching) implements RelayMessage {}
 
   /**
-   * Send a request to another node.
+   * Sends a request to another node.
    *
-   * @param answer completed by the relay's thread; never if the other node doesn't answer
+   * @param answer completed on the relay's thread; never completed if the other node doesn't answer
    */
   record Ask(String to, byte[] request, CompletableFuture<byte[]> answer) implements RelayMessage {}
 
-  /** Time to report. */
+  /** Timer message that triggers the next report. */
   record Tick() implements RelayMessage {}
 
   /** This node has executed another node's request. */
@@ -34,8 +34,8 @@ public sealed interface RelayMessage {
   }
 
   /**
-   * @param fingerprint of the sender's configuration: see {@link NodeConfig#fingerprint()}
-   * @param from the sender's node
+   * @param fingerprint the hash of the sender's configuration: see {@link NodeConfig#fingerprint()}
+   * @param from the name of the sending node
    * @param id identifies a request and its answer; for {@link Kind#WATCH}, the moment passed to
    *     {@link LiveView#askedForProgress}; 0 otherwise
    */

@@ -43,7 +43,7 @@ public final class LocalRoles {
     return gateway;
   }
 
-  /** Asks for a message to the gateway when the learner has published its next view. */
+  /** Requests that the gateway be notified when the learner publishes its next view. */
   public void awaitView() {
     isViewAwaited.set(true);
   }
@@ -84,7 +84,7 @@ public final class LocalRoles {
   /**
    * Shows in the status why the acceptor and the proposer are waiting, such as a stalled disk.
    *
-   * @param reason empty when the delay is over
+   * @param reason the cause of the delay; empty when the delay is over
    */
   public void votingDelayed(String reason) {
     lifecycle(Role.ACCEPTOR).delayed(reason);

@@ -4,10 +4,10 @@ package synod.node.runtime;
 @FunctionalInterface
 public interface NetworkFaults {
   /**
-   * Carries one message of the protocol. Must not block; may be called by several threads.
+   * Intercepts one protocol message. Must not block; may be called by several threads.
    *
-   * @param to the other replica's name
-   * @param transmission sends the message. May be run later and by any thread, or never
+   * @param to the name of the destination replica
+   * @param transmission sends the message; may be run later, on any thread, or not at all
    */
   void carry(String to, Runnable transmission);
 }

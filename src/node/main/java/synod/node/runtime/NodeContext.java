@@ -11,15 +11,15 @@ import synod.storage.NodeStorage;
 import synod.store.ReadViews;
 
 /**
- * The fixed dependencies of a node's actors. Time and randomness come from here, so that a whole
- * node can run on virtual time. Immutable; state that outlives an actor's restart is in {@link
- * LocalRoles}, {@link Participation} and {@link Peers}.
+ * The fixed dependencies of a node's actors. Actors get time and randomness from this context, so
+ * that a whole node can run on virtual time. Immutable; state that outlives an actor's restart is
+ * in {@link LocalRoles}, {@link Participation} and {@link Peers}.
  *
  * @param nanoClock a monotonic clock; see {@link #now}
  * @param wallClock see {@link #wallMillis}
- * @param random thread-safe, or confined to one thread with all of the node's actors
- * @param formatVersion the highest {@link FormatVersion} that this node supports; tests pass one
- *     above {@link FormatVersion#LATEST} to act as a newer program
+ * @param random must be thread-safe, unless all of the node's actors run on one thread
+ * @param formatVersion the highest {@link FormatVersion} that this node supports; tests pass {@link
+ *     FormatVersion#LATEST} + 1 to simulate a newer release
  * @param incarnation identifies this process, for example in the ballots of its proposer
  */
 public record NodeContext(
@@ -56,7 +56,7 @@ public record NodeContext(
     return config.self().name();
   }
 
-  /** The views of this node's replica. */
+  /** The read views of this node's replica. */
   public ReadViews views() {
     return status.views();
   }

@@ -8,7 +8,7 @@ public final class NodeDispatchers {
   public static final DispatcherSelector STORAGE =
       DispatcherSelector.fromConfig("synod.storage-dispatcher");
 
-  /** The thread that runs the roles and serves the channels. Nothing on it may block. */
+  /** The thread that runs the roles and the peer I/O. Tasks on this thread must not block. */
   public static final DispatcherSelector LOOP =
       DispatcherSelector.fromConfig("synod.loop-dispatcher");
 

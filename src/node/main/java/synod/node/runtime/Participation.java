@@ -10,15 +10,17 @@ import synod.paxos.acceptor.Formation.Standing;
 import synod.store.Epoch;
 
 /**
- * This node's place in its cluster: who the members are, and whether its acceptor may vote. The
- * learner advances the members, the formation actor decides the rest, and any thread may read.
+ * This node's membership state: who the members are, and whether the local acceptor may vote. The
+ * learner updates the members and the formation actor updates everything else. Any thread may read.
  */
 public final class Participation {
   private final NodeContext node;
   private final LocalRoles roles;
   private volatile Formation.Report standing;
 
-  /** Invariant: never goes back, and all slots before its epoch are applied here and durable. */
+  /**
+   * Invariant: the epoch never decreases, and all earlier slots are applied locally and durable.
+   */
   private volatile Members members;
 
   private volatile Runnable onMembersChanged = () -> {};
@@ -58,7 +60,7 @@ public final class Participation {
 
   /**
    * Whether the current epoch names a different disk for this node's acceptor. If so, another node
-   * with the same name may be running, and this node must not speak for it.
+   * with the same name may be running, and this node must not send messages on its behalf.
    */
   public boolean isNamesake() {
     return !members
@@ -122,8 +124,8 @@ public final class Participation {
   }
 
   /**
-   * Whether enough other acceptors know this acceptor's disk and none knows a later state of it.
-   * The acceptor and the proposer wait for this once per process.
+   * Whether enough other acceptors know this acceptor's disk, and none knows of a later state of
+   * that disk. The acceptor and the proposer wait for this confirmation once per process.
    *
    * @see synod.paxos.acceptor.DiskMarks
    */

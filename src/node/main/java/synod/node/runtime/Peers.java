@@ -32,10 +32,10 @@ public final class Peers {
   private final AtomicLong lastMessageId = new AtomicLong();
   private final Map<Role, PeerActors> remote = new EnumMap<>(Role.class);
 
-  /** Nodes whose messages were refused: each is logged once. */
+  /** Nodes whose messages were refused, tracked so that each node is logged only once. */
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-  /** Null until the channels are open; until then Akka carries every message. */
+  /** Null until the peer channels are open; until then all messages are sent over Akka. */
   private volatile PeerChannels channels;
 
   /** Null unless a test injects network faults. */
@@ -55,7 +55,8 @@ public final class Peers {
   }
 
   /**
-   * Sends later messages over a channel if one to their node is connected, and over Akka otherwise.
+   * Starts using the peer channels. Messages to a node without a connected channel are still sent
+   * over Akka.
    */
   public void use(PeerChannels opened) {
     channels = opened;
@@ -116,8 +117,8 @@ public final class Peers {
   }
 
   /**
-   * Whether a message comes from a node of this cluster with the same configuration; others are
-   * refused.
+   * Whether a message comes from a node of this cluster with the same configuration. All other
+   * messages are refused.
    */
   public boolean admits(Envelope envelope) {
     Optional<String> refusal = refusal(envelope);

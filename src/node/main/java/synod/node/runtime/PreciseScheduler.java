@@ -15,10 +15,10 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Akka's timers, on a thread that sleeps until the next one is due. Akka's own scheduler wakes up a
- * hundred times a second instead, and fires late by up to two of these intervals.
+ * An Akka scheduler whose thread sleeps until the next timer is due. Akka's default scheduler
+ * instead wakes up every 10 ms and fires timers up to 20 ms late.
  *
- * <p>Akka creates it by its name in the configuration.
+ * <p>Akka instantiates this class by the name given in the configuration.
  */
 public final class PreciseScheduler extends AbstractScheduler implements Closeable {
   private static final double PER_SECOND_MAX = 1_000;
@@ -26,7 +26,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
   private final DelayQueue<Timer> timers = new DelayQueue<>();
   private volatile boolean closed;
 
-  /** The signature that Akka looks for. */
+  /** The constructor that Akka calls by reflection. */
   public PreciseScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
     threads.newThread(this::run).start();
   }
@@ -57,7 +57,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
 
   /** The interval runs from the end of one execution to the next, as with Akka's own timers. */
   @Override
-  @SuppressWarnings("deprecation") // the class wants it
+  @SuppressWarnings("deprecation") // the superclass requires this method
   public Cancellable schedule(
       FiniteDuration first, FiniteDuration interval, Runnable action, ExecutionContext executor) {
     return scheduleWithFixedDelay(first, interval, action, executor);
@@ -77,7 +77,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
         last.run();
       }
     }
-    // Wakes the thread, so that it ends.
+    // Wake the thread so that it exits.
     timers.add(new Timer(System.nanoTime(), null, null));
   }
 
@@ -85,7 +85,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     private final long dueNanos;
     private final ExecutionContext executor;
 
-    /** Null once it has been run or cancelled. */
+    /** The timer's action; null once it has run or been cancelled. */
     private final AtomicReference<Runnable> action;
 
     private volatile boolean cancelled;

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import synod.model.Query;
 
 /**
- * The threads that read from views. Short and long reads have separate threads, so that a list
- * never delays the read of a single key.
+ * The threads that read from views. Short and long reads have separate threads, so that a range
+ * read never delays the read of a single key.
  */
 public record ReaderThreads(Executor shortReads, Executor longReads) {
   /** The dispatchers that {@code application.conf} defines. */

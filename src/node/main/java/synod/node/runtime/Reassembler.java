@@ -12,17 +12,17 @@ import synod.paxos.Message;
 import synod.wire.MessageCodec;
 
 /**
- * Decodes Paxos messages from their {@link Fragment}s. Buffers a bounded number of bytes: the
- * oldest incomplete messages are dropped for newer ones. Not thread-safe.
+ * Decodes Paxos messages from their {@link Fragment}s. The buffer is bounded: the oldest incomplete
+ * messages are dropped to make room for newer ones. Not thread-safe.
  */
 public final class Reassembler {
   private static final Logger LOG = LoggerFactory.getLogger(Reassembler.class);
   private static final long MAX_HELD_BYTES = 5L << 20;
 
-  /** Maximum number of parts per message; a part that claims more is dropped. */
+  /** Maximum number of fragments per message; a fragment with a higher count is dropped. */
   private static final int MAX_COUNT = 4_096;
 
-  /** Approximate memory for a part in addition to its bytes. */
+  /** Approximate memory overhead per fragment. */
   private static final int PART_BYTES = 24;
 
   private final Map<Key, Partial> partials = new LinkedHashMap<>();
@@ -45,8 +45,8 @@ public final class Reassembler {
   }
 
   /**
-   * Adds a part as it came from the network. Returns the whole message if this was its last part
-   * and all parts are consistent.
+   * Adds a fragment received from the network. Returns the whole message once all of its fragments
+   * have arrived and are consistent.
    */
   public Optional<Message> add(Fragment part) {
     if (part.count() < 1

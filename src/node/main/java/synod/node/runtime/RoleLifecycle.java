@@ -44,7 +44,7 @@ public final class RoleLifecycle {
     return ++incarnations;
   }
 
-  /** The rest of a restarted role's downtime in nanoseconds; 0 if there is none. */
+  /** The remaining downtime of a restarted role in nanoseconds; 0 if there is none. */
   public synchronized long downtimeLeft() {
     Long until = downUntil;
     downUntil = null;
@@ -52,7 +52,7 @@ public final class RoleLifecycle {
   }
 
   /**
-   * @return the wall time at which the role is due back
+   * @return the wall-clock time at which the role will restart
    */
   private synchronized long stayDown(Duration downtime) {
     downUntil = node.now() + downtime.toNanos();
@@ -64,13 +64,14 @@ public final class RoleLifecycle {
     lastBlocking = work;
   }
 
-  /** The role has seen the end of its last blocking work. */
+  /** Records that the role has seen the completion of its last blocking work. */
   public void blockingEnded() {
     lastBlocking = CompletableFuture.completedStage(null);
   }
 
   /**
-   * The latest blocking work whose completion the role has not seen; completed if there is none.
+   * Returns the latest blocking work whose completion the role has not yet seen, or a completed
+   * stage if there is none.
    */
   public CompletionStage<?> lastBlocking() {
     return lastBlocking;
@@ -101,7 +102,9 @@ public final class RoleLifecycle {
     failed(0, String.valueOf(cause));
   }
 
-  /** The role lacks a resource that may be available after this time, and is restarted then. */
+  /**
+   * Reports that the role is temporarily short of a resource and will restart after the downtime.
+   */
   public void failed(TransientStorageFailure cause, Duration downtime) {
     failed(stayDown(downtime), cause.getMessage());
   }
@@ -116,7 +119,7 @@ public final class RoleLifecycle {
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 
-  /** The node has lost its disk: the role stays out of service, even if it restarts. */
+  /** Keeps the role out of service, even across restarts, because the node has lost its disk. */
   void bar(String reason) {
     barred = true;
     failedPermanently(reason);
@@ -130,9 +133,9 @@ public final class RoleLifecycle {
   }
 
   /**
-   * The role's writes are delayed, as by a stalled disk.
+   * Reports that the role's writes are delayed, for example by a stalled disk.
    *
-   * @param reason empty when the delay is over
+   * @param reason the cause of the delay; empty when the delay is over
    */
   void delayed(String reason) {
     node.status().update(view -> view.withRole(role, old -> old.with(reason)));

@@ -23,8 +23,8 @@ public final class Supervision {
   }
 
   /**
-   * For an actor whose state can't be rebuilt by a restart: it keeps its state, and only the
-   * message that failed is lost.
+   * Resumes the actor after a failure, so that only the failed message is lost. Use this for actors
+   * whose state can't be rebuilt by a restart.
    */
   public static <T> Behavior<T> resuming(Behavior<T> actor) {
     return Behaviors.supervise(actor).onFailure(Exception.class, SupervisorStrategy.resume());

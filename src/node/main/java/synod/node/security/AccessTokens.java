@@ -51,12 +51,12 @@ public final class AccessTokens {
     return new AccessTokens(file, entries(file), true);
   }
 
-  /** The same tokens, for a node that also serves clients without a token. */
+  /** Returns the same tokens, configured so that clients without a token are also served. */
   public AccessTokens optional() {
     return new AccessTokens(file, entries, false);
   }
 
-  /** Whether a client without any credentials is refused even while users are disabled. */
+  /** Whether a client without credentials is refused even while authentication is disabled. */
   public boolean areRequired() {
     return areRequired;
   }

@@ -19,11 +19,11 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class ClientTls implements X509TrustManager {
   /**
-   * What a handshake must satisfy.
+   * The requirements for a TLS handshake.
    *
    * @param requiresCertificate whether clients without a certificate are refused
-   * @param protocols by their names in Java, such as {@code TLSv1.3}
-   * @param cipherSuites empty for the JVM's defaults
+   * @param protocols the allowed protocols by their Java names, such as {@code TLSv1.3}
+   * @param cipherSuites the allowed cipher suites; empty for the JVM's defaults
    */
   public record Policy(
       boolean requiresCertificate, Set<String> protocols, List<String> cipherSuites) {}
@@ -34,7 +34,7 @@ public final class ClientTls implements X509TrustManager {
   private final Supplier<List<X509Certificate>> cas;
   private final Supplier<List<X509CRL>> revocations;
 
-  /** Paths of the files for clients; null for a file that is not configured. */
+  /** Paths of the client TLS files; null for a file that is not configured. */
   public record Sources(Path certificate, Path key, Path ca, Path crl, boolean keyMayBeOpen) {}
 
   /**

@@ -6,14 +6,14 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * The files from the nodes' configuration that local tools, run by the same user, need for HTTP
- * access. The files are read on demand.
+ * The files that local tools need to call the nodes over HTTP when run as the same OS user. The
+ * paths come from the nodes' configuration, and the files are read on demand.
  *
  * @param ca the CA of the nodes' certificates; empty without TLS
  * @param tokensFile empty if the nodes need no token
  */
 public record LocalAccess(Optional<Path> ca, Optional<Path> tokensFile) {
-  /** For nodes without TLS and tokens. */
+  /** Access to nodes that use neither TLS nor tokens. */
   public static final LocalAccess OPEN = new LocalAccess(Optional.empty(), Optional.empty());
 
   /** The TLS context that trusts the nodes; empty without TLS. */

@@ -40,7 +40,7 @@ final class PemFiles {
 
   private PemFiles() {}
 
-  /** Reads a certificate that is valid now, any intermediate CAs after it, and its key. */
+  /** Reads a currently valid certificate, any intermediate CAs that follow it, and its key. */
   static OwnCertificate own(Path certificate, Path key, boolean keyMayBeOpen) throws IOException {
     List<X509Certificate> chain = certificates(certificate);
     requireOneValid(certificate, chain.subList(0, 1));
@@ -96,7 +96,8 @@ final class PemFiles {
   }
 
   /**
-   * Returns the PEM blocks with this label, including a truncated block, or else the whole text.
+   * Returns the PEM blocks with the given label, including a truncated block. If there are none,
+   * returns the whole text.
    */
   private static List<String> blocks(String text, String label) {
     Pattern block =

@@ -16,7 +16,7 @@ public final class Reloadable<T> implements Supplier<T> {
   private volatile T value;
 
   /**
-   * @param file names the value in the log
+   * @param file the path that identifies the value in log messages
    */
   Reloadable(Path file, Loader<T> loader) throws IOException {
     this.file = file;

@@ -43,7 +43,7 @@ public final class SecretFile {
     }
   }
 
-  /** A message with advice if every user of the machine may read or write the file. */
+  /** Returns a warning with advice if the file is world-readable or world-writable. */
   public static Optional<String> exposure(Path file) throws IOException {
     Set<PosixFilePermission> permissions = permissions(file);
     return permissions.contains(PosixFilePermission.OTHERS_READ)

@@ -29,7 +29,7 @@ import synod.wire.Encryption;
 public final class Tls implements Encryption {
   private static final String AKKA = "akka.remote.artery.ssl.";
 
-  /** Nodes need no older protocol, since all of them run this program. */
+  /** The peer protocol. Older TLS versions are unnecessary because all peers run Synod. */
   private static final String BETWEEN_NODES = "TLSv1.3";
 
   private static final List<String> CIPHERS_BETWEEN_NODES =
@@ -72,7 +72,7 @@ public final class Tls implements Encryption {
     return read(certificate, key, ca, false);
   }
 
-  /** Like {@link #read(Path, Path, Path)}, but can accept a key file that is open to every user. */
+  /** Like {@link #read(Path, Path, Path)}, but can accept a key file that all users can access. */
   public static Tls read(Path certificate, Path key, Path ca, boolean keyMayBeOpen)
       throws IOException {
     return new Tls(certificate, key, ca, keyMayBeOpen);
@@ -120,7 +120,10 @@ public final class Tls implements Encryption {
     return context(null, PemFiles.cas(ca));
   }
 
-  /** A context for a client that trusts only the CAs and presents the certificate on request. */
+  /**
+   * Returns a client context that trusts only the configured CAs and presents this node's
+   * certificate on request.
+   */
   public SSLContext client() {
     return context;
   }
@@ -177,9 +180,9 @@ public final class Tls implements Encryption {
   }
 
   /**
-   * Returns why the peer is not a node of this cluster, if it is not. Both certificates must share
-   * a name, and the peer's must be valid for server authentication, because a user's client
-   * certificate may have any name.
+   * Returns an error if the peer is not a node of this cluster. The two certificates must share a
+   * name. The peer's certificate must also be valid for server authentication, because a user's
+   * client certificate may have any name.
    */
   Option<Throwable> problemWith(SSLSession session) {
     try {

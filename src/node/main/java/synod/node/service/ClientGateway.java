@@ -22,19 +22,18 @@ import synod.node.status.NodeStatus;
 import synod.store.ReadView;
 
 /**
- * Checks client requests from all APIs against users and roles, and passes them to the node's
- * gateway. Thread-safe.
+ * Authorizes client requests from all APIs, and passes them to the node's gateway. Thread-safe.
  *
- * <p>Invariant: a client receives only data that it may read according to the users and roles of
- * the state that was read, or of a later state. A read is therefore checked again when it is
- * answered, since this node has by then applied all changes to users and roles up to that state.
- * Writes are checked again where they are applied: see {@link AccessControl}.
+ * <p>Invariant: a client receives only data that it is permitted to read under the users and roles
+ * in effect at the state that was read, or at a later state. A read is therefore authorized again
+ * when it is answered, since by then this node has applied all permission changes up to that state.
+ * Writes are authorized again when they are applied: see {@link AccessControl}.
  */
 public final class ClientGateway {
-  /** The number of keys of each lease that a user must be allowed to read to list the leases. */
+  /** The number of keys per lease that are checked for read permission when a user lists leases. */
   public static final int KEYS_CHECKED = 16;
 
-  /** The bytes that checking a list of leases may take in addition to the list. */
+  /** The additional memory, in bytes, needed to check the permissions for a list of leases. */
   public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * RequestLimits.KEY_ALLOWANCE;
 
   private static final Query REVISIONS = new Query.Revisions();
@@ -49,7 +48,7 @@ public final class ClientGateway {
 
   /**
    * @param session null to use the gateway's own session
-   * @return fails with a {@link NotPermittedException} if users and roles don't allow it
+   * @return the outcome; fails with a {@link NotPermittedException} if the client lacks permission
    */
   public CompletionStage<Outcome> submit(
       Principal client, Operation operation, Request.Stamp session, Duration timeout) {
@@ -75,8 +74,8 @@ public final class ClientGateway {
   }
 
   /**
-   * Waits until this node's latest view has everything that a read must see. The caller then reads
-   * from a view that has the answer's slot, and checks the permissions in that view.
+   * Waits until this node's latest view is recent enough for a read. The caller then reads from a
+   * view that includes the answer's slot, and checks the permissions in that view.
    *
    * @return an answer to {@link Query.Revisions}, or a refusal; fails as {@link #submit} does
    */
@@ -147,7 +146,7 @@ public final class ClientGateway {
     return CompletableFuture.completedFuture(outcome);
   }
 
-  /** As in etcd, a user may list the leases only if none of them has keys of other users. */
+  /** As in etcd, a user may list the leases only if that user may read their keys. */
   private CompletionStage<Outcome> ifAllReadable(
       Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
     CompletableFuture<Outcome> refusal = new CompletableFuture<>();
@@ -156,7 +155,7 @@ public final class ClientGateway {
   }
 
   /**
-   * Checks one lease at a time, so that the memory does not depend on their number.
+   * Checks one lease at a time, so that memory use does not depend on the number of leases.
    *
    * @param refusal completed with null if all leases pass
    */

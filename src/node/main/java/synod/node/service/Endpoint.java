@@ -3,7 +3,7 @@ package synod.node.service;
 import java.util.concurrent.CompletionStage;
 import synod.node.status.NodeEvent;
 
-/** An interface through which a replica serves clients, in addition to the one for Java clients. */
+/** An API through which a replica serves clients, in addition to the API for Java clients. */
 public interface Endpoint {
   /**
    * Receives every event of the replica from the start, on the thread of the actor that publishes
@@ -12,9 +12,9 @@ public interface Endpoint {
   void on(NodeEvent event);
 
   /**
-   * Opens its port; it is closed with the replica's actor system.
+   * Opens the endpoint's port, which is closed when the replica's actor system terminates.
    *
-   * @return fails with a message for the operator if the port can't be opened
+   * @return a stage that fails with a message for the operator if the port can't be opened
    */
   CompletionStage<?> open(NodeServices services);
 }

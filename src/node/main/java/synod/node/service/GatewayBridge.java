@@ -28,14 +28,15 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /**
- * Carries requests from non-actor code to the gateway, and their outcomes back. One actor serves
- * all requests, because an actor per request costs more than the request.
+ * Passes requests from non-actor code to the gateway and returns their outcomes. One actor serves
+ * all requests, because creating an actor would cost more than serving a request.
  *
  * <p>Requests that arrive while the actor is busy are sent in one message, and outcomes that arrive
- * together are delivered together. A stopped gateway loses its open requests, so the bridge ends
- * them immediately; it also ends any request shortly after its timeout. Invariant: a request is in
- * {@code pending} from its arrival until its outcome is delivered, and its id is never reused, even
- * by a restarted bridge.
+ * together are delivered together. A stopped gateway loses its pending requests, so the bridge
+ * fails them immediately. The bridge also fails any request shortly after its timeout.
+ *
+ * <p>Invariant: a request is in {@code pending} from its arrival until its outcome is delivered,
+ * and its id is never reused, even by a restarted bridge.
  */
 final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   /** Extra time for the gateway to report a request's timeout itself. */
@@ -57,7 +58,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
       long timeoutMillis,
       CompletableFuture<Outcome> outcome) {}
 
-  /** The gateway has stopped and lost its open requests. */
+  /** The gateway has stopped and lost its pending requests. */
   record GatewayStopped(String reason) implements Message {}
 
   record GatewayResumed() implements Message {}
@@ -102,7 +103,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   }
 
   /**
-   * @param answers completes the outcomes
+   * @param answers the executor on which outcomes are completed
    */
   static Behavior<Message> create(
       ActorRef<GatewayMessage> gateway, NodeStatus status, Executor answers) {
@@ -212,7 +213,10 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
     return this;
   }
 
-  /** Includes requests that were never sent, for which an unknown outcome is still correct. */
+  /**
+   * Fails all pending requests. An unknown outcome is correct even for requests that were never
+   * sent.
+   */
   private void abandonAll(String reason) {
     List<Pending> open = List.copyOf(pending.values());
     pending.clear();

@@ -25,11 +25,11 @@ import synod.store.ReadView;
 import synod.store.ReadViews;
 
 /**
- * The node's gateway for non-actor code. Every request gets exactly one outcome, soon after its
- * timeout at the latest, even if the gateway fails meanwhile. Thread-safe.
+ * The node's gateway for non-actor code. Every request gets exactly one outcome, no later than
+ * shortly after its timeout, even if the gateway fails meanwhile. Thread-safe.
  */
 public final class LocalGateway implements AutoCloseable {
-  /** Actor names are unique in a system. */
+  /** Generates actor names, which must be unique within an actor system. */
   private static final AtomicInteger COUNTER = new AtomicInteger();
 
   private final ActorRef<GatewayBridge.Message> bridge;
@@ -43,9 +43,9 @@ public final class LocalGateway implements AutoCloseable {
   private List<GatewayBridge.Submit> gathered = new ArrayList<>();
 
   /**
-   * A node without a gateway refuses everything.
+   * On a node without the gateway role, all requests are refused.
    *
-   * @param answers completes the outcomes
+   * @param answers the executor on which outcomes are completed
    * @param soon runs a task after the caller's current work, so that requests that arrive together
    *     are batched
    */
@@ -70,8 +70,8 @@ public final class LocalGateway implements AutoCloseable {
   }
 
   /**
-   * Carries out an operation of this node or of the application that it runs in. Users and roles
-   * restrict neither; for clients there is {@link ClientGateway}.
+   * Executes an operation for this node or the embedding application, without permission checks.
+   * Client requests go through {@link ClientGateway} instead.
    *
    * @param session null to use the gateway's own session
    */
@@ -149,7 +149,7 @@ public final class LocalGateway implements AutoCloseable {
       Operation operation, Request.Stamp session, Duration timeout) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     gather(new GatewayBridge.Submit(operation, session, timeout.toMillis(), outcome));
-    // A repeated command of a client's session may be answered by a replica that is behind.
+    // A retried command in a client session may be answered by a lagging replica.
     if (status.hasBeenCurrent() || session != null) {
       return outcome;
     }
@@ -178,7 +178,9 @@ public final class LocalGateway implements AutoCloseable {
     gathered = new ArrayList<>();
   }
 
-  /** Open requests still get their outcome; later requests are not answered. */
+  /**
+   * Closes this gateway. Pending requests still get their outcome; later requests get no answer.
+   */
   @Override
   public void close() {
     stopListening.run();

@@ -17,7 +17,7 @@ import synod.storage.snapshot.SnapshotReader;
 import synod.store.ReadViews;
 
 /**
- * The services of a running node for the modules above.
+ * The services that a running node provides to higher-level modules.
  *
  * @param members supplies the current members
  * @param gateway null on a node without that role
@@ -41,7 +41,7 @@ public record NodeServices(
     ActorRef<LeaderMessage> leadership,
     SnapshotReader snapshots,
     ActorRef<RelayMessage> relay) {
-  /** The views of this node's replica. */
+  /** The read views of this node's replica. */
   public ReadViews views() {
     return status.views();
   }

@@ -3,8 +3,8 @@ package synod.node.service;
 import synod.model.AccessControl;
 
 /**
- * Users and roles don't allow a client's request; nothing was changed. Has no stack trace, because
- * the cause is the request or the permissions, not the code.
+ * Thrown if a client lacks permission for a request; nothing was changed. The exception has no
+ * stack trace, because the cause lies in the request or the permissions, not in the code.
  */
 public final class NotPermittedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -30,7 +30,7 @@ public final class NotPermittedException extends RuntimeException {
   }
 
   /**
-   * @throws NotPermittedException unless it is allowed
+   * @throws NotPermittedException unless the verdict allows the request
    */
   public static void require(AccessControl.Verdict verdict) {
     if (verdict != AccessControl.Verdict.ALLOWED) {

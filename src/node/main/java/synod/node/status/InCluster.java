@@ -1,7 +1,7 @@
 package synod.node.status;
 
 /**
- * This node's place in its cluster, as the formation actor and the learner have determined it.
+ * This node's membership state, as determined by the formation actor and the learner.
  *
  * @param id the cluster's id; null while the cluster has not formed
  */

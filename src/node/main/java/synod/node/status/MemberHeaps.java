@@ -6,16 +6,16 @@ import java.util.Map;
 import synod.node.config.HeapBudget;
 
 /**
- * The heaps of the cluster's members, and how much of them the key index takes. Every replica holds
- * the whole index and every log entry, so the smallest heap decides what may be admitted. A member
- * that is down still counts, because it must be able to catch up. Thread-safe.
+ * The heap sizes of the cluster's members, and the memory used by the key index. Every replica
+ * holds the whole index and every log entry, so the smallest heap determines what may be admitted.
+ * A member that is down still counts, because it must be able to catch up. Thread-safe.
  */
 public final class MemberHeaps {
   /** A member's usable heap, in bytes. */
   public record Heap(String member, long bytes) {
     /**
-     * The size of the index from which new keys are refused. The rest of its budget is for writes
-     * that have been admitted but not applied.
+     * The index size at which new keys are refused. The rest of the index budget is reserved for
+     * writes that have been admitted but not yet applied.
      */
     public long indexLimit() {
       return HeapBudget.KEY_INDEX.of(bytes) / 10 * 9;

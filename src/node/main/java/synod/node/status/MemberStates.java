@@ -27,7 +27,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     SILENT("doesn't answer"),
     /** An acceptor whose node has not yet applied the change that made it a voter. */
     JOINING("hasn't learned of its vote yet"),
-    /** An acceptor that runs with a different disk than the disk registered for its vote. */
+    /** An acceptor whose disk differs from the disk that is registered for it in the membership. */
     WITHOUT_DISK("lacks the disk that has its vote"),
     /** An acceptor on a node whose acceptor or learner has failed permanently. */
     FAILED("has a role that stopped permanently");
@@ -38,7 +38,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
       this.trouble = trouble;
     }
 
-    /** The name in metrics. */
+    /** The label of this state in metrics. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -79,7 +79,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     return count(State.VOTING) < quorums.size();
   }
 
-  /** Returns a log line that says how many more failures are tolerable and who is unhealthy. */
+  /** Returns a log line with the number of further failures tolerated and the unhealthy members. */
   public String summary() {
     return tolerance(
             count(State.VOTING), quorums.size(), Math.max(quorums.phase1(), quorums.phase2()))

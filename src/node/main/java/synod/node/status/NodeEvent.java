@@ -23,7 +23,7 @@ public sealed interface NodeEvent {
   /** An event that is only counted, not logged or shown individually. */
   sealed interface Tally extends NodeEvent {}
 
-  /** The gateway sent a batch of this many requests to the leader for the first time. */
+  /** The gateway sent a new batch of requests to the leader. Retransmissions are not counted. */
   record BatchSent(String node, boolean writes, int requests) implements Tally {}
 
   /**
@@ -52,7 +52,7 @@ public sealed interface NodeEvent {
     Role role();
   }
 
-  /** Chaos stopped a role. */
+  /** The chaos scheduler stopped a role. */
   record RoleStopped(String node, Role role, Duration downtime) implements RoleChange {}
 
   /** A role failed unexpectedly; its supervisor restarts it. */
@@ -62,7 +62,7 @@ public sealed interface NodeEvent {
   record RoleFailedForGood(String node, Role role, String reason) implements RoleChange {}
 
   /**
-   * A role has recovered from its durable state, or started for the first time, as incarnation 1.
+   * A role has recovered from its durable state, or has started for the first time (incarnation 1).
    */
   record RoleResumed(String node, Role role, long incarnation) implements RoleChange {}
 

@@ -65,9 +65,7 @@ public final class NodeLoad {
     return slotsInFlight;
   }
 
-  /**
-   * Number of slots from the oldest retained in the acceptor's log to the last that it accepted.
-   */
+  /** Number of slots in the acceptor's log, from the oldest retained to the last accepted. */
   public long slotsInLog() {
     return slotsInLog;
   }
@@ -77,7 +75,7 @@ public final class NodeLoad {
     return writesQueued.getAsInt();
   }
 
-  /** Each acceptor's progress, as this node's proposer sees it; empty if it doesn't lead. */
+  /** Each acceptor's progress as seen by the local proposer; empty unless it is the leader. */
   public Map<String, Proposer.Contact> contacts() {
     return contacts;
   }

@@ -30,7 +30,7 @@ public final class NodeStatus {
     /** Starting, or reading its state back from disk. */
     RECOVERING,
     UP,
-    /** Stopped by chaos or by an unexpected failure; restarts by itself. */
+    /** Stopped by the chaos scheduler or by an unexpected failure; restarts automatically. */
     DOWN,
     /** Stopped permanently by a violated invariant or failed storage. */
     FAILED
@@ -42,7 +42,7 @@ public final class NodeStatus {
     FORMING,
     /** A full member of the cluster. */
     MEMBER,
-    /** An acceptor that has lost its data: its node learns, but neither votes nor campaigns. */
+    /** The acceptor has lost its data. The node still learns, but neither votes nor campaigns. */
     FORGOTTEN,
     /** The node was removed from the cluster and can be shut down. */
     REMOVED
@@ -158,7 +158,7 @@ public final class NodeStatus {
       return leadership.leader;
     }
 
-    /** Whether this node leads. */
+    /** Whether this node is the leader. */
     public boolean leading() {
       return leadership.isOwn;
     }
@@ -175,8 +175,8 @@ public final class NodeStatus {
 
     /**
      * Whether this node expects to be able to serve linearizable requests now. This is only an
-     * estimate: the node may hear a leader that cannot hear it. A replica that lags far behind is
-     * not ready, because its node cannot take over leadership yet.
+     * estimate, since the link to the leader may work in one direction only. A replica that lags
+     * far behind is not ready, because its node cannot take over leadership yet.
      */
     public boolean ready() {
       return membership() != Membership.FORMING
@@ -351,12 +351,12 @@ public final class NodeStatus {
     return hasBeenCurrent || access().isEnabled();
   }
 
-  /** Whether the replica has caught up with a leader since the node started. Stale reads wait. */
+  /** Whether the replica has caught up with a leader since startup. Stale reads wait until then. */
   public boolean hasBeenCurrent() {
     return hasBeenCurrent;
   }
 
-  /** Records a quorum's confirmation or, on a node that cannot read, another node's report. */
+  /** Records whether the replica is up to date, as confirmed by a quorum or by another node. */
   public void confirmCurrent(boolean isCurrent) {
     hasBeenCurrent = isCurrent;
   }
@@ -369,7 +369,7 @@ public final class NodeStatus {
     return load;
   }
 
-  /** The views of this node's replica. */
+  /** The read views of this node's replica. */
   public ReadViews views() {
     return views;
   }
@@ -379,8 +379,8 @@ public final class NodeStatus {
   }
 
   /**
-   * Completes with true when this node's replica has reached a revision. To stop waiting, the
-   * caller completes the future itself.
+   * Returns a future that completes with true when this node's replica reaches the revision. To
+   * stop waiting, the caller completes the future itself.
    */
   public CompletableFuture<Boolean> reached(long revision) {
     return waiters.await(revision);

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A consistent view of a node's replica at one moment, without its progress.
+ * A consistent view of a node's replica at one moment, excluding its progress through the log.
  *
  * @param programVersion the highest {@link synod.model.FormatVersion} that this node's software
  *     supports
@@ -13,9 +13,9 @@ import java.util.Set;
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
  * @param dataBytes the size of the keys, values and history, which the quota limits
  * @param sweeping whether compacted changes remain to be deleted
- * @param differing nodes whose state differed from this replica's at the last comparison
+ * @param differing nodes whose state differed from this replica's state at the last comparison
  * @param announced the versions that nodes report supporting. The leader's node collects them while
- *     the cluster's version is below its own; nodes that have not answered are absent
+ *     it supports a higher version than the cluster uses; nodes that have not answered are absent
  */
 public record ReplicaView(
     int programVersion,

@@ -9,15 +9,16 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * A small file next to a database or log that records what it must contain at a minimum: the last
- * acknowledged write, and the number and length of one file. Without the mark, a truncated or
- * deleted log would look like one that was never written.
+ * A small file that records the minimum contents of the database or log next to it: the last
+ * acknowledged write, and the number and length of one file. Without this mark, a truncated or
+ * deleted log would look like a log that was never written.
  *
  * <p>For a RocksDB database, the recorded file is the manifest. For an {@linkplain
  * synod.storage.log.AcceptorStorage acceptor's log}, it is the first segment.
  *
- * <p>The mark is raised only after a write is durable, and is not synced with each write. It
- * survives a process crash and may fall behind after a power failure, but is never ahead.
+ * <p>The mark is advanced only after a write is durable, and is not synced with each write. It
+ * survives a process crash and may fall behind after a power failure, but is never ahead of the
+ * data.
  */
 public final class AcknowledgedMark implements AutoCloseable {
   public static final String FILE = "ACKNOWLEDGED";
@@ -37,9 +38,9 @@ public final class AcknowledgedMark implements AutoCloseable {
   }
 
   /**
-   * Opens the mark, or durably creates one that requires nothing.
+   * Opens the mark, or durably creates an initial mark that requires no data.
    *
-   * @param database created if it is missing; its parent must exist
+   * @param database the database directory, created if it is missing; its parent must exist
    * @throws StorageRefusedException if the mark is corrupt, or is missing although the directory
    *     contains data
    */
@@ -64,7 +65,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     }
   }
 
-  /** Creates the mark of a database that must hold at least this much, durably. */
+  /** Durably creates a database's mark with the given minimum contents. */
   public static void create(Path database, long sequence, long fileNumber, long fileLength)
       throws IOException {
     byte[] content = encode(ByteBuffer.allocate(SIZE), sequence, fileNumber, fileLength);
@@ -118,14 +119,14 @@ public final class AcknowledgedMark implements AutoCloseable {
     return buffer.getLong(Long.BYTES);
   }
 
-  /** That file's length when the mark was raised. */
+  /** The length of the file {@link #fileNumber} when the mark was last advanced. */
   public long fileLength() {
     return buffer.getLong(2 * Long.BYTES);
   }
 
   /**
-   * Records that writes up to this one are durable. The mark survives a process crash, but a power
-   * failure only after {@link #sync}.
+   * Records that all writes up to {@code sequence} are durable. The update survives a process
+   * crash, but survives a power failure only after {@link #sync}.
    */
   public void raise(long sequence, long fileNumber, long fileLength) {
     try {
@@ -137,7 +138,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     }
   }
 
-  /** On return the mark is durable. */
+  /** Makes the mark durable. */
   public void sync() {
     try {
       file.getFD().sync();

@@ -18,8 +18,9 @@ import java.util.Set;
  */
 public final class DirectoryLock implements AutoCloseable {
   /**
-   * The directories that this process has locked. Checked before the file is opened: on POSIX
-   * systems closing any descriptor of a file gives up the process's locks on it.
+   * The directories that this process has locked. The set is checked before the lock file is
+   * opened, because on POSIX systems closing any descriptor of a file releases the process's locks
+   * on it.
    */
   private static final Set<Path> HELD = new HashSet<>();
 

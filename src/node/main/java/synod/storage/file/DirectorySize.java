@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Measures the size of a data directory while others write to it. */
+/** Measures the size of a data directory while other threads write to it. */
 public final class DirectorySize {
   /** The name under which files directly in the directory are counted. */
   static final String OTHER = "other";
@@ -23,9 +23,9 @@ public final class DirectorySize {
   private DirectorySize() {}
 
   /**
-   * The total size of files in bytes, by part, that is, by subdirectory. A file with several hard
-   * links is counted once, in the part whose name sorts last: so files that checkpoints share with
-   * the state count as the state's. Blocks.
+   * Returns the total size of the files in each subdirectory, in bytes. A file with several hard
+   * links is counted once, in the subdirectory whose name sorts last. Files that checkpoints share
+   * with the state therefore count toward the state. Blocks.
    *
    * @throws StorageFailure if the directory can't be read
    */

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * Each condition lasts until free space is 10% above its threshold. Not thread-safe.
  */
 public final class DiskSpace {
-  /** Bytes that this process may still write. */
+  /** Supplies the number of bytes that this process may still write. */
   interface Usable {
     long bytes() throws IOException;
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  */
 public record DiskUse(
     boolean low, boolean nearlyFull, long freeBytes, SortedMap<String, Long> usedBytes) {
-  /** Before the first measurement. */
+  /** The value used before the first measurement. */
   public static final DiskUse UNKNOWN = new DiskUse(false, false, 0, Collections.emptySortedMap());
 
   public DiskUse {

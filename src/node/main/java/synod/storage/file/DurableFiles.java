@@ -74,7 +74,7 @@ public final class DurableFiles {
     syncDirectory(directory.toAbsolutePath().getParent());
   }
 
-  /** Creates a directory and its parents durably, where they are missing. */
+  /** Durably creates a directory and any missing parents. */
   public static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectories(directory.toAbsolutePath().getParent());

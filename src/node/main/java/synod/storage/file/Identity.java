@@ -23,8 +23,8 @@ import synod.paxos.acceptor.Formation.Standing;
  */
 public final class Identity {
   /**
-   * The layout of the data directory and of everything stored in it. Lower numbers were used by
-   * unreleased builds, whose data cannot be read.
+   * The format version of the data directory and of everything stored in it. Earlier versions were
+   * used by unreleased builds, whose data cannot be read.
    */
   public static final int FORMAT = 6;
 
@@ -38,7 +38,7 @@ public final class Identity {
   private final String fingerprint;
   private Standing standing;
 
-  /** Empty until the node knows it. Invariant: once set it never changes. */
+  /** The cluster's id; empty until the node knows it. Invariant: once set, it never changes. */
   private String clusterId;
 
   /** The name of the snapshot that the node was restored from; empty if it started without data. */
@@ -69,15 +69,16 @@ public final class Identity {
     return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
   }
 
-  /** Writes the record of a new directory. */
+  /** Writes the identity file of a new data directory. */
   public static Identity create(Path directory, String cluster, String node, String fingerprint) {
     return create(directory, cluster, node, fingerprint, "");
   }
 
   /**
-   * Writes the record of a directory that isn't part of a cluster yet.
+   * Writes the identity file of a data directory that isn't part of a cluster yet.
    *
-   * @param restoredFrom the name of the snapshot that it was restored from; empty if it has no data
+   * @param restoredFrom the name of the snapshot that the directory was restored from; empty if it
+   *     has no data
    */
   public static Identity create(
       Path directory, String cluster, String node, String fingerprint, String restoredFrom) {
@@ -158,7 +159,7 @@ public final class Identity {
         fields.put(line.substring(0, equals), line.substring(equals + 1));
       }
     }
-    // Checked before the checksum, which another format may compute differently.
+    // Check the format before the checksum, which another format may compute differently.
     requireSupportedFormat(directory, text);
     if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
       throw damaged(directory, "its checksum is wrong or missing");

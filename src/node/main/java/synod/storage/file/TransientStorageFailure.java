@@ -15,10 +15,10 @@ public final class TransientStorageFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Matches RocksDB's locale-independent message that it could not open a file; for a missing file,
-   * "No such file" precedes it. There is no status code for this, and the reason that follows is
-   * localized. RocksDB also reports that direct I/O is unsupported, although it was not requested,
-   * if a file opens only on the second attempt.
+   * Matches RocksDB's message that a file could not be opened. RocksDB has no status code for this
+   * error, and the reason that follows the message is localized. For a missing file, the message is
+   * preceded by "No such file". If a file opens only on the second attempt, RocksDB reports instead
+   * that direct I/O is unsupported, even though direct I/O was not requested.
    */
   private static final Pattern OPENING =
       Pattern.compile(

@@ -21,8 +21,8 @@ import synod.storage.file.TransientStorageFailure;
  * until it is durable, which callers see as a stalled disk.
  *
  * <p>Thread-safe. The queue is unbounded, because roles cannot block. While the disk is stalled,
- * the {@link synod.paxos.acceptor.Acceptor} limits the bytes that it queues, so does the {@link
- * LearnerLog}, and the proposer queues one round at a time.
+ * the {@link synod.paxos.acceptor.Acceptor} and the {@link LearnerLog} limit the bytes that they
+ * queue, and the proposer queues one round at a time.
  */
 public final class AcceptorLogWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
@@ -43,9 +43,9 @@ public final class AcceptorLogWriter implements AutoCloseable {
     void written(int writes, int records, long nanos);
 
     /**
-     * Writes are delayed by a transient failure and are being retried, or the delay is over.
+     * Called when a transient failure starts or stops delaying writes, which are retried meanwhile.
      *
-     * @param reason empty when the delay is over
+     * @param reason the cause of the delay; empty when the delay is over
      */
     default void delayed(String reason) {}
   }
@@ -104,9 +104,9 @@ public final class AcceptorLogWriter implements AutoCloseable {
   }
 
   /**
-   * Runs a callback when all writes queued so far have ended; never, if one of them fails. A
-   * restarted role waits in this way for the writes of its earlier incarnations, before it reads
-   * its durable state.
+   * Runs a callback when all writes queued so far have completed. The callback never runs if one of
+   * them fails. A restarted role uses this method to wait for the writes of its earlier
+   * incarnations before it reads its durable state.
    */
   public void barrier(Runnable onEnded) {
     write(List.of(), onEnded);
@@ -117,14 +117,14 @@ public final class AcceptorLogWriter implements AutoCloseable {
     return queue.size();
   }
 
-  /** The failure that ended all writing; empty if there was none. */
+  /** The failure that stopped the writer; empty if there was none. */
   public Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
 
   /**
-   * Finishes the queued writes, unless they can't be written now, then stops the thread; the log
-   * stays open.
+   * Finishes the queued writes, unless they can't be written now, and then stops the thread. The
+   * log stays open.
    */
   @Override
   public void close() {
@@ -137,7 +137,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
       try {
         thread.join();
       } catch (InterruptedException e) {
-        // The log is closed after this, so nothing may still be writing.
+        // Keep waiting: the log is closed next, so the writer thread must have finished.
         interrupted = true;
       }
     }

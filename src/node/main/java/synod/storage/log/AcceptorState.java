@@ -12,10 +12,10 @@ import synod.paxos.Invariant;
 import synod.paxos.learner.ChosenRange;
 
 /**
- * The state of a log without its values: the result of its records.
+ * The state that results from a log's records, excluding the values.
  *
  * @param lastSlot the highest slot ever accepted, 0 if there is none
- * @param histories the latest {@link DurableRecord.Marked} by acceptor
+ * @param histories the latest {@link DurableRecord.Marked} record of each acceptor
  * @param chosen the slots that the learner can read
  */
 record AcceptorState(
@@ -26,7 +26,7 @@ record AcceptorState(
     Map<String, DiskHistory> histories,
     ChosenRange chosen) {
 
-  /** Before the first record. */
+  /** The state of an empty log. */
   static final AcceptorState NONE =
       new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of(), ChosenRange.NONE);
 

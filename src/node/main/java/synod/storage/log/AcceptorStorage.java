@@ -31,7 +31,7 @@ import synod.storage.file.TransientStorageFailure;
  * accepted below the promise, and no accepted entry is above it.
  *
  * <p>The log is a sequence of {@link LogSegment files}. Each starts with the {@link AcceptorState},
- * so earlier files can be deleted once both the acceptor and the learner have given up their
+ * so earlier files can be deleted once both the acceptor and the learner have released their
  * values. An {@link AcknowledgedMark} records the last acknowledged write and the first file that
  * is needed.
  *
@@ -55,7 +55,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
 
   // Read by any thread. Each field is updated only after the corresponding write is durable.
   private volatile AcceptorState state = AcceptorState.NONE;
-  private volatile List<LogSegment> segments = List.of(); // in their order
+  private volatile List<LogSegment> segments = List.of(); // oldest first
 
   private volatile boolean closed;
 
@@ -107,7 +107,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     long next = mark.fileNumber();
     for (Path file : sortedFiles()) {
       if (LogSegment.number(file) < next && found.isEmpty()) {
-        Files.delete(file); // Not opened: its reuse may have overwritten a part of its header.
+        Files.delete(file); // don't open it: reuse may have overwritten part of its header
       } else {
         LogSegment segment = LogSegment.open(file);
         requireFile(next == 0 || segment.number() == next, next);
@@ -235,7 +235,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     mark.raise(writer.nextFrame() - 1, segments.get(0).number(), 0);
   }
 
-  /** The first slot whose entry the acceptor needs after these records. */
+  /** Returns the first slot whose entry the acceptor still needs once the records are written. */
   private long votesFrom(List<DurableRecord> written) {
     long from = state.trimmedBelow();
     for (DurableRecord record : written) {
@@ -246,7 +246,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     return from;
   }
 
-  /** Gives up the leading files that are no longer needed, except the last file. */
+  /** Removes the oldest files that are no longer needed. The last file is always kept. */
   private void deleteTrimmed(long votesFrom) {
     List<LogSegment> held = segments;
     int needed = 0;
@@ -272,7 +272,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     return state.round();
   }
 
-  /** The latest {@link DurableRecord.Marked} by acceptor. */
+  /** The latest {@link DurableRecord.Marked} record of each acceptor. */
   public Map<String, DiskHistory> histories() {
     return state.histories();
   }
@@ -320,7 +320,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
 
   @Override
   public List<byte[]> values(long from, int maxBytes) {
-    // Taken before the list of files, which therefore includes every file with one of these slots.
+    // Read the range before the file list, so that the list has every file with a slot in range.
     ChosenRange range = state.chosen();
     return read(
         reader -> {

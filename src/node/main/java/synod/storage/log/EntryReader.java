@@ -26,7 +26,10 @@ final class EntryReader implements Closeable {
     this.segments = segments;
   }
 
-  /** The first slot with an entry from this one on, {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the first slot at or after {@code slot} that has an entry, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
   long next(long slot) throws IOException {
     long next = Long.MAX_VALUE;
     for (LogSegment each : segments) {

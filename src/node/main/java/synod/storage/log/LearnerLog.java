@@ -12,29 +12,33 @@ import synod.paxos.learner.ChosenLog;
 import synod.paxos.learner.ChosenRange;
 
 /**
- * The learner's part of a node's log: it records which values are chosen. A value that the acceptor
- * has written is only referred to; any other value is written as learned. These records are added
- * to the next write of another role, so they normally cost no write of their own. Values are read
- * from memory until their records are durable.
+ * The learner's part of a node's log: it records which values are chosen. If the acceptor has
+ * already written a value, only a reference is recorded; any other value is written in full as a
+ * learned value. These records are added to the next write of another role, so they normally cost
+ * no write of their own. Values are read from memory until their records are durable.
  *
- * <p>Invariant: a record refers to an accepted entry only if that entry was queued before it, with
- * a ballot at least that of the chosen entry. The log keeps a prefix of the queued writes, so a
- * crash can lose chosen records, but can't leave one that refers to another value.
+ * <p>Invariant: a record refers to an accepted entry only if that entry was queued before the
+ * record, with a ballot at least as high as the chosen entry's ballot. The log keeps a prefix of
+ * the queued writes, so a crash can lose chosen records, but can't leave a record that refers to
+ * the wrong value.
  *
- * <p>It belongs to the process, not to a role, so it is unaffected when a role stops. Thread-safe.
- * Only {@link #values} and {@link #replay} block.
+ * <p>This object belongs to the process, not to a role, so it is unaffected when a role stops.
+ * Thread-safe. Only {@link #values} and {@link #replay} block.
  */
 public final class LearnerLog implements ChosenLog {
-  /** The size of learned values at which they are written without waiting for another write. */
+  /** The total size of learned values that triggers a write without waiting for another role. */
   static final int WRITE_BYTES = 1 << 20;
 
-  /** The size of the values in memory at which the learner has to wait for the disk. */
+  /** The total size of in-memory values at which the learner has to wait for the disk. */
   static final int BACKLOG_BYTES = 8 << 20;
 
   /** Estimated heap size of an entry, without its value. */
   private static final int ENTRY_BYTES = 96;
 
-  /** Limits {@link #accepted} while the learner is down. A forgotten value is written again. */
+  /**
+   * Maximum size of {@link #accepted}, which would otherwise keep growing while the learner is
+   * down. The value of an evicted entry is written again.
+   */
   private static final int MAX_ACCEPTED = 1 << 14;
 
   private final ChosenLog stored;
@@ -43,7 +47,7 @@ public final class LearnerLog implements ChosenLog {
   /** The ballots of the queued or durable, untrimmed entries above {@link #queued}. */
   private final TreeMap<Long, Ballot> accepted = new TreeMap<>();
 
-  /** The end of {@link #range}: the chosen entries whose records are not durable yet. */
+  /** The chosen entries at the end of {@link #range} whose records are not durable yet. */
   private final TreeMap<Long, Entry> tail = new TreeMap<>();
 
   private long tailBytes;
@@ -60,7 +64,7 @@ public final class LearnerLog implements ChosenLog {
 
   private boolean failed;
 
-  /** Whether the learner has ended permanently, so that it releases nothing any more. */
+  /** Whether the learner has stopped permanently and will therefore release no more values. */
   private boolean abandoned;
 
   /**
@@ -95,7 +99,7 @@ public final class LearnerLog implements ChosenLog {
           accepted.pollFirstEntry();
         }
       } else if (record instanceof DurableRecord.Trimmed trimmed) {
-        accepted.headMap(trimmed.below()).clear(); // Their files may be deleted now.
+        accepted.headMap(trimmed.below()).clear(); // the trimmed entries' files may now be deleted
       }
     }
     if (queued == range.upTo()) {
@@ -159,7 +163,7 @@ public final class LearnerLog implements ChosenLog {
   }
 
   /**
-   * Gives up the values below a slot.
+   * Releases the values below a slot, so that they can be deleted.
    *
    * @param below at most one more than the last slot that is durable in the learner's state, unless
    *     the log has been {@linkplain #abandon abandoned}
@@ -199,8 +203,8 @@ public final class LearnerLog implements ChosenLog {
   }
 
   /**
-   * Reports that nothing can be written any more. The learner continues without recording values,
-   * which leaves a gap after the next start.
+   * Reports that the log can no longer be written. The learner continues without recording values,
+   * so the log will have a gap after the next start.
    */
   public synchronized void writesFailed() {
     failed = true;

@@ -44,7 +44,7 @@ final class LogSegment {
   static final int FILE_HEADER = 4 * Long.BYTES;
   static final int FRAME_HEADER = 3 * Long.BYTES;
 
-  /** "SYNODLOG", read as a number. */
+  /** The magic number: the ASCII bytes of "SYNODLOG". */
   private static final long FORMAT = 0x53594e4f444c4f47L;
 
   private final Path file;
@@ -64,7 +64,7 @@ final class LogSegment {
   /** The offset of the last frame that has been indexed. Every later index must include it. */
   private volatile int lastPlace;
 
-  /** Rebuilt from the file if the garbage collector has cleared it. */
+  /** The slot index. It is rebuilt from the file if the garbage collector has cleared it. */
   private volatile SoftReference<SlotIndex> index = new SoftReference<>(null);
 
   LogSegment(Path file, long mark, long firstFrame) {
@@ -130,7 +130,7 @@ final class LogSegment {
     return file;
   }
 
-  /** The file's position in the log. */
+  /** The file's sequence number in the log. */
   long number() {
     return number(file);
   }
@@ -153,7 +153,7 @@ final class LogSegment {
         || (!chosen.isEmpty() && Math.max(highestSlot, highestLearned) >= chosen.from());
   }
 
-  /** The index of a file that has no frame yet. It is kept for as long as the caller holds it. */
+  /** Creates the index of an empty file. The index stays cached while the caller references it. */
   SlotIndex beginIndex() {
     SlotIndex begun = new SlotIndex();
     index = new SoftReference<>(begun);
@@ -193,8 +193,8 @@ final class LogSegment {
   }
 
   /**
-   * The first slot at or after this one with an entry in this file; {@link Long#MAX_VALUE} if there
-   * is none.
+   * Returns the first slot at or after {@code slot} that has an entry in this file, or {@link
+   * Long#MAX_VALUE} if there is none.
    */
   long next(long slot) throws IOException {
     if (slot > highestSlot) {
@@ -205,11 +205,11 @@ final class LogSegment {
 
   /** What follows the last intact frame in a file. */
   enum Rest {
-    /** No trace of a frame with this file's mark. */
+    /** No trace of a frame with this file's random mark. */
     FREE,
     /** The beginning of a torn write, and no later frame. */
     UNFINISHED,
-    /** A later frame. */
+    /** A frame with a higher number, which shows that the unreadable frame is corrupt. */
     LATER_FRAME
   }
 
@@ -220,9 +220,9 @@ final class LogSegment {
   record Contents(SlotIndex index, int end, long nextFrame, Rest rest) {}
 
   /**
-   * Reads all frames, up to the first that can't be read, and makes the index from them.
+   * Reads all frames up to the first unreadable frame, and builds the index from them.
    *
-   * @throws StorageFailure if a frame that was indexed before is unreadable. An index without it
+   * @throws StorageFailure if a previously indexed frame is unreadable. An index without that frame
    *     would hide votes, and present an older entry as a slot's chosen value.
    */
   Contents read(Consumer<List<DurableRecord>> visitor) throws IOException {
@@ -266,7 +266,7 @@ final class LogSegment {
   /**
    * Reads one frame.
    *
-   * @param in this file, opened
+   * @param in an open handle to this file
    */
   List<DurableRecord> read(RandomAccessFile in, int place) throws IOException {
     in.seek(place);
@@ -318,8 +318,9 @@ final class LogSegment {
   }
 
   /**
-   * Every frame begins at a multiple of 8 bytes, so its mark and number do. The number at {@code
-   * end} proves nothing: a torn write may leave a new mark in front of any old bytes.
+   * Classifies the bytes after the last intact frame. Frames, and thus their marks and numbers, are
+   * aligned to 8 bytes. The frame number at {@code end} is ignored, because a torn write may leave
+   * a new mark in front of arbitrary old bytes.
    */
   private Rest rest(int end, long next) throws IOException {
     boolean isFree = true;

@@ -14,7 +14,7 @@ final class RecordCodec {
   /** Encoded records are padded with zeros to a multiple of this length. */
   private static final int ALIGNMENT = 8;
 
-  // Part of the format: never give a number a new meaning.
+  // Record type numbers are part of the file format and must never be reused.
   private static final int END = 0;
   private static final int PROMISED = 1;
   private static final int ACCEPTED = 2;

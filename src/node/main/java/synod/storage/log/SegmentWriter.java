@@ -15,19 +15,20 @@ import synod.storage.file.DurableFiles;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * Writes the last file of a log. For one thread at a time.
+ * Writes the last file of a log. Not thread-safe.
  *
- * <p>A sync is faster if the file's blocks are already allocated, so a new file is a {@link
- * SpareFiles spare file} if possible. Without one, it is filled with zeros while writes are small.
- * Under heavy load it grows with its frames instead, so that each byte is written only once.
+ * <p>A sync is faster if the file's blocks are already allocated, so a {@link SpareFiles spare
+ * file} is reused if possible. Otherwise a new file is prefilled with zeros, provided that writes
+ * are small. Under heavy load the file instead grows as frames are appended, so that each byte is
+ * written only once.
  */
 final class SegmentWriter implements Closeable {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** The average size of frames up to which a faster sync is worth writing each byte twice. */
+  /** Maximum average frame size at which the faster syncs justify prefilling a file with zeros. */
   static final int SMALL_FRAME_BYTES = 16 << 10;
 
-  /** Direct, because the channel would copy a heap buffer again. */
+  /** A direct buffer, because the channel would make an extra copy of a heap buffer. */
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(256 << 10));
 
@@ -35,7 +36,7 @@ final class SegmentWriter implements Closeable {
   private final FileChannel channel;
   private final SlotIndex index;
 
-  /** Where the next frame begins, and its number. */
+  /** The offset and number of the next frame. */
   private int end;
 
   private long nextFrame;
@@ -131,7 +132,7 @@ final class SegmentWriter implements Closeable {
     allocated = channel.size();
   }
 
-  /** Whether this file's frames are so small that their syncs cost more than their bytes. */
+  /** Whether this file's frames are so small that syncing them costs more than writing them. */
   boolean hasSmallFrames() {
     return end <= (nextFrame - segment.firstFrame()) * SMALL_FRAME_BYTES;
   }
@@ -164,7 +165,7 @@ final class SegmentWriter implements Closeable {
       if (frameEnd <= allocated) {
         throw e;
       }
-      // The disk is probably full. Only a failed sync would make the earlier frames uncertain.
+      // The disk is probably full. Earlier frames are safe, since no sync has failed.
       channel.truncate(place);
       allocated = place;
       throw new TransientStorageFailure(

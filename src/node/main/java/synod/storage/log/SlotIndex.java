@@ -20,7 +20,7 @@ final class SlotIndex {
     return learned;
   }
 
-  /** Replaces the slot's earlier place. */
+  /** Sets the offset of the slot's entry, replacing any earlier offset. */
   synchronized void put(long slot, int place) {
     int at = find(slot);
     if (at == size || slots[at] != slot) {
@@ -36,19 +36,22 @@ final class SlotIndex {
     places[at] = place;
   }
 
-  /** The place of the slot's entry, -1 if there is none. */
+  /** Returns the offset of the slot's entry, or -1 if there is none. */
   synchronized int place(long slot) {
     int at = find(slot);
     return at < size && slots[at] == slot ? places[at] : -1;
   }
 
-  /** The first slot with an entry from this one on, {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the first slot at or after {@code slot} that has an entry, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
   synchronized long next(long slot) {
     int at = find(slot);
     return at < size ? slots[at] : Long.MAX_VALUE;
   }
 
-  /** The index of this slot, or of the next higher one. */
+  /** Returns the array index of the given slot or, if it is absent, of the next higher slot. */
   private int find(long slot) {
     if (size == 0 || slot > slots[size - 1]) {
       return size;

@@ -8,9 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Trimmed files of a log, kept to be overwritten. Their blocks are already allocated, so a sync
- * writes only data. Their content is never read, and losing them is harmless. For one thread at a
- * time.
+ * Trimmed log files that are kept for reuse. Their blocks are already allocated, so a sync writes
+ * only data. Their content is never read, and losing them is harmless. Not thread-safe.
  */
 final class SpareFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SpareFiles.class);

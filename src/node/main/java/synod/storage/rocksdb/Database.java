@@ -21,13 +21,13 @@ import synod.store.backend.StoreReader.Cursor;
  * them. The database opens only if it contains everything that was flushed, and accepts no writes
  * after one has failed.
  *
- * <p>For one thread at a time, except for snapshots. RocksDB's exceptions are converted to {@link
+ * <p>Not thread-safe, except for snapshots. RocksDB's exceptions are converted to {@link
  * StorageFailure} or {@link TransientStorageFailure}.
  */
 final class Database implements AutoCloseable {
   private final Handle handle;
 
-  /** Null if the database is read-only; so is {@link #reclaimer}. */
+  /** This field and {@link #reclaimer} are null if the database is read-only. */
   private final Flushes flushes;
 
   private final SpaceReclaimer reclaimer;
@@ -106,7 +106,7 @@ final class Database implements AutoCloseable {
     return handle.acquire(() -> new RocksSnapshot(handle));
   }
 
-  /** Makes the changes in memory, in this order. Never waits for the disk. */
+  /** Applies the changes in memory, in the given order. Never waits for the disk. */
   void write(List<Change> changes) {
     if (!changes.isEmpty()) {
       attempt(() -> handle.run("write", () -> writeBatch(changes)));
@@ -168,8 +168,8 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Returns a task for any thread that waits for the latest flush and then pins the database's
-   * files.
+   * Returns a task that waits for the latest flush and then pins the database's files. Any thread
+   * may run the task.
    */
   Supplier<PinnedFiles> pin() {
     long sequence = handle.call("read", handle.rocks::getLatestSequenceNumber);
@@ -195,7 +195,7 @@ final class Database implements AutoCloseable {
     return failure != null;
   }
 
-  /** Whether it is open for writing and no write has failed. */
+  /** Whether the database is open for writing and no write has failed. */
   boolean isWritable() {
     return flushes != null && failure == null && !handle.isClosed();
   }

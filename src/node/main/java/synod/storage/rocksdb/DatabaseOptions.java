@@ -40,10 +40,10 @@ final class DatabaseOptions implements AutoCloseable {
   private static final long LOG_BYTES = 1 << 20;
   private static final int LOG_FILES = 3;
 
-  /** Every checkpoint copies the manifest, so RocksDB rewrites it early. */
+  /** The manifest size limit. It is kept small because every checkpoint copies the manifest. */
   private static final long MANIFEST_BYTES = 1 << 20;
 
-  /** Enough to keep all files of a state of 8 GiB open. */
+  /** Maximum number of open files; enough for all files of an 8 GiB state. */
   private static final int OPEN_FILES = 2048;
 
   /**
@@ -54,7 +54,7 @@ final class DatabaseOptions implements AutoCloseable {
 
   private static final int BLOOM_BITS = 10;
 
-  /** A table with at least this share of deletions is merged soon, however small it is. */
+  /** The fraction of tombstones at which a table is merged soon, regardless of its size. */
   private static final double DELETIONS = 0.5;
 
   private final boolean compacts;
@@ -70,9 +70,9 @@ final class DatabaseOptions implements AutoCloseable {
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
 
   /**
-   * After a full disk RocksDB would recover by flushing, possibly in the middle of a commit. For a
-   * failed flush, the Java binding does not know the reason's code and prints an exception instead
-   * of calling this listener. RocksDB treats that as a refusal too.
+   * Disables RocksDB's automatic recovery from a full disk, which could flush in the middle of a
+   * commit. For a failed flush, the Java binding does not recognize the reason code and prints an
+   * exception instead of calling this listener. RocksDB skips the recovery in that case too.
    */
   private static final class NoRecovery extends AbstractEventListener {
     NoRecovery() {
@@ -91,7 +91,7 @@ final class DatabaseOptions implements AutoCloseable {
    */
   DatabaseOptions(boolean compacts) {
     this.compacts = compacts;
-    // All options that durability depends on, including those with RocksDB's defaults.
+    // Set every option that durability depends on explicitly, even if it matches the default.
     database
         .setParanoidChecks(true)
         .setAtomicFlush(true)
@@ -100,7 +100,7 @@ final class DatabaseOptions implements AutoCloseable {
         .setMaxBgErrorResumeCount(0)
         .setListeners(List.of(noRecovery));
     database
-        // RocksDB derives the size of preallocations from that of the memtable.
+        // RocksDB would derive the preallocation size from the memtable size.
         .setAllowFAllocate(false)
         .setMaxManifestFileSize(MANIFEST_BYTES)
         .setMaxBackgroundJobs(4)
@@ -129,14 +129,14 @@ final class DatabaseOptions implements AutoCloseable {
       return new ColumnFamilyOptions(options)
           .setWriteBufferSize(NEVER_FULL)
           .setArenaBlockSize(ARENA_BLOCK_BYTES)
-          // Flushes applies backpressure instead, between commits.
+          // Disable write stalls; the Flushes class applies backpressure between commits.
           .setMaxWriteBufferNumber(8)
           .setLevel0SlowdownWritesTrigger(1 << 20)
           .setLevel0StopWritesTrigger(1 << 20)
           .setSoftPendingCompactionBytesLimit(0)
           .setHardPendingCompactionBytesLimit(0)
           .setDisableAutoCompactions(!compacts)
-          // The level is as large as one merge into it, which limits write amplification.
+          // Size the base level to match one merge into it, which limits write amplification.
           .setMaxBytesForLevelBase(4 * FILE_BYTES)
           .setTargetFileSizeBase(FILE_BYTES)
           .setCompressionType(CompressionType.NO_COMPRESSION)
@@ -145,7 +145,8 @@ final class DatabaseOptions implements AutoCloseable {
               new BlockBasedTableConfig()
                   .setBlockCache(cache)
                   .setCacheIndexAndFilterBlocks(true)
-                  // A cache miss then reads one block, not a table's whole index and filter.
+                  // With a two-level index, a cache miss reads one block, not a whole index and
+                  // filter.
                   .setIndexType(IndexType.kTwoLevelIndexSearch)
                   .setPartitionFilters(true)
                   .setFilterPolicy(bloom));

@@ -31,8 +31,8 @@ final class Flushes {
   private long durable;
 
   /**
-   * @param handle of a database that has just been opened
-   * @throws StorageRefusedException if the database holds less than the mark requires
+   * @param handle the handle of a database that has just been opened
+   * @throws StorageRefusedException if the database holds less data than the mark requires
    */
   Flushes(Handle handle, AcknowledgedMark mark) {
     this.handle = handle;
@@ -47,7 +47,7 @@ final class Flushes {
               + " changes, expected at least "
               + mark.sequence());
     }
-    // RocksDB checks the tables, but would not miss a blob file until it reads a value.
+    // RocksDB checks the tables, but notices a missing blob file only when it reads a value.
     for (Path file : LiveFiles.of(handle).data()) {
       if (!Files.exists(file)) {
         throw new StorageRefusedException(
@@ -87,7 +87,7 @@ final class Flushes {
    */
   void awaitStarted() {
     if (!await(started) || handle.hasBackgroundError()) {
-      // A flush that waits reports the error.
+      // Run a blocking flush to make RocksDB report the error.
       try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
         handle.run("write", () -> handle.rocks.flush(options, handle.families));
       }
@@ -95,14 +95,16 @@ final class Flushes {
     }
   }
 
-  /** The exception for a failure whose cause only RocksDB's info log has. */
+  /** Creates the exception for a failure whose cause appears only in RocksDB's info log. */
   TransientStorageFailure failed() {
     return new TransientStorageFailure(
         "can't write " + handle.directory + ": a flush or compaction has failed; see the file LOG",
         null);
   }
 
-  /** Blocks until the writes up to this one are durable; returns false if flushing has failed. */
+  /**
+   * Blocks until all writes up to {@code sequence} are durable; returns false if a flush failed.
+   */
   boolean await(long sequence) {
     while (!isDurable(sequence)) {
       if (handle.hasBackgroundError()) {
@@ -144,7 +146,7 @@ final class Flushes {
     return most;
   }
 
-  /** Closes the mark. The handle must have been closed, so that no thread can raise it. */
+  /** Closes the mark. The handle must already be closed, so that no thread can advance the mark. */
   synchronized void close(boolean sync) {
     try (mark) {
       if (sync) {

@@ -28,7 +28,7 @@ final class Handle implements AutoCloseable {
 
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
 
-  /** Shared while native memory is in use, exclusive to free it. */
+  /** Held in shared mode while native memory is in use, and in exclusive mode to free it. */
   private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
 
   private volatile boolean closed;
@@ -116,7 +116,7 @@ final class Handle implements AutoCloseable {
         });
   }
 
-  /** Frees a resource, unless that has happened already. */
+  /** Frees a resource, unless it has already been freed. */
   void release(Resource resource) {
     use.readLock().lock();
     try {

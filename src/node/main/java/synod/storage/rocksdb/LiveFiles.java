@@ -12,7 +12,7 @@ import org.rocksdb.RocksDB;
  */
 record LiveFiles(List<Path> data, Manifest manifest, long manifestBytes) {
   static LiveFiles of(Handle handle) {
-    // Without the argument, RocksDB would flush.
+    // Pass false, or RocksDB would flush first.
     RocksDB.LiveFiles live = handle.call("list", () -> handle.rocks.getLiveFiles(false));
     List<String> names =
         live.files.stream().map(file -> file.substring(file.lastIndexOf('/') + 1)).toList();

@@ -69,12 +69,12 @@ public final class NativeLibrary {
   static Path unpack(JarURLConnection jar, Path parent) throws IOException {
     JarEntry entry = jar.getJarEntry();
     Path directory = parent.resolve(Long.toHexString(entry.getCrc())).toAbsolutePath();
-    // Not the resource's name: loadLibrary(List) looks for this one.
+    // loadLibrary(List) looks for this file name, which differs from the resource's name.
     Path library = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-    // A file that was being written when the power failed may have its size, and zeros in it.
+    // After a power failure, a partly written file may have the right size but contain zeros.
     if (!Files.exists(library) || checksum(library) != entry.getCrc()) {
       Files.createDirectories(directory);
-      // Nodes may share the directory, and start together.
+      // Several nodes may share the directory and start at the same time.
       Path temporary =
           directory.resolve(library.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
       try (InputStream in = jar.getInputStream()) {

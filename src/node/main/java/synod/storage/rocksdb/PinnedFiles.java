@@ -22,7 +22,7 @@ public final class PinnedFiles implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param sequence the number of a write that has been flushed
+   * @param sequence the sequence number of a write that has been flushed
    */
   PinnedFiles(Handle handle, long sequence) {
     this.handle = handle;

@@ -9,8 +9,9 @@ import org.rocksdb.Snapshot;
 import synod.store.backend.StoreReader.Cursor;
 
 /**
- * A cursor over both column families, one after the other. It adds checks that RocksDB lacks: an
- * iterator crashes the process if it is used without an entry. For one thread at a time.
+ * A cursor that iterates over both column families in turn. It adds checks that RocksDB lacks: a
+ * native iterator crashes the process if it is used while not positioned on an entry. Not
+ * thread-safe.
  */
 final class RocksCursor implements Cursor, Handle.Resource {
   private final Handle handle;

@@ -28,7 +28,7 @@ final class RocksDbLogFile {
   private final Path file;
   private final byte[] block = new byte[BLOCK];
 
-  /** Bytes in the block, and where in the file it begins. */
+  /** The number of bytes in the current block, and the block's offset in the file. */
   private int length;
 
   private long start;

@@ -12,7 +12,10 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
   private final Snapshot snapshot;
   private final ReadOptions read;
 
-  /** Shared to read, exclusive to free. Always taken after the handle's lock. */
+  /**
+   * Held in shared mode to read the snapshot, and in exclusive mode to free it. Always acquired
+   * after the handle's lock.
+   */
   private final StampedLock use = new StampedLock();
 
   RocksSnapshot(Handle handle) {

@@ -18,25 +18,32 @@ import synod.storage.file.TransientStorageFailure;
  * Frees the disk space of deleted data and bounds the number of blob files.
  *
  * <p>RocksDB deletes a blob file once compaction has removed all of its values. To empty the other
- * files, its garbage collection copies the oldest values in every compaction, whether or not there
- * is garbage. This class therefore enables it only while much of the space is garbage.
+ * files, RocksDB's garbage collection copies the oldest values in every compaction, whether or not
+ * there is garbage. This class therefore enables garbage collection only while much of the space is
+ * garbage.
  *
- * <p>Only the database's writing thread may call it. The work runs on a thread that exists only
- * while it is needed.
+ * <p>Only the database's writing thread may use this class. The work runs on a background thread
+ * that exists only while it is needed.
  */
 final class SpaceReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  /** The share of garbage in the values' files above which it is collected. */
+  /** The fraction of garbage in the value files above which garbage collection starts. */
   private static final double MAX_GARBAGE = 0.45;
 
-  /** Less garbage is not worth a collection. */
+  /** The minimum amount of garbage that is worth collecting. */
   private static final long MIN_GARBAGE_BYTES = 8 << 20;
 
-  /** While flushes have less for a blob file, they leave large values in the tables. */
+  /**
+   * The minimum size of a blob file. While flushes contain less blob data, large values are stored
+   * in the tables instead.
+   */
   private static final long MIN_BLOB_FILE_BYTES = 4 << 20;
 
-  /** One small flush between large ones, as for a checkpoint, does not switch blob files off. */
+  /**
+   * The number of consecutive small flushes that disables blob files. A single small flush, such as
+   * for a checkpoint, is not enough.
+   */
   private static final int SMALL_FLUSHES = 2;
 
   private static final long POLL_NANOS = 20_000_000;
@@ -47,7 +54,7 @@ final class SpaceReclaimer implements AutoCloseable {
   /** The sequence number of the flush after which tables are to be merged; -1 if none. */
   private final AtomicLong mergeAfter = new AtomicLong(-1);
 
-  /** At most one run waits: the latest. */
+  /** The background thread. Its queue holds only the most recently submitted task. */
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
           1,
@@ -57,7 +64,7 @@ final class SpaceReclaimer implements AutoCloseable {
           new ArrayBlockingQueue<>(1),
           new ThreadPoolExecutor.DiscardOldestPolicy());
 
-  /** The number of small flushes in a row, up to the number that switches blob files off. */
+  /** The number of consecutive small flushes, capped at {@link #SMALL_FLUSHES}. */
   private int smallFlushes = SMALL_FLUSHES;
 
   /** Whether garbage collection is enabled. Used by the background thread only. */
@@ -124,8 +131,8 @@ final class SpaceReclaimer implements AutoCloseable {
 
   private void collect() {
     while (shouldCollect() && !handle.hasBackgroundError()) {
-      // A running compaction keeps its options. Left enabled, RocksDB would start another at once,
-      // even if this one removes enough garbage.
+      // A running compaction keeps its options. If collection stayed enabled, RocksDB would start
+      // another compaction immediately, even if the running one removes enough garbage.
       setCollecting(!isCompacting());
       LockSupport.parkNanos(POLL_NANOS);
     }

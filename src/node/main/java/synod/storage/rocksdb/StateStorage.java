@@ -13,29 +13,33 @@ import synod.store.backend.OrderedStore;
  * The learner's state, in a RocksDB database without a write-ahead log. A crash loses the commits
  * since the last completed flush; the learner applies those entries again.
  *
- * <p>Invariant: the files hold the state after some commit. Only a flush puts changes into files,
- * it is atomic across column families, RocksDB never starts one by itself, and this class starts
- * one only between commits.
+ * <p>Invariant: the files always hold the state as of a complete commit. Only a flush writes
+ * changes to files, and a flush is atomic across column families. RocksDB never starts a flush by
+ * itself, and this class starts one only between commits.
  *
- * <p>For one thread at a time, but any thread may read a snapshot or close the storage. Changes and
- * flushes exclude each other, so no step is staged between the check and the start of a flush.
+ * <p>Not thread-safe, except that any thread may read a snapshot or close the storage. Changes and
+ * flushes are mutually exclusive, so no change can be staged between the check for an incomplete
+ * commit and the start of a flush.
  */
 public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The name of the directory, within the data directory, that holds the state. */
   public static final String DIRECTORY = "state";
 
-  /** The amount of unflushed changes at which a write is due. It bounds memory and replay. */
+  /** The size of unflushed changes that triggers a flush. It bounds memory use and replay time. */
   static final long WRITE_BYTES = 16 << 20;
 
-  /** The age of the oldest unflushed change at which a write is due. */
+  /** The age of the oldest unflushed change that triggers a flush. */
   static final Duration WRITE_AGE = Duration.ofSeconds(5);
 
-  /** What a change counts in addition to its bytes: small changes take longer to replay. */
+  /** Bytes added to the size of each change, since small changes take longer per byte to replay. */
   private static final int OVERHEAD = 128;
 
   private final Database database;
 
-  /** The lock on a stopped node's data directory, released with this storage; else null. */
+  /**
+   * The lock on a stopped node's data directory, released when this storage is closed; otherwise
+   * null.
+   */
   private final DirectoryLock lock;
 
   private final LongSupplier nanoTime;
@@ -45,7 +49,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** When the oldest unflushed change was made, if there is one. */
   private long unflushedSince;
 
-  /** Whether a commit has been begun and not completed. */
+  /** Whether a commit has been started but not completed. */
   private boolean staged;
 
   StateStorage(Database database, DirectoryLock lock, LongSupplier nanoTime) {
@@ -151,10 +155,10 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   /**
-   * Like {@link #write}, for {@link synod.storage.snapshot.Checkpoints#create}.
+   * Like {@link #write}, but for {@link synod.storage.snapshot.Checkpoints#create}.
    *
-   * @return a task for any thread. It blocks until all commits before this call are durable, and
-   *     then pins the state's files, which may include later commits. It throws {@link
+   * @return a task that any thread may run. The task blocks until all commits before this call are
+   *     durable, and then pins the state's files, which may include later commits. It throws {@link
    *     StorageFailure} if the state has been closed.
    */
   public Supplier<PinnedFiles> pin() {

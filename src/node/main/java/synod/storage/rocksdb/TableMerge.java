@@ -24,7 +24,10 @@ final class TableMerge {
   /** The level that is being emptied. */
   private int level;
 
-  /** The number of steps left for that level, which flushes may refill; -1 before the first. */
+  /**
+   * The number of steps left for the current level; -1 before its first step. The limit is needed
+   * because flushes may refill the level.
+   */
   private int stepsLeft = -1;
 
   private boolean done;
@@ -53,7 +56,8 @@ final class TableMerge {
       return false;
     }
     if (stepsLeft < 0) {
-      // Level 0 tables overlap, so all are merged at once. Elsewhere one table keeps a step short.
+      // Level 0 tables overlap, so merge them all at once. On other levels, merge one table per
+      // step to keep the steps short.
       stepsLeft = level == 0 ? 1 : tables.size();
     }
     if (tables.isEmpty() || stepsLeft == 0) {
@@ -85,7 +89,7 @@ final class TableMerge {
       handle.rocks.compactFiles(options, family, tables, target, -1, unused);
       return true;
     } catch (RocksDBException e) {
-      // RocksDB reports this if a table is already being merged or no longer exists.
+      // RocksDB fails the merge if a table is already being merged or no longer exists.
       Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
       if (code == Status.Code.Aborted || code == Status.Code.InvalidArgument) {
         return false;

@@ -32,24 +32,25 @@ import synod.store.DamageMark;
 import synod.store.StoredPosition;
 
 /**
- * The checkpoints of a node's state: complete copies that share unchanged files with the state, so
- * that one costs little time, and only the space of what has changed since.
+ * The checkpoints of a node's state: complete copies that share unchanged files with the state. A
+ * checkpoint is therefore quick to create, and takes space only for data that has since changed.
  *
  * <pre>
  * checkpoints/1234/CONTENTS   the snapshot's description: {@link SnapshotContents}
- * checkpoints/1234/state/     a state database that was closed
- * checkpoints/next.tmp/       one being made; deleted after a crash
+ * checkpoints/1234/state/     a closed state database
+ * checkpoints/next.tmp/       a checkpoint in progress; deleted after a crash
  * </pre>
  *
- * <p>Each can be read as one stream of bytes, its contents and then its files, whose offsets never
- * change. The newest {@link #KEPT} are kept, and those that were read recently.
+ * <p>Each checkpoint can be read as one byte stream with stable offsets: its description, followed
+ * by its files. The newest {@link #KEPT} checkpoints are kept, as well as any that were read
+ * recently.
  *
  * <p>One thread at a time may create checkpoints; any thread may read.
  */
 public final class Checkpoints {
   /**
-   * One checkpoint stays complete while the next is created, and readers may still be using
-   * another.
+   * The number of checkpoints to keep. One stays complete while the next is created, and readers
+   * may still be using another.
    */
   static final int KEPT = 2;
 
@@ -61,7 +62,8 @@ public final class Checkpoints {
   private static final Pattern SLOT = Pattern.compile("[0-9]{1,18}");
 
   /**
-   * The files of a closed database; the rest are RocksDB's info log and its empty write-ahead log.
+   * Matches the files that make up a closed database, which excludes RocksDB's info log and its
+   * empty write-ahead log.
    */
   private static final Pattern PARTS =
       Pattern.compile(
@@ -72,7 +74,7 @@ public final class Checkpoints {
   private final Duration hold;
   private final LongSupplier nanoTime;
 
-  /** By slot. Guarded by this. */
+  /** The checkpoints by slot. Guarded by this. */
   private final TreeMap<Long, Checkpoint> checkpoints = new TreeMap<>();
 
   /** A checkpoint, with the time of its last read. */
@@ -178,7 +180,7 @@ public final class Checkpoints {
     try {
       DurableFiles.deleteTree(unfinished);
     } catch (IOException e) {
-      // The next checkpoint or the next start deletes it.
+      // The leftover files are deleted at the next checkpoint or the next start.
       cause.addSuppressed(e);
     }
   }
@@ -215,8 +217,7 @@ public final class Checkpoints {
   }
 
   /**
-   * Opens the copy once, which recovers it as after a crash, so that its files don't change any
-   * more.
+   * Opens the copy once so that RocksDB runs crash recovery. Afterwards the files no longer change.
    */
   private static StoredPosition settle(Path state) throws IOException {
     try (StateStorage copy = StateStorage.openBriefly(state)) {
@@ -284,7 +285,7 @@ public final class Checkpoints {
     return PinnedFiles.isData(file.getFileName().toString());
   }
 
-  /** Adds a new checkpoint; returns those that it makes unnecessary. */
+  /** Adds a new checkpoint and returns the checkpoints that are now obsolete. */
   private synchronized List<Checkpoint> replaceBy(Checkpoint made) {
     checkpoints.put(made.contents.slot(), made);
     long now = nanoTime.getAsLong();

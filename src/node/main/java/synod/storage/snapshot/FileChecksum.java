@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The CRC-32C of a snapshot's file, in lower-case hexadecimal. It detects accidental damage. Every
- * byte that a node writes to its state is checksummed for a checkpoint, so it has to be cheap.
+ * The CRC-32C of a snapshot's file, in lower-case hexadecimal. It detects accidental damage. The
+ * checksum has to be cheap, because checkpoints compute it over every byte that a node writes to
+ * its state.
  */
 final class FileChecksum {
   private static final Pattern HEX = Pattern.compile("[0-9a-f]{8}");

@@ -34,10 +34,11 @@ import synod.store.StoredPosition;
  * incoming/NAME/state/     the files received so far, in the stream's order
  * </pre>
  *
- * <p>There is one at a time: starting another deletes it. Parts need not be durable before {@link
- * #verify}, which detects damage by a power cut by its digests.
+ * <p>Only one snapshot is stored at a time: starting another deletes the previous one. Parts need
+ * not be durable before {@link #verify}, which uses the digests to detect damage from a power
+ * failure.
  *
- * <p>For one thread at a time; all calls block on the disk.
+ * <p>Not thread-safe; all calls block on the disk.
  */
 public final class IncomingSnapshot implements AutoCloseable {
   /** Limit on the bytes that are written without an fsync. */
@@ -47,16 +48,16 @@ public final class IncomingSnapshot implements AutoCloseable {
   private final Supplier<Optional<String>> clusterId;
   private final DirectorySwap swap;
 
-  /** The snapshot being received, null before the first. */
+  /** The snapshot being received; null until the first snapshot begins. */
   private Snapshot snapshot;
 
-  /** The number of bytes of its stream that are stored, from the beginning without a gap. */
+  /** The number of contiguous bytes stored from the start of the snapshot's stream. */
   private long kept;
 
-  /** The beginning of its stream, until the contents are complete. */
+  /** Buffers the start of the stream until the {@link SnapshotContents} header is complete. */
   private byte[] beginning = {};
 
-  /** Null until they are complete. */
+  /** The snapshot's header; null until it has been received completely. */
   private SnapshotContents contents;
 
   private int contentsBytes;
@@ -68,8 +69,8 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   /**
    * @param data the data directory
-   * @param clusterId the cluster that a snapshot must come from, read when one begins; empty to
-   *     accept any
+   * @param clusterId supplies the id of the cluster that a snapshot must come from, or empty to
+   *     accept any cluster; called when a snapshot begins
    * @param step see {@link DirectorySwap}
    */
   public IncomingSnapshot(Path data, Supplier<Optional<String>> clusterId, Consumer<String> step) {
@@ -79,8 +80,8 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /**
-   * The number of bytes of a snapshot's stream that are stored, from its beginning: the offset to
-   * continue from. Deletes any other snapshot.
+   * Returns the number of bytes stored for a snapshot, which is the offset at which to resume.
+   * Deletes any other snapshot.
    *
    * @throws SnapshotException if the stored part can't be read
    */
@@ -157,7 +158,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
   }
 
-  /** Returns the bytes after the contents. */
+  /** Appends bytes to the header, and returns any bytes that follow the header's end. */
   private byte[] appendToContents(byte[] bytes) throws IOException {
     int before = beginning.length;
     beginning = Arrays.copyOf(beginning, before + bytes.length);
@@ -234,11 +235,12 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /**
-   * Verifies all digests and opens the files once as a state. On return the snapshot is durable and
-   * may be installed. Reads the whole snapshot; the current state may be in use meanwhile.
+   * Verifies all digests and checks that the files can be opened as a state. On return the snapshot
+   * is durable and may be installed. Reads the whole snapshot; the current state may be in use
+   * meanwhile.
    *
-   * @throws SnapshotException naming the file that is wrong; the snapshot is deleted then
-   * @throws IllegalStateException if it isn't complete
+   * @throws SnapshotException naming the corrupt file; the snapshot is then deleted
+   * @throws IllegalStateException if the snapshot is incomplete
    */
   public void verify(Snapshot whole) {
     if (kept(whole) < whole.bytes()) {
@@ -370,7 +372,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     return path().resolve(Checkpoints.STATE).resolve(part.name());
   }
 
-  /** Keeps the stored part for the next start. */
+  /** Closes the open file, keeping the received data for the next start. */
   @Override
   public void close() {
     try {

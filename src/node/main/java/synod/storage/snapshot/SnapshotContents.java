@@ -13,14 +13,14 @@ import synod.storage.file.Identity;
 import synod.storage.file.Sha256;
 
 /**
- * The description of a snapshot and the list of its files. The snapshot's stream begins with it,
- * followed by the files' bytes in its order:
+ * The header of a snapshot, which describes the snapshot and lists its files. A snapshot's stream
+ * consists of this header followed by the bytes of the files in the listed order. For example:
  *
  * <pre>
  * synod-snapshot=1
  * cluster=lab
  * cluster-id=4f0c...
- * state-format=5
+ * state-format=6
  * log-version=1
  * slot=1234
  * revision=987
@@ -35,7 +35,7 @@ import synod.storage.file.Sha256;
  * @param logVersion the cluster's {@link FormatVersion}
  * @param slot the last slot applied
  * @param revision the store's revision
- * @param files of a state database that was closed; plain names, each once; none is empty
+ * @param files the files of a closed state database; all are nonempty and have unique, plain names
  */
 record SnapshotContents(
     String cluster,
@@ -45,7 +45,7 @@ record SnapshotContents(
     long slot,
     long revision,
     List<Part> files) {
-  /** The layout of the stream and of this text. */
+  /** The format version of the stream and of its header. */
   static final int FORMAT = 1;
 
   /**
@@ -62,7 +62,7 @@ record SnapshotContents(
   record Part(String name, long bytes, String checksum) {}
 
   /**
-   * The text at the beginning of the stream.
+   * Encodes the header text with which the stream begins.
    *
    * @throws SnapshotException if there are more files than can be listed
    */
@@ -105,10 +105,10 @@ record SnapshotContents(
   }
 
   /**
-   * The length of the contents at the beginning of a stream; empty if they are incomplete.
+   * Returns the length of the header at the start of a stream; empty if the header is incomplete.
    *
-   * @throws SnapshotException if this isn't the beginning of a snapshot, or of one in another
-   *     format
+   * @throws SnapshotException if the bytes are not the start of a snapshot, or the snapshot has an
+   *     unsupported format
    */
   static Optional<Integer> length(byte[] beginning, int bytes) {
     String text = new String(beginning, 0, Math.min(bytes, MAX_BYTES), StandardCharsets.ISO_8859_1);
@@ -188,7 +188,7 @@ record SnapshotContents(
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The remaining lines. */
+  /** The header lines that have not been parsed yet. */
   private static final class Lines {
     private final String[] lines;
     private int next;

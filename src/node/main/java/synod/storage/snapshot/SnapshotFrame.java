@@ -4,8 +4,9 @@ import java.security.MessageDigest;
 import synod.storage.file.Sha256;
 
 /**
- * The framing in which etcd's clients fetch and store a snapshot: it is padded with zeros to whole
- * sectors and followed by the SHA-256 of the padded data. {@code etcdctl} rejects any other length.
+ * The framing in which etcd's clients fetch and store a snapshot. The snapshot is padded with zeros
+ * to whole sectors and followed by the SHA-256 of the padded data. {@code etcdctl} rejects any
+ * other length.
  */
 public final class SnapshotFrame {
   private static final int SECTOR_BYTES = 512;
@@ -13,7 +14,7 @@ public final class SnapshotFrame {
 
   private SnapshotFrame() {}
 
-  /** The length of this many bytes after padding. */
+  /** Returns the given length rounded up to whole sectors. */
   public static long filled(long bytes) {
     return (bytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
   }

@@ -3,7 +3,7 @@ package synod.storage.snapshot;
 import java.util.Optional;
 import synod.paxos.Snapshot;
 
-/** Reads the snapshots of a node's learner. Blocks on the disk; any thread may call. */
+/** Reads the snapshots of a node's learner. Calls block on the disk. Thread-safe. */
 public interface SnapshotReader {
   /**
    * Reads bytes from a snapshot. A snapshot is retained for some time after its last read.

@@ -20,11 +20,12 @@ public interface SnapshotStore extends Snapshots {
   boolean isDue(long bytes);
 
   /**
-   * Takes a snapshot of the current state, or of a slightly later one. Both the snapshot and the
-   * state up to it are durable when the callback is called. Blocks for as long as a {@link
+   * Takes a snapshot of the current state, or of a slightly later state. Both the snapshot and the
+   * state that it covers are durable when the callback is called. Blocks for as long as a {@link
    * synod.store.backend.OrderedStore#write()} does.
    *
-   * @param onFailed takes the reason; nothing is left of it, and earlier snapshots are unaffected
+   * @param onFailed receives the reason; the partial snapshot has been deleted, and earlier
+   *     snapshots are unaffected
    */
   void take(Consumer<Snapshot> onTaken, Consumer<String> onFailed);
 
@@ -32,8 +33,9 @@ public interface SnapshotStore extends Snapshots {
   boolean isTaking();
 
   /**
-   * Frees the disk space of data deleted from the state, in the background; older snapshots still
-   * hold it. Blocks for as long as a {@link synod.store.backend.OrderedStore#write()} does.
+   * Frees the disk space of data deleted from the state, in the background. Older snapshots still
+   * retain that data. Blocks for as long as a {@link synod.store.backend.OrderedStore#write()}
+   * does.
    */
   void dropDeleted();
 

@@ -4,13 +4,14 @@ import akka.remote.artery.RemotingFlightRecorder;
 import synod.node.framing.FrameReader;
 
 /**
- * Replaces Akka's class of this name, which reads what arrives at an Akka port: nine bytes make it
- * loop for ever, and it holds any number of unfinished frames. See {@link FrameReader}.
+ * Replaces Akka's class of the same name, which parses the data that arrives at an Akka port. A
+ * nine-byte input can send Akka's version into an infinite loop, and that version buffers any
+ * number of unfinished frames. See {@link FrameReader}.
  *
- * <p>It has to be in Akka's package, and before Akka on the class path, since Akka creates its
- * reader by this name and has no setting for another one. The one thing that can be put in front of
- * it, an engine for TLS, takes 90 KiB for each connection and can't end an idle one. The bytes on
- * the wire are the same.
+ * <p>This class must be in Akka's package and precede Akka on the class path, because Akka
+ * instantiates its reader by this name and offers no setting to change it. The only component that
+ * can be placed in front of the reader is a TLS engine, which takes 90 KiB per connection and
+ * cannot close idle connections. The wire format is unchanged.
  */
 public final class TcpFraming extends FrameReader {
   /**
